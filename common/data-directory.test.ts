@@ -2,9 +2,10 @@ import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
+import { getSystemErrorName } from 'node:util'
 import { openDataDirectory } from './data-directory.ts'
 
 const root = await mkdtemp(join(tmpdir(), 'data-directory-'))
@@ -77,7 +78,7 @@ test('a file system without locks, or one that cannot force directories, is a ma
     const syncDirectory = async () => fails(code)()
     await assert.rejects(openDataDirectory(path, 'node-1', { syncDirectory }), refused, code)
   }
-  for (const code of ['ENOLCK', 'EOPNOTSUPP']) {
+  for (const code of ['ENOLCK', getSystemErrorName(-constants.errno.ENOLCK), 'EOPNOTSUPP']) {
     await assert.rejects(openDataDirectory(path, 'node-1', { tryLock: fails(code) }), refused, code)
   }
   const syncDirectory = async () => fails('EIO')()
@@ -94,6 +95,7 @@ test('a path with quotes, "~" or a space at its end is refused, unless a node ha
     await assert.rejects(openDataDirectory(path, 'node-1'), { name: 'ConfigError', message })
   }
   await assert.rejects(openDataDirectory('~/data', 'node-1'), /only a shell replaces "~"/)
+  await assert.rejects(openDataDirectory('$HOME/data', 'node-1'), /replaces a variable/)
   const used = join(root, 'used ')
   await mkdir(used)
   await writeFile(join(used, 'current'), 'data-1')

@@ -1,5 +1,6 @@
 import { constants } from 'node:fs'
 import { type FileHandle, mkdir, open, readdir, readFile } from 'node:fs/promises'
+import { constants as system } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { tryLock as tryToLock } from 'fs-native-extensions'
 import { ConfigError } from './config-error.ts'
@@ -74,6 +75,7 @@ async function refuseFirstFormat(directory: string): Promise<void> {
 function oddityOf(path: string): string | null {
   if (/^["']|["']$/.test(path)) return 'the quotes are part of the name'
   if (/^~/.test(path)) return 'only a shell replaces "~" by your home directory'
+  if (/^\$|\$\{/.test(path)) return 'only a shell replaces a variable by its value'
   return path.trim() === path ? null : 'there is a space at its beginning or end'
 }
 
@@ -129,6 +131,7 @@ function adviceOn(errno: string): string | null {
     case 'EOPNOTSUPP':
     case 'ENOSYS':
     case 'ENOLCK':
+    case `Unknown system error -${system.errno.ENOLCK}`: // libuv has no name for ENOLCK
       return 'this file system cannot be used, because it cannot lock a file or force a directory to the disk. Shared folders and NFS often cannot. Use a disk of this machine, or a Docker volume'
     default:
       return null
