@@ -10,6 +10,7 @@ import { status } from '@grpc/grpc-js'
 import { needsLinux, needsShell } from '../../test/needs.ts'
 import { run } from './program.ts'
 import { FakeCluster, FakeTerminal } from './test/fake-cluster.ts'
+import { fileOfUser } from './under-npm.ts'
 
 let cluster: FakeCluster
 before(async () => {
@@ -251,6 +252,27 @@ test('options that npm has taken for itself change nothing, and the answer says 
     assert.ok(terminal.stderr.endsWith(`${name} ${advice}\n`), terminal.stderr)
   }
   assert.equal(cluster.seen.length, 0)
+})
+
+test('a timeout in an .npmrc and the options of other people’s scripts stop no command', async () => {
+  for (const ofNpm of [
+    { npm_package_name: 'votelab', npm_config_timeout: '60000' },
+    { npm_package_name: 'party', npm_config_limit: '5' },
+  ]) {
+    const terminal = new FakeTerminal(cluster)
+    assert.equal(await run(['queue'], { ...terminal.environment, ...ofNpm }, terminal), 0)
+  }
+})
+
+test('under npm, a file is in the folder where the user stands, unless the project has it', () => {
+  const under = { INIT_CWD: import.meta.dirname }
+  assert.equal(fileOfUser('songs.csv', under), join(import.meta.dirname, 'songs.csv'))
+  assert.equal(fileOfUser('package.json', under), 'package.json')
+  assert.equal(fileOfUser('-', under), '-')
+})
+
+test('the help shows the interval of watch as one would write it', async () => {
+  assert.match((await cli('watch --help')).stdout, /default:\s+1s/)
 })
 
 test('an absent cluster is told in one round of lines', async () => {

@@ -19,7 +19,7 @@ export interface Environment {
   readonly ADMIN_TOKEN?: string | undefined
   /** The folder where the user stands, if npm runs this program. */
   readonly INIT_CWD?: string | undefined
-  readonly [optionOfNpm: `npm_config_${string}`]: string | undefined
+  readonly [ofNpm: `npm_${string}`]: string | undefined
   /** The only variable for a proxy that counts here: the others are about web pages. */
   readonly grpc_proxy?: string | undefined
 }

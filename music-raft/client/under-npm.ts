@@ -5,9 +5,6 @@ import { type Environment, UsageError } from './terminal.ts'
 
 // What npm changes when it runs a program: the options, and the folder.
 
-/** npm takes `--to` for the beginning of an option of its own. */
-const LENGTHENED: Readonly<Record<string, string>> = { to: 'token_description' }
-
 /**
  * In `npm run client add --id 5`, npm takes the options for itself, because `--` is missing before them. The program then
  * gets only the other words, and would do something else. But npm puts its options into the environment. `called` makes a
@@ -19,12 +16,13 @@ export function refuseTaken(
   environment: Environment,
   called: (words: string) => string,
 ): void {
-  const taken = optionsOf(program).filter(({ long }) => {
-    const option = long?.slice(2).replaceAll('-', '_') ?? ''
-    const has =
-      environment[`npm_config_${option}`] || environment[`npm_config_${LENGTHENED[option]}`]
-    return has && !words.some((word) => word.split('=')[0] === long)
-  })
+  // The options of a script in somebody else's project are meant for that script.
+  const { npm_package_name: project = 'votelab', npm_command: command } = environment
+  if (project !== 'votelab' && command !== 'exec') return
+  const taken = optionsOf(program).filter(
+    ({ long = '' }) =>
+      npmHas(long, environment) && !words.some((word) => word.split('=')[0] === long),
+  )
   if (taken.length === 0) return
   const path = words.filter((word) => commandNames(program).includes(word))
   const names = [...new Set(taken.map(({ long }) => long))]
@@ -34,6 +32,15 @@ export function refuseTaken(
   throw new UsageError(
     `npm has taken ${names.join(' ')} for itself, and nothing was done. Write -- first: ${called([...path, ...options].join(' '))}`,
   )
+}
+
+function npmHas(option: string, environment: Environment): boolean {
+  const value = environment[`npm_config_${option.slice(2).replaceAll('-', '_')}`]
+  // npm 11 takes `--to` for the beginning of an option of its own.
+  if (option === '--to') return Boolean(value || environment['npm_config_token_description'])
+  // The lines of an .npmrc are in the environment too, and many have one like `timeout=60000`.
+  if (option === '--timeout' && Number(value) >= 1000) return false
+  return Boolean(value)
 }
 
 const optionsOf = (command: Command): readonly Option[] => [
