@@ -1,10 +1,10 @@
 // npm runs this after `npm ci`, and before it makes a package, also of a Git address. It builds what is out of date. If
 // the packages for that were left out on purpose, `npm ci` still succeeds, but no package is made without its program.
 import { spawnSync } from 'node:child_process'
-import { cpSync, statSync, utimesSync } from 'node:fs'
+import { cpSync, rmSync, statSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { isFresh } from './fresh.mjs'
-import { root, whyNotBuild } from './ready.mjs'
+import { missingPackages, root, whyNotBuild } from './ready.mjs'
 
 const isForPackage = process.env.npm_package_resolved !== undefined
 const run = (command) => {
@@ -12,7 +12,9 @@ const run = (command) => {
   const { status } = spawnSync(command, { cwd: root, shell: true, stdio: ['ignore', 2, 2] })
   if (status !== 0) process.exit(1)
 }
-if (isForPackage && whyNotBuild() !== null) run('npm ci --include=dev')
+// The options of the npm that runs this, such as those of `npm install -g .`, are in the environment.
+const INSTALL = 'npm ci --include=dev --ignore-scripts --no-global --no-dry-run'
+if (isForPackage && missingPackages() !== null) run(INSTALL)
 if (!isFresh() && (isForPackage || whyNotBuild() === null)) run('node scripts/build.mjs')
 if (isForPackage) addPackages()
 
@@ -24,6 +26,7 @@ function addPackages() {
   const names = ['@grpc/proto-loader', '@grpc/reflection', 'grpc-health-check', 'protobufjs']
   const dist = join(root, 'dist')
   const { atime, mtime } = statSync(dist)
+  rmSync(join(dist, 'node_modules'), { recursive: true, force: true }) // those of the last package
   for (const name of [...names, 'lodash.camelcase', 'long']) {
     cpSync(join(root, 'node_modules', name), join(dist, 'node_modules', name), { recursive: true })
   }

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -10,11 +11,31 @@ test('an ordinary user installs the program from a Git address', {
   skip: needsLinux,
 }, async (context) => {
   const user = await OrdinaryUser.create(context)
-  const repository = join(user.folder, 'repository')
-  const run = promisify(execFile)
-  await run('git', ['clone', '--bare', '--quiet', '.', repository])
-  if (process.getuid?.() === 0) await run('chown', ['-R', 'nobody', repository])
+  const repository = await repositoryOf(user)
   await user.run('npm', 'install', '--no-audit', '--no-fund', `git+file://${repository}`)
+  assert.match(await user.run('votelab', '--version'), /\(commit [0-9a-f]+\)/)
   await tryOut(user)
   await findAgain(user)
 })
+
+test('npm pack in a fresh clone makes a file that npx runs', {
+  skip: needsLinux,
+}, async (context) => {
+  const user = await OrdinaryUser.create(context)
+  await user.run('git', 'clone', '--quiet', await repositoryOf(user), 'my clone')
+  await user.run('sh', '-c', 'cd "my clone" && mv "$(npm pack)" ../packed.tgz')
+  assert.match(
+    await user.run('npx', '--yes', './packed.tgz', '--help'),
+    /npx \.\/packed\.tgz start/,
+  )
+})
+
+/** A copy of this repository that belongs to the user. */
+async function repositoryOf(user: OrdinaryUser): Promise<string> {
+  const repository = join(user.folder, 'repository')
+  const run = promisify(execFile)
+  // A hard link would give the files of this repository to the user as well.
+  await run('git', ['clone', '--bare', '--no-hardlinks', '--quiet', '.', repository])
+  if (process.getuid?.() === 0) await run('chown', ['-R', 'nobody', repository])
+  return repository
+}
