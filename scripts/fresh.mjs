@@ -1,8 +1,17 @@
-import { readdirSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from './ready.mjs'
 
-const folders = ['common', 'lab', 'music-raft', 'picture-2pc', 'protos', 'scripts', 'test/proof']
+const folders = [
+  'common',
+  'lab',
+  'music-raft',
+  'picture-2pc',
+  'protos',
+  'samples',
+  'scripts',
+  'test/proof',
+]
 const files = ['package-lock.json', 'tsconfig.json', 'tsconfig.build.json']
 
 /** Whether there is a build, and no source is newer. A folder is newer when something in it was renamed or deleted. */
@@ -22,6 +31,7 @@ function allOlder(folder, built) {
   )
 }
 
-function changed(path) {
-  return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
+/** The time of the last change. 0: there is no such file. */
+export function changed(path) {
+  return existsSync(path) ? statSync(path).mtimeMs : 0
 }

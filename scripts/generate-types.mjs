@@ -1,16 +1,16 @@
 // Makes protos/types, the types of all messages in protos/*.proto, unless they are up to date. Every build does this,
 // and so does `npm ci`, for the editor.
 import { execFileSync } from 'node:child_process'
-import { readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { changed } from './fresh.mjs'
+import { end, root } from './ready.mjs'
 
-const root = join(import.meta.dirname, '..')
 const protos = join(root, 'protos')
 const types = join(protos, 'types')
 const sources = readdirSync(protos).filter((name) => name.endsWith('.proto'))
 const generator = join(root, 'node_modules/@grpc/proto-loader/build/bin/proto-loader-gen-types.js')
 
-const changed = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
 const newest = Math.max(...[generator, ...sources.map((name) => join(protos, name))].map(changed))
 if (changed(types) <= newest) {
   // Another name at first: an interrupted run leaves nothing that looks complete.
@@ -25,6 +25,11 @@ if (changed(types) <= newest) {
     cwd: protos,
     stdio: ['ignore', 'ignore', 'inherit'],
   })
-  rmSync(types, { recursive: true, force: true })
+  try {
+    rmSync(types, { recursive: true, force: true })
+  } catch {
+    rmSync(fresh, { recursive: true })
+    end(`A part of the old build belongs to another user. Remove it first: sudo rm -r ${types}`)
+  }
   renameSync(fresh, types)
 }

@@ -1,4 +1,4 @@
 #!/usr/bin/env node
 // `music-queue …` is `votelab client …`.
 process.argv.splice(2, 0, 'client')
-await import('./program.mjs')
+void import('./program.mjs')

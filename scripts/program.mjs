@@ -2,18 +2,24 @@
 // The way into this program: `votelab WORD`, and `npm run WORD` in a checkout. A checkout is built first, if needed.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { end, isCheckout, root, whyNotBuild } from './ready.mjs'
+import { end, hasPackagesToRun, isCheckout, root, whyNotBuild } from './ready.mjs'
 
-// People who install the package with npx or npm run it from a shell of npm.
-if (process.env.npm_lifecycle_event !== undefined) await import('./end-with-npm.mjs')
-if (isCheckout) await build(process.argv[2])
-await import('../dist/scripts/main.js')
+// Old versions of Node.js must be able to read this file, to be told that they are too old. They know `await` only in
+// functions.
+void main()
 
-/** These two need the newest build. For other words any build will do. */
-async function build(word) {
+async function main() {
+  // People who install the package with npx or npm run it from a shell of npm.
+  if (process.env.npm_lifecycle_event !== undefined) await import('./end-with-npm.mjs')
+  if (isCheckout) await build(process.argv[2])
+  await import('../dist/scripts/main.js')
+}
+
+/** `start` and `lab` need the newest build. For other words any build will do. */
+async function build(word = 'start') {
   const { isFresh } = await import('./fresh.mjs')
-  const isBuilt = existsSync(join(root, 'dist/scripts/main.js'))
-  if (isBuilt && (isFresh() || !['start', 'lab'].includes(word))) return
+  const canRun = existsSync(join(root, 'dist/scripts/main.js')) && hasPackagesToRun()
+  if (canRun && (!['start', 'lab'].includes(word) || isFresh())) return
   const obstacle = whyNotBuild()
   if (obstacle !== null) end(obstacle)
   if (word === 'start') await lookAtPorts()

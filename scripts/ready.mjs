@@ -21,9 +21,11 @@ if (major < 20 || (major === 20 && minor < 19)) {
   )
 }
 
+export const hasPackagesToRun = () => !lacks(dependencies)
+
 /** What to do if packages are missing that build this project. null: all are there. */
 export function missingPackages() {
-  if (lacks(dependencies)) return 'Packages are missing: run "npm ci" first.'
+  if (!hasPackagesToRun()) return 'Packages are missing: run "npm ci" first.'
   if (!lacks(devDependencies)) return null
   return 'The packages that build this project are missing, because NODE_ENV is "production" or they were left out: run "npm ci --include=dev".'
 }

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { cp, mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
+import { transformWithEsbuild } from 'vite'
 
 const ROOT = join(import.meta.dirname, '../..')
 
@@ -66,6 +67,40 @@ test('one sentence says which Node.js is needed', async () => {
     const said = await run(root, command, '--import', pretend)
     assert.match(said, /^Node\.js 18\.19\.0 is too old: install 20\.19 or later.*\n$/, command)
   }
+})
+
+test('the Node.js 12 of Ubuntu 22.04 can read the files that say so', async () => {
+  for (const name of ['program', 'music-queue', 'prepare', 'ready', 'fresh']) {
+    const source = await readFile(join(ROOT, 'scripts', `${name}.mjs`), 'utf8')
+    const codeFor = async (target: string) =>
+      (await transformWithEsbuild(source, `${name}.mjs`, { target })).code
+    assert.equal(await codeFor('node12.22'), await codeFor('esnext'), name)
+  }
+})
+
+/** A clone with a build that only says that it runs. */
+async function built(name: string, ...packages: readonly string[]): Promise<string> {
+  const root = await clone(name, ...packages)
+  const sources = ['common', 'lab', 'music-raft', 'picture-2pc', 'protos', 'samples', 'test/proof']
+  for (const each of [...sources, 'dist/scripts'])
+    await mkdir(join(root, each), { recursive: true })
+  await writeFile(join(root, 'dist/scripts/main.js'), 'console.log("runs")')
+  return root
+}
+
+test('a build whose packages were deleted says what to do', async () => {
+  assert.match(await run(await built('cleaned'), 'program.mjs start'), /^Packages are missing/)
+})
+
+test('a start builds only if a source is newer than the build', async () => {
+  const root = await built('built', 'dependencies')
+  assert.equal(await run(root, 'program.mjs start'), 'runs\n')
+  const later = new Date(Date.now() + 60_000)
+  await utimes(join(root, 'samples'), later, later)
+  for (const command of ['program.mjs start', 'program.mjs']) {
+    assert.match(await run(root, command), /^The packages that build this project/, command)
+  }
+  assert.equal(await run(root, 'program.mjs nodes'), 'runs\n')
 })
 
 test('npm ci --omit=dev succeeds without a word', async () => {
