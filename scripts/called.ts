@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 
 /** Makes a whole command of a word of this program and what follows it, as people write it here. */
 export type Called = (words: string) => string
@@ -15,16 +15,29 @@ export const byNpm: Called = (words) => {
 /** An installed program is called by its name. Only npx finds one that was not installed with -g. */
 export function byName(root: string, environment: NodeJS.ProcessEnv): Called {
   const isNpx = environment['npm_lifecycle_event'] === 'npx'
-  const command = isNpx ? `npx ${packageOfNpx(root) ?? 'votelab'}` : 'votelab'
+  const command = isNpx ? `npx ${quoted(packageOfNpx(root))}` : 'votelab'
   return (words) => `${command} ${words}`
 }
 
-/** npx notes in its cache what it has installed there: a file, a Git address or a name. */
-function packageOfNpx(root: string): string | undefined {
-  try {
-    const cache = JSON.parse(readFileSync(join(root, '../../package.json'), 'utf8'))
-    return cache['_npx']?.packages?.[0]
-  } catch {
-    return undefined
-  }
+/** A command only finds the clusters if it names the same data. */
+export function withData(called: Called, data: string): Called {
+  return (words) => called(words.replace(/^\S+/, (word) => `${word} --data ${quoted(data)}`))
+}
+
+/** npx notes in its cache what it has installed there: a file, a Git address or a version in the registry. */
+function packageOfNpx(root: string): string {
+  const cache = join(root, '../..')
+  if (basename(dirname(cache)) !== '_npx') return 'votelab'
+  const { _npx, dependencies } = JSON.parse(readFileSync(join(cache, 'package.json'), 'utf8'))
+  // npm 11 also notes the words that were typed, and npm 10 does not.
+  if (_npx?.packages?.length === 1) return _npx.packages[0]
+  const source: string = dependencies?.votelab ?? ''
+  if (source.startsWith('file:')) return `file:${resolve(cache, source.slice('file:'.length))}`
+  return source.includes(':') ? source : 'votelab'
+}
+
+/** The text as one word of a shell. */
+function quoted(text: string): string {
+  if (/^[\w@+:./-]+$/.test(text)) return text
+  return process.platform === 'win32' ? `"${text}"` : `'${text.replaceAll("'", "'\\''")}'`
 }

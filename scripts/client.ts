@@ -1,5 +1,4 @@
 import { main } from '../music-raft/client/main.ts'
-import type { Called } from './called.ts'
 import { clusters, reachable } from './clusters.ts'
 import { askControl } from './control.ts'
 import type { Places } from './places.ts'
@@ -8,12 +7,12 @@ import { readProtection } from './protection.ts'
 /**
  * The command line of the music queue. It uses the certificate that the word `certificates` has made for you, unless
  * TLS_CERT is set. An empty TLS_CERT means no certificate. Without QUEUE_ENDPOINTS it asks the nodes that `start` runs,
- * wherever they listen.
+ * wherever they listen. `name` is how people call it.
  */
 export async function client(
   words: readonly string[],
   { data, certificates }: Places,
-  { called, environment }: { readonly called: Called; readonly environment: NodeJS.ProcessEnv },
+  { name, environment }: { readonly name: string; readonly environment: NodeJS.ProcessEnv },
 ): Promise<void> {
   if (environment['TLS_CERT'] === undefined) {
     Object.assign(environment, readProtection(certificates)?.env('client'))
@@ -25,5 +24,5 @@ export async function client(
     const endpoints = members?.map(({ ports }) => `${reachable(host)}:${ports['gRPC']}`)
     environment['QUEUE_ENDPOINTS'] ||= endpoints?.join(',')
   }
-  await main(words, environment, called('client'))
+  await main(words, environment, name)
 }

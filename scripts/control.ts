@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
-import { createServer, type IncomingMessage } from 'node:http'
+import { createServer, type IncomingMessage, request } from 'node:http'
 import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
 import { messageOf } from '../common/errors.ts'
 import { COMMANDS, type NodeProcess } from './node-process.ts'
 
@@ -96,17 +97,20 @@ export async function askControl(
   method: 'GET' | 'POST',
   path: string,
 ): Promise<readonly NodeStatus[] | null> {
-  const secret = await readFile(secretFile(address), 'utf8').catch(() => '')
-  const response = await fetch(`http://127.0.0.1:${address.port}${path}`, {
-    method,
-    headers: { authorization: `Bearer ${secret}` },
-    signal: AbortSignal.timeout(ANSWER_WITHIN_MS),
-  }).catch((error: unknown) => {
-    if (error instanceof TypeError) return null // nothing listens on that port
-    throw error
+  const secret = await readFile(secretFile(address), 'utf8').catch(() => null)
+  if (secret === null) return null
+  const headers = { authorization: `Bearer ${secret}` }
+  const signal = AbortSignal.timeout(ANSWER_WITHIN_MS)
+  // An agent of its own, because the usual one may go through a proxy.
+  const options = { method, headers, signal, agent: false }
+  const response = await new Promise<IncomingMessage | null>((resolve, reject) => {
+    request(`http://127.0.0.1:${address.port}${path}`, options, resolve)
+      .on('error', (error) => (signal.aborted ? reject(error) : resolve(null)))
+      .end()
   })
-  if (response === null || response.status === 401) return null
-  const body = (await response.json()) as Answer['body']
+  if (response === null) return null
+  const body = (await json(response)) as Answer['body']
+  if (response.statusCode === 401) return null
   if ('error' in body) throw new Error(body.error)
   return body
 }

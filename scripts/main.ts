@@ -1,18 +1,19 @@
 // The program. scripts/program.mjs calls it, and makes sure that it is built.
 import { existsSync } from 'node:fs'
-import { basename, join } from 'node:path'
-import { Command } from 'commander'
+import { basename, join, resolve } from 'node:path'
+import { Command, InvalidArgumentError } from 'commander'
 import { messageOf } from '../common/errors.ts'
 import { version } from '../common/version.ts'
-import { fileOfUser, refuseTaken } from '../music-raft/client/under-npm.ts'
-import { byName, byNpm } from './called.ts'
+import { refuseTaken } from '../music-raft/client/under-npm.ts'
+import { byName, byNpm, withData } from './called.ts'
 import { places } from './places.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const environment = process.env
 const checkout = existsSync(join(ROOT, 'tsconfig.json')) ? ROOT : null
-const isByName = checkout === null || basename(process.argv[1] ?? '').startsWith('votelab')
-const called = isByName ? byName(ROOT, environment) : byNpm
+const calledAs = basename(process.argv[1] ?? '', '.mjs')
+const isByName = checkout === null || ['votelab', 'music-queue'].includes(calledAs)
+let called = isByName ? byName(ROOT, environment) : byNpm
 let data: string | undefined
 const here = () => places(data, checkout, environment)
 
@@ -67,7 +68,8 @@ program
   .passThroughOptions()
   .action(async (words: string[]) => {
     const { client } = await import('./client.ts')
-    await client(words, here(), { called, environment })
+    const name = calledAs === 'music-queue' ? calledAs : called('client')
+    await client(words, here(), { name, environment })
   })
 program
   .command('lab')
@@ -82,10 +84,17 @@ program
     process.exitCode = await certificates(names, here().certificates, called)
   })
 for (const command of [program, ...program.commands]) {
-  command.option('--data <dir>', `where the data are kept (default: ${here().data})`, (dir) => {
-    data = fileOfUser(dir, environment)
-  })
+  command.option('--data <dir>', `where the data are kept (default: ${here().data})`, useData)
   command.exitOverride(({ exitCode }) => process.exit(exitCode === 1 ? 2 : exitCode))
+}
+
+function useData(folder: string): void {
+  if (folder === '' || folder.startsWith('~')) {
+    throw new InvalidArgumentError('It must be the path of a folder, without "~".')
+  }
+  // npm runs a script in the checkout, and says in INIT_CWD where the user stands.
+  data = isByName ? resolve(folder) : resolve(environment['INIT_CWD'] ?? '', folder)
+  called = withData(called, data)
 }
 
 try {
@@ -93,5 +102,5 @@ try {
   await program.parseAsync()
 } catch (error) {
   console.error(messageOf(error))
-  process.exitCode = 1
+  process.exit(1) // a start that fails may have opened a port
 }

@@ -1,5 +1,5 @@
 import type { Called } from './called.ts'
-import { clusters } from './clusters.ts'
+import { type Cluster, clusters } from './clusters.ts'
 import { askControl } from './control.ts'
 import { COMMANDS } from './node-process.ts'
 import { answers } from './ports.ts'
@@ -39,6 +39,9 @@ NAME: ${known.map(({ name }) => name).join(', ')}`)
     const states = await askControl(node.control, 'POST', `/nodes/${node.name}/${command}`)
     const state = states?.find(({ name }) => name === node.name)?.state
     if (state === undefined) throw new Error(`${node.name} was not started by ${called('start')}`)
+    if (command === 'start' && state === 'dead') {
+      throw new Error(`${node.name} has ended again. The terminal of ${called('start')} says why.`)
+    }
     console.log(`${node.name}  ${state}`)
   })
   const failed = (await Promise.allSettled(done)).filter(({ status }) => status === 'rejected')
@@ -46,10 +49,7 @@ NAME: ${known.map(({ name }) => name).join(', ')}`)
   return failed.length === 0 ? 0 : 1
 }
 
-async function show(
-  { control, members }: ReturnType<typeof clusters>[string],
-  called: Called,
-): Promise<void> {
+async function show({ control, members }: Cluster, called: Called): Promise<void> {
   const states = await askControl(control, 'GET', '/nodes')
   for (const { name } of members) {
     const state = states?.find((node) => node.name === name)?.state

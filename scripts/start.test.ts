@@ -8,11 +8,13 @@ import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { type TestContext, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
+import { openDataDirectory } from '../common/data-directory.ts'
 import { NodeCommands } from '../common/faults/node-commands.ts'
 import { createLogger } from '../common/logger.ts'
 import { Child } from '../test/child.ts'
+import { temporaryFolder } from '../test/leftovers.ts'
 import { freePort } from '../test/ports.ts'
-import { byName, byNpm } from './called.ts'
+import { byName, byNpm, withData } from './called.ts'
 import { clusters } from './clusters.ts'
 import { askControl, type ControlAddress } from './control.ts'
 import { places } from './places.ts'
@@ -254,6 +256,29 @@ test('reset deletes what the nodes wrote, and nothing else', async (context) => 
   assert.match(text, /Not deleted: grpc-node2\./)
 })
 
+test('reset leaves the lock of another program, lost+found, and the data of a node that runs', async () => {
+  const data = temporaryFolder('reset-')
+  const others = ['raft-node1', 'raft-node1/LOG', 'raft-node2', 'raft-node2/lost+found']
+  for (const folder of [...others, 'raft-node2/data-1']) await mkdir(join(data, folder))
+  await writeFile(join(data, 'raft-node1/LOCK'), '')
+  const running = await openDataDirectory(join(data, 'raft-node2'), 'Node 2')
+  const refused = await program(['reset', '--data', data])
+  await running.close()
+  assert.equal(refused.code, 1, refused.text)
+  assert.ok((await readdir(running.path)).includes('data-1'))
+  assert.equal((await program(['reset', '--data', data])).code, 0)
+  assert.deepEqual(await readdir(join(data, 'raft-node1')), ['LOCK', 'LOG'])
+  assert.deepEqual(await readdir(running.path), ['lost+found'])
+})
+
+test('--data is where the user stands, and neither empty nor a "~" that no shell has replaced', async () => {
+  const INIT_CWD = temporaryFolder('stands-')
+  const { text } = await program(['nodes', 'kill', '2', '--data', '.'], { INIT_CWD })
+  assert.match(text, /^raft-node2 was not started by npm start -- --data /)
+  assert.ok(text.includes(INIT_CWD), text)
+  for (const odd of ['--data=', '--data=~/x']) assert.equal((await program(['nodes', odd])).code, 2)
+})
+
 test('data are in the checkout, or in one place of the user, or where --data says', () => {
   const installed = places(undefined, null, { XDG_DATA_HOME: '/home/me/data' })
   assert.equal(installed.data, join('/home/me/data', 'votelab'))
@@ -263,11 +288,30 @@ test('data are in the checkout, or in one place of the user, or where --data say
 })
 
 test('a hint is a command that works where it is read', () => {
-  const root = '/cache/_npx/1/node_modules/votelab'
+  const root = '/project/node_modules/votelab'
   assert.equal(byNpm('nodes start raft-node2'), 'npm run nodes -- start raft-node2')
   assert.equal(byNpm('start'), 'npm start')
   assert.equal(byName(root, {})('start raft'), 'votelab start raft')
   assert.equal(byName(root, { npm_lifecycle_event: 'npx' })('nodes'), 'npx votelab nodes')
+})
+
+test('a hint names the data, and what npx has installed', {
+  skip: isWindows && 'Windows has other quotes',
+}, async () => {
+  const elsewhere = withData(byNpm, '/my data')
+  assert.equal(elsewhere('nodes kill 2'), "npm run nodes -- --data '/my data' kill 2")
+  const home = temporaryFolder('npx-')
+  const root = join(home, '_npx/1/node_modules/votelab')
+  await mkdir(root, { recursive: true })
+  for (const [noted, source] of [
+    [{ _npx: { packages: ['./a.tgz'] } }, './a.tgz'],
+    [{ dependencies: { votelab: 'git+file:///clone' } }, 'git+file:///clone'],
+    [{ dependencies: { votelab: 'file:../../a.tgz' } }, `file:${home}/a.tgz`],
+    [{ dependencies: { votelab: '^1.0.0' } }, 'votelab'],
+  ] as const) {
+    await writeFile(join(root, '../../package.json'), JSON.stringify(noted))
+    assert.equal(byName(root, { npm_lifecycle_event: 'npx' })('lab'), `npx ${source} lab`)
+  }
 })
 
 test('no two processes share a port, a name or a data directory', () => {

@@ -1,4 +1,4 @@
-import { mkdir } from 'node:fs/promises'
+import { access, constants, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../common/errors.ts'
 import type { Called } from './called.ts'
@@ -20,9 +20,14 @@ export async function start(
   { called, environment }: { readonly called: Called; readonly environment: NodeJS.ProcessEnv },
 ): Promise<number> {
   const host = await lookAhead(names, environment)
-  await mkdir(data, { recursive: true }).catch((error) => {
-    throw new Error(`${messageOf(error)}: choose another folder for the data with --data DIR.`)
-  })
+  try {
+    await mkdir(data, { recursive: true })
+    await access(data, constants.W_OK)
+  } catch (error) {
+    throw new Error(
+      `The data cannot be kept in ${data} (${messageOf(error)}): make it a folder of your own, or choose another one with --data DIR.`,
+    )
+  }
   console.log(`Data is in ${data}.`)
   const protection = readProtection(certificates)
   if (protection !== null) {

@@ -59,6 +59,7 @@ export async function supervise({
           FAULTS: 'true',
           CONTROL_URL: `http://127.0.0.1:${control.port}/`,
           CONTROL_SECRET: secret,
+          no_proxy: '127.0.0.1', // with NODE_USE_ENV_PROXY, a node would ask a proxy for that address
         }
   const nodes = members.map((member, index) => {
     const { name, main, env } = member

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { cp, readFile, writeFile } from 'node:fs/promises'
+import { cp, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
@@ -20,9 +20,13 @@ test('an ordinary user installs the package anywhere, and a newer one over it, a
   }
   const install = (file: string) =>
     user.run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', file)
+  await packed() // what one package leaves in the checkout must not hinder the next
   await install(await packed())
   const root = join(user.folder, 'node_modules/votelab')
   assert.match(await user.run('votelab', '--version'), /^\d+\.\d+\.\d+/)
+  assert.match(await user.run('music-queue', '--help'), /^Usage: music-queue /)
+  await mkdir(join(user.folder, 'theirs'), { mode: 0o555 })
+  await assert.rejects(user.run('votelab', '--data', 'theirs'), /1:\nThe data cannot be kept in /)
   await tryOut(user)
 
   const next = join(user.folder, 'next')

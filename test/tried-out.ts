@@ -32,7 +32,16 @@ export async function findAgain(user: OrdinaryUser): Promise<void> {
   assert.match(list, /stays\.png/)
   assert.doesNotMatch(list, /gone\.png/)
   assert.match(await user.run('votelab', 'nodes'), /raft-node5 {2}running/)
-  await user.run('votelab', 'reset')
+  await assert.rejects(user.run('votelab'), /1:\n.*\nThese clusters run already.*\n$/)
+  await user.run('votelab', 'nodes', 'kill', '4', 'raft-node5')
+  await chmod(join(user.folder, 'home/.local/share/votelab/raft-node5/current'), 0)
+  await assert.rejects(
+    user.run('votelab', 'nodes', 'start', '5', '4'),
+    ({ message }: Error) =>
+      /raft-node4 {2}(running|starting)/.test(message) &&
+      /raft-node5 has ended again/.test(message),
+  )
+  assert.match(await user.run('votelab', 'reset'), /are deleted\.\n$/)
   assert.deepEqual(await clusters.stop(), [0, null])
 }
 
