@@ -8,7 +8,7 @@ import { missingPackages, root, whyNotBuild } from './ready.mjs'
 
 const isForPackage = process.env.npm_package_resolved !== undefined
 const run = (command) => {
-  // What a script prints would end up in `FILE=$(npm pack)`.
+  // What a script prints would end up in `FILE=$(npm pack --silent)`.
   const { status } = spawnSync(command, { cwd: root, shell: true, stdio: ['ignore', 2, 2] })
   if (status !== 0) process.exit(1)
 }

@@ -18,12 +18,12 @@ test('an ordinary user installs the program from a Git address', {
   await findAgain(user)
 })
 
-test('npm pack in a fresh clone makes a file that npx runs', {
+test('npm pack in a fresh clone makes a file that npx runs, also the second time', {
   skip: needsLinux,
 }, async (context) => {
   const user = await OrdinaryUser.create(context)
   await user.run('git', 'clone', '--quiet', await repositoryOf(user), 'my clone')
-  await user.run('sh', '-c', 'cd "my clone" && mv "$(npm pack)" ../packed.tgz')
+  await user.run('sh', '-c', 'cd "my clone" && npm pack && mv "$(npm pack --silent)" ../packed.tgz')
   assert.match(
     await user.run('npx', '--yes', './packed.tgz', '--help'),
     /npx \.\/packed\.tgz start/,

@@ -20,7 +20,6 @@ test('an ordinary user installs the package anywhere, and a newer one over it, a
   }
   const install = (file: string) =>
     user.run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', file)
-  await packed() // what one package leaves in the checkout must not hinder the next
   await install(await packed())
   const root = join(user.folder, 'node_modules/votelab')
   assert.match(await user.run('votelab', '--version'), /^\d+\.\d+\.\d+/)
