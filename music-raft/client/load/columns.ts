@@ -11,71 +11,77 @@ export interface Columns {
   readonly heading: readonly string[]
   /** What the heading says about the durations. null: nothing. */
   readonly unit: Unit | null
+  /** A field that two columns claim. '' if there is none. */
+  readonly twice: string
 }
 
-/** What programs and people call the columns, without accents, capitals and units. If a list has several, the first counts. */
+/**
+ * What programs and people call the columns, without accents, capitals and units. If a list has several, the first counts.
+ * So the vague ones come last: `name` can be who wished for the song, `track` its number, and `time` when it was played.
+ */
 const NAMES: Readonly<Record<Field, readonly string[]>> = {
-  id: ['id', 'track id', 'song id', 'track uri', 'spotify uri', 'spotify id', 'spotify track id'],
-  title: [
-    ...['title', 'track title', 'song title', 'track name', 'song name', 'name', 'track', 'song'],
-    ...['titel', 'liedtitel', 'songtitel', 'lied', 'titre', 'nom', 'titulo', 'nombre', 'titolo'],
-  ],
-  artist: [
-    ...['artist', 'artists', 'track artist', 'artist name', 'artist names', 'performer', 'band'],
-    ...['interpret', 'kunstler', 'artiste', 'artistes', 'interprete', 'artista', 'artistas'],
-    'album artist',
-  ],
-  duration: [
-    ...[
-      'duration',
-      'track duration',
-      'song duration',
-      'time',
-      'total time',
-      'length',
-      'track length',
-    ],
-    ...[
-      'playtime',
-      'play time',
-      'running time',
-      'dauer',
-      'lange',
-      'zeit',
-      'spielzeit',
-      'spieldauer',
-    ],
-    ...['duree', 'temps', 'duracion', 'tiempo', 'durata', 'duracao', ''],
-  ],
+  id: listed('id, track id, song id, track uri, spotify uri, spotify id, spotify track id'),
+  title: listed(`title, track title, song title, track name, song name, trackname, songname, song,
+    titel, liedtitel, songtitel, tracktitel, lied, titre, chanson, titulo, cancion, titolo, brano,
+    name, nom, nombre, nome, naam, track`),
+  artist: listed(`artist, artists, track artist, artist name, artist names, performer, singer, band,
+    artist band, interpret, interpretin, interpret in, kunstler, kunstler in, artiste, artistes,
+    interprete, artista, artistas, artiest, album artist`),
+  duration: listed(`duration, track duration, song duration, length, track length, song length,
+    total time, track time, playtime, play time, running time, runtime, dauer, lange, laenge,
+    spielzeit, spieldauer, duree, duracion, durata, duracao, duur, time, zeit, temps, tiempo, tijd`),
+}
+
+function listed(names: string): readonly string[] {
+  return names.split(/,\s+/)
 }
 
 export const FIELDS = Object.keys(NAMES) as readonly Field[]
 
-const UNITS: readonly (readonly [Unit, RegExp])[] = [
-  ['milliseconds', /(?:^| )(?:ms|msecs?|millis|milliseconds?|millisekunden)$/],
-  ['seconds', /(?:^| )(?:s|secs?|seconds?|sekunden|sek)$/],
-  ['minutes', /(?:^| )(?:mins?|minutes?|minuten)$/],
+/** How the heading of durations can end. The first is a form such as `mm:ss`, which says nothing about plain numbers. */
+const UNITS: readonly (readonly [Unit | null, RegExp])[] = [
+  [null, /(?:^| in | )(?:hh? )?(?:mm?|min) (?:ss?|se[ck])$/],
+  ['milliseconds', /(?:^| in | )(?:ms|msecs?|millis|milliseconds?|millisekunden)$/],
+  ['seconds', /(?:^| in | )(?:s|secs?|seconds?|sekunden|sek)$/],
+  ['minutes', /(?:^| in | )(?:mins?|minutes?|minuten)$/],
 ]
 
-/** Reads a row as a heading. null: it is none. Throws the name of a column that is there twice. */
+/** Reads a row as a heading. null: it is none. */
 export function columnsOf(heading: readonly string[]): Columns | null {
   const names = heading.map(plainName)
-  const units = names.map((name) => UNITS.find(([, ending]) => ending.test(name)))
   const places: Partial<Record<Field, number>> = {}
+  let twice = ''
   for (const field of FIELDS) {
-    const known = names.map((name, at) => {
-      const [, ending = null] = (field === 'duration' && units[at]) || []
-      if (ending === null && name === '') return -1
-      return NAMES[field].indexOf(ending === null ? name : name.replace(ending, ''))
-    })
-    const best = Math.min(...known.filter((rank) => rank !== -1))
-    if (best !== Number.POSITIVE_INFINITY) places[field] = known.indexOf(best)
+    const ranks = names.map((name) => rankOf(name, field))
+    const best = ranks.reduce((least, rank) => Math.min(least, rank), UNKNOWN)
+    if (best === UNKNOWN) continue
+    const [first, last] = [ranks.indexOf(best), ranks.lastIndexOf(best)]
+    places[field] = first
+    // `Duration` beside `Duration (ms)` says the same twice, but `Min` beside `Sec` is only a part.
+    const isPart = best === NAMES[field].length
+    if (first !== last && (isPart || names[first] === names[last])) twice = field
   }
   const found = Object.keys(places).length
   const named = names.filter((name) => name !== '').length
   if (places.id === undefined && places.title === undefined) return null
   if (found < 2 && found < named) return null
-  return { places, heading, unit: units[places.duration ?? -1]?.[0] ?? null }
+  const [unit = null] = unitIn(names[places.duration ?? -1] ?? '')
+  return { places, heading, unit, twice }
+}
+
+const UNKNOWN = Number.POSITIVE_INFINITY
+
+/** The place of a name among those of the field. A unit alone comes after all names of durations. */
+function rankOf(name: string, field: Field): number {
+  const [, ending] = field === 'duration' ? unitIn(name) : []
+  const bare = ending === undefined ? name : name.replace(ending, '')
+  if (bare === '' && name !== '') return NAMES[field].length
+  const rank = NAMES[field].indexOf(bare)
+  return rank === -1 ? UNKNOWN : rank
+}
+
+function unitIn(name: string): (typeof UNITS)[number] | readonly [] {
+  return UNITS.find(([, ending]) => ending.test(name)) ?? []
 }
 
 /** `Artist Name(s)` becomes `artist name`, and `durationMs` becomes `duration ms`. */

@@ -17,13 +17,22 @@ export interface Durations {
 const LONG_SONG = 3 * 3600
 const HALF_A_DAY = 12 * 3600
 const DAY = 24 * 3600
+/** Hardly a song is shorter, so a smaller number may be minutes. */
+const SHORT_SONG = 20
+/** Whole hours and minutes. This is also what Excel makes of 3:45. */
+const TIME_OF_DAY = /^0?[1-9]\d*:\d\d:00$/
 
 /**
- * Finds out how a column of durations is meant. `unit` is what the heading or the user says, or null. Throws UsageError
- * if the numbers could be seconds as well as milliseconds.
+ * Finds out how a column of durations is meant. `said` is the unit that the user has named, and `headed` that of the
+ * heading. Throws UsageError if they can be read in two ways.
  */
-export function durationsLike(values: readonly string[], unit: Unit | null): Durations {
-  const isTimeOfDay = looksLikeTimesOfDay(values)
+export function durationsLike(
+  values: readonly string[],
+  said: Unit | null,
+  headed: Unit | null,
+): Durations {
+  const isTimeOfDay = said === null ? areTimesOfDay(values) : said === 'minutes'
+  const unit = said ?? headed
   if (unit !== null) return { unit, isNamed: true, isTimeOfDay }
   const numbers = values
     .filter((value) => /^\d+([.,]\d+)?$/.test(value))
@@ -36,42 +45,75 @@ export function durationsLike(values: readonly string[], unit: Unit | null): Dur
 function unitOf(ascending: readonly number[]): Unit {
   const [shortest = 0] = ascending
   const longest = ascending.at(-1) ?? 0
-  const median = ascending[Math.floor(ascending.length / 2)] ?? 0
+  const median = ascending[Math.floor((ascending.length - 1) / 2)] ?? 0
   if (median > HALF_A_DAY || (shortest >= 1000 && longest > DAY)) return 'milliseconds'
-  if (shortest < 1000 || longest <= LONG_SONG) return 'seconds'
+  if (shortest < 1000 ? median <= LONG_SONG : longest <= LONG_SONG) return 'seconds'
   throw new UsageError(
     `the durations, such as ${longest}, can be seconds as well as milliseconds. Say which: --durations seconds or --durations milliseconds`,
   )
 }
 
-/** Songs of whole hours and minutes, and none with seconds. */
-function looksLikeTimesOfDay(values: readonly string[]): boolean {
+/** Whether most songs would last whole hours and minutes. Throws UsageError if they can, as the sets of a DJ do. */
+function areTimesOfDay(values: readonly string[]): boolean {
   const times = values.filter((value) => value.includes(':'))
-  return (
-    times.every((time) => /^\d+:\d\d:00$/.test(time)) && times.some((time) => !/^0+:/.test(time))
+  const whole = times.filter((time) => TIME_OF_DAY.test(time))
+  if (whole.length === 0 || whole.length * 2 < times.length) return false
+  if (whole.some((time) => Number.parseInt(time, 10) * 3600 >= LONG_SONG)) return true
+  if (whole.length * 2 === times.length) return false
+  throw new UsageError(
+    `the durations, such as ${whole[0]?.slice(0, 40)}, can be hours, or minutes that a spreadsheet took for hours. Say --durations seconds to take them as they are, or --durations minutes`,
   )
+}
+
+/** Throws UsageError if the column seems to hold whole minutes, or the times at which the songs were played. */
+export function checkPlausible(values: readonly string[]): void {
+  const lengths = values.filter((value) => Number(value) !== 0)
+  if (lengths.length === 0) return
+  if (lengths.every((value) => /^\d\d?$/.test(value) && Number(value) < SHORT_SONG)) {
+    throw new UsageError(
+      `the durations, such as ${lengths[0]}, can be minutes as well as seconds. Say which: --durations minutes or --durations seconds`,
+    )
+  }
+  const clocks = lengths.map((value) => value.replace(/^\d:/, '0$&'))
+  const isOfDaytime = clocks.every((value) => /^(?:0[7-9]|1\d|2[0-3])(?::\d\d){1,2}$/.test(value))
+  const isInOrder = [clocks, clocks.toReversed()].map(String).includes(String(clocks.toSorted()))
+  if (clocks.length > 1 && isOfDaytime && isInOrder) {
+    throw new UsageError(
+      `the durations, such as ${lengths[0]}, look like times of day. If they are, call their column "played". If not, say --durations seconds`,
+    )
+  }
 }
 
 /** The seconds, rounded down. Throws InvalidRequest if the text is no duration, or could be two. */
 export function secondsIn(text: string, durations: Durations): number {
   if (/^\d+$/.test(text)) return ofNumber(text, Number(text), durations)
-  const value = text.normalize('NFKC').toLowerCase().replace(/\s+/g, '')
-  if (value === '') return 0
-  const clock = /^(?:(\d+):)?(\d+):([0-5]\d)(?:[.,]\d+)?$/.exec(value)
-  if (clock !== null) {
-    const [first, second, third] = clock.slice(1).map((digits) => Number(digits ?? 0))
-    const seconds = toSeconds(first, second, third)
-    return durations.isTimeOfDay ? Math.floor(seconds / 60) : seconds
-  }
-  const words = /^(?:(\d+)h)?(?:(\d+)m(?:in)?)?(?:(\d+)s(?:ec)?)?$/.exec(value)
-  if (words !== null) return toSeconds(...words.slice(1).map((digits) => Number(digits ?? 0)))
+  // Between digits, only a space before thousands goes: 3 45 is not 345.
+  const value = text
+    .normalize('NFKC')
+    .toLowerCase()
+    .replace(/(?<!\d)\s|\s(?!\d)|\s(?=\d{3}\b)/g, '')
+  if (/^[-–—]?$/.test(value)) return 0
+  const clock = /^(?:(\d+):)?(\d+)[:'’]([0-5]\d)(?:[.,]\d+)?(?:"|min)?$/.exec(value)
+  if (clock !== null) return ofClock(value, toSeconds(clock), durations)
+  const words = /^(?:pt)?(?=\d)(?:(\d+)h)?(?:(\d+)m(?:in)?)?(?:(\d+)s(?:ec)?)?$/.exec(value)
+  if (words !== null) return toSeconds(words)
+  if (/^\d+ms$/.test(value)) return Math.floor(Number.parseInt(value, 10) / 1000)
   if (/^\d{1,3}([.,]\d{3})+$/.test(value) && durations.unit === 'milliseconds') {
     return Math.floor(Number(value.replace(/[.,]/g, '')) / 1000)
+  }
+  if (/^[1-9][.,]\d{3}$/.test(value) && durations.unit === 'seconds') {
+    return refuse(text, 'can be a few seconds or thousands: write a whole number')
   }
   if (!/^\d+([.,]\d+)?(e\+?\d+)?$/.test(value)) {
     return refuse(text, 'is no duration, such as 225 (seconds) or 3:45')
   }
   return ofNumber(value, Number(value.replace(',', '.')), durations)
+}
+
+function ofClock(text: string, seconds: number, { isTimeOfDay, isNamed }: Durations): number {
+  if (isTimeOfDay && /:\d\d:00$/.test(text)) return Math.floor(seconds / 60)
+  const longest = TIME_OF_DAY.test(text) ? LONG_SONG : HALF_A_DAY
+  return isNamed || seconds < longest ? seconds : refuseHours(text, seconds)
 }
 
 function ofNumber(text: string, number: number, { unit, isNamed }: Durations): number {
@@ -81,21 +123,21 @@ function ofNumber(text: string, number: number, { unit, isNamed }: Durations): n
     return Math.floor(number / 1000)
   }
   if (!isNamed) {
-    if (number > HALF_A_DAY) {
-      refuse(
-        text,
-        `would be ${Math.floor(number / 3600)} hours. If that is right, say --durations seconds`,
-      )
-    }
-    // 3.45 can be minutes, 1.234 can be a thousand seconds, and Excel writes 0.15625 for 3:45.
-    if (number < 20 && !/^\d+([.,]0)?$/.test(text))
+    if (number > HALF_A_DAY) refuseHours(text, number)
+    // 3.45 can be minutes, and Excel writes 0.15625 for 3:45.
+    if (number < SHORT_SONG && !/^\d+([.,]0)?$/.test(text))
       refuse(text, 'can be minutes or seconds: write 3:45')
   }
   return Math.floor(number)
 }
 
-function toSeconds(hours = 0, minutes = 0, seconds = 0): number {
-  return (hours * 60 + minutes) * 60 + seconds
+function toSeconds([, hours = '0', minutes = '0', seconds = '0']: RegExpExecArray): number {
+  return (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)
+}
+
+function refuseHours(text: string, seconds: number): never {
+  const hours = Math.floor(seconds / 3600)
+  refuse(text, `would be ${hours} hours. If that is right, say --durations seconds`)
 }
 
 function refuse(text: string, why: string): never {

@@ -225,7 +225,7 @@ class Load {
   #name({ number, line }: Row, what: string): void {
     this.#named += 1
     if (this.#named <= MOST_NAMED) this.#bar.say(visible(`row ${number} (line ${line}) ${what}`))
-    if (this.#named === MOST_NAMED) this.#bar.say('More rows like these are only counted.')
+    if (this.#named === MOST_NAMED + 1) this.#bar.say('More rows like these are only counted.')
   }
 
   #done(row: Row): void {

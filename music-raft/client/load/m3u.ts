@@ -3,9 +3,11 @@ export interface M3uEntry {
   readonly line: number
   readonly artist: string
   readonly title: string
-  /** Seconds. '' if the list does not say it. */
+  /** As the list has it. '' if the list does not say it. */
   readonly duration: string
 }
+
+type Pieces = AsyncIterable<Buffer> | Iterable<Buffer>
 
 /** A longer line is cut. */
 const MAX_LINE = 8192
@@ -19,35 +21,49 @@ export function isM3u(path: string, sample: string): boolean {
  * The songs of a playlist, one a path. `#EXTINF:225,Artist - Title` stands before the path of its song. Without it, the
  * name of the file says what the song is.
  */
-export async function* m3uEntries(pieces: AsyncIterable<Buffer>): AsyncGenerator<M3uEntry> {
-  let info = ''
+export async function* m3uEntries(pieces: Pieces): AsyncGenerator<M3uEntry> {
+  let info: { text: string; line: number } | null = null
+  let artist = ''
   let line = 0
   for await (const text of linesOf(pieces)) {
     line += 1
-    if (/^#EXTINF:/i.test(text)) info = text
-    else if (text !== '' && !text.startsWith('#')) {
-      yield { line, ...songOf(info, text) }
-      info = ''
+    if (/^#EXTART:/i.test(text)) artist = text.slice('#EXTART:'.length).trim()
+    else if (/^#EXTINF:/i.test(text)) {
+      // The queue needs no path, so a song that lacks one counts too.
+      if (info !== null) yield { line: info.line, ...songOf(info.text, '', artist) }
+      info = { text, line }
+    } else if (text !== '' && !text.startsWith('#')) {
+      yield { line: info?.line ?? line, ...songOf(info?.text ?? '', text, artist) }
+      info = null
+      artist = ''
     }
   }
+  if (info !== null) yield { line: info.line, ...songOf(info.text, '', artist) }
 }
 
-function songOf(info: string, path: string): Omit<M3uEntry, 'line'> {
+function songOf(info: string, path: string, artist: string): Omit<M3uEntry, 'line'> {
   // The attributes between the duration and the comma may hold commas in quotes.
-  const [, duration = '', name = ''] =
-    /^#EXTINF:\s*(-?[\d.]*)(?:\s+[^\s,=]+="[^"]*")*[^,]*,(.*)$/i.exec(info) ?? []
-  const called = name.trim() === '' ? nameOfFile(path) : name.trim()
-  const [artist = '', ...title] = called.split(/ [-–—] /)
-  const seconds = duration.startsWith('-') ? '' : duration
-  if (title.length === 0) return { artist: '', title: called, duration: seconds }
-  return { artist: artist.trim(), title: title.join(' - ').trim(), duration: seconds }
+  const [, length = '', name = ''] =
+    /^#EXTINF:\s*([^\s,]*)(?:\s+[^\s,=]+="[^"]*")*[^,]*,?(.*)$/i.exec(info) ?? []
+  const duration = length.startsWith('-') ? '' : length
+  const parts = (path.includes('://') ? decoded(path.replace(/\?.*/, '')) : path).split(/[/\\]/)
+  const file = nameOfFile(parts.at(-1) ?? '')
+  const called = name.trim() || file
+  const [, first, rest = ''] = /^(.*?) [-–—] (.*)$/.exec(called) ?? []
+  if (first === undefined) return { artist, title: called, duration }
+  // iTunes writes `Title - Artist`. Its paths show that: they end with Artist/Album/01 Title.
+  const [, title = '', last = ''] = /^(.*) - (.*)$/.exec(called) ?? []
+  const isTitleFirst = parts.at(-3) === last || file.replace(/^\d\d /, '') === title
+  if (title !== '' && isTitleFirst && parts.at(-3) !== first)
+    return { artist: last, title, duration }
+  return { artist: first.trim(), title: rest.trim(), duration }
 }
 
-/** `C:\Music\07 - Me - Blue.mp3` is `Me - Blue`. */
-function nameOfFile(path: string): string {
-  const name = (path.split(/[/\\]/).at(-1) ?? '').replace(/\.\w{2,5}$/, '')
-  const plain = path.includes('://') ? decoded(name) : name
-  return plain.replace(/^\d{1,3}[ ._-]+(?=\S)/, '')
+/** `07 - Me - Blue.mp3` is `Me - Blue`. The number in `99 Balloons.mp3` stays. */
+function nameOfFile(name: string): string {
+  return name
+    .replace(/\.\w{2,5}$/, '')
+    .replace(/^(?:(?:\d-\d\d|0\d+)[ ._-]+|\d\d?(?:\. | - |_))(?=\S)/, '')
 }
 
 function decoded(name: string): string {
@@ -58,7 +74,7 @@ function decoded(name: string): string {
   }
 }
 
-async function* linesOf(pieces: AsyncIterable<Buffer>): AsyncGenerator<string> {
+async function* linesOf(pieces: Pieces): AsyncGenerator<string> {
   const decoder = new TextDecoder()
   let rest = ''
   for await (const piece of pieces) {

@@ -54,7 +54,7 @@ export class ProgressBar {
   /** Prints above the bar. */
   say(text: string): void {
     this.#terminal.err(`${this.#clear()}${text}\n`)
-    this.#next = 0
+    if (this.#terminal.errIsTerminal) this.#next = 0
   }
 
   end(progress: Progress): void {

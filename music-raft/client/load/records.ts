@@ -3,8 +3,9 @@ import { parse } from 'csv-parse/sync'
 
 /** One row of a list, as its separators and quotes divide it. */
 export interface CsvRecord {
-  /** null: a quotation mark is missing or in the wrong place. */
-  readonly fields: readonly string[] | null
+  readonly fields: readonly string[]
+  /** Why it has no fields. '' if it was read. */
+  readonly problem: string
   /** The line of the file on which the row ends, from 1. */
   readonly line: number
 }
@@ -13,6 +14,7 @@ export interface CsvRecord {
 const MAX_RECORD_BYTES = 64 * 1024
 const LINE_FEED = 10
 const CARRIAGE_RETURN = 13
+const LINE_END = /\r\n|\n|\r/
 
 /**
  * The rows of a list that comes in pieces of UTF-8. A row with a bad quotation mark costs only that row: reading goes on
@@ -31,23 +33,38 @@ export async function* recordsOf(
     let at = 0
     while (at < end) {
       const { records, bytes, error } = parsed(block.subarray(at, end), separator)
-      for (const record of records) yield { ...record, line: line + record.line }
-      line += linesIn(block.subarray(at, at + bytes))
+      for (const { fields, lines } of records) {
+        line += lines
+        yield { fields, problem: '', line }
+      }
       at += bytes
       if (error === '') break
       // The quotation mark that is missing may still come.
       if (error === 'CSV_QUOTE_NOT_CLOSED' && !isLast && end - at < MAX_RECORD_BYTES) break
-      at = endOfFirstLine(block, at, end)
+      const next = endOfFirstLine(block, at, end)
       line += 1
-      yield { fields: null, line }
+      yield { ...withoutQuoting(block.subarray(at, next), separator), line }
+      at = next
     }
-    rest = block.subarray(at)
+    // A line that is too long is refused in any case, so its middle is not kept.
+    rest = block.subarray(at, end + 2 * MAX_RECORD_BYTES)
   }
+}
+
+/** Reads a line that is no valid CSV. iTunes and people do not quote, so they write `"Blue" (Live)` as it is. */
+function withoutQuoting(line: Buffer, separator: string): Omit<CsvRecord, 'line'> {
+  if (line.length > MAX_RECORD_BYTES) return { fields: [], problem: 'it is too long' }
+  const fields = String(line)
+    .split(separator)
+    .map((field) => field.trim())
+  const isName = (field: string) => !field.startsWith('"') || /^"[^"]+" [^"]+$/.test(field)
+  if (fields.every(isName)) return { fields, problem: '' }
+  return { fields: [], problem: 'a quotation mark is missing or in the wrong place' }
 }
 
 /** The rows up to the first error, and the bytes that they take. */
 function parsed(block: Buffer, separator: string) {
-  const records: { fields: string[]; line: number }[] = []
+  const records: { fields: string[]; lines: number }[] = []
   let bytes = 0
   try {
     parse(block, {
@@ -57,11 +74,16 @@ function parsed(block: Buffer, separator: string) {
       relax_column_count: true,
       // A quotation mark inside a text is an inch mark.
       relax_quotes: true,
-      skip_empty_lines: true,
       trim: true,
       max_record_size: MAX_RECORD_BYTES,
       on_record: (fields: string[], context) => {
-        records.push({ fields, line: context.lines })
+        let lines = 1
+        if (fields.some((field) => LINE_END.test(field))) {
+          const texts = block.toString('utf8', bytes, context.bytes).trimEnd().split(LINE_END)
+          if (areRows(texts, fields, separator)) throw new CsvError('CSV_INVALID_CLOSING_QUOTE', '')
+          lines = texts.length
+        }
+        records.push({ fields, lines })
         bytes = context.bytes
         return null
       },
@@ -71,6 +93,14 @@ function parsed(block: Buffer, separator: string) {
     if (!(error instanceof CsvError)) throw error
     return { records, bytes, error: error.code }
   }
+}
+
+/** Whether the lines of one record are whole rows: a quotation mark was left open, and a later inch mark closed it. */
+function areRows(lines: readonly string[], fields: readonly string[], separator: string): boolean {
+  const isRow = (line = '') => line.split(separator).length === fields.length
+  // With two columns, a last field of several lines needs only one separator to look like that.
+  const isTelling = fields.length > 2 || LINE_END.test(fields[0] ?? '')
+  return fields.length > 1 && isTelling && isRow(lines[0]) && isRow(lines.at(-1))
 }
 
 async function* withEnd(pieces: AsyncIterable<Buffer> | Iterable<Buffer>) {
@@ -88,11 +118,4 @@ function endOfFirstLine(block: Buffer, from: number, end: number): number {
   const ends = [block.indexOf(LINE_FEED, from), block.indexOf(CARRIAGE_RETURN, from)]
   const first = Math.min(...ends.map((at) => (at === -1 ? end : at + 1)))
   return block[first - 1] === CARRIAGE_RETURN && block[first] === LINE_FEED ? first + 1 : first
-}
-
-function linesIn(block: Buffer): number {
-  const end = block.includes(LINE_FEED) ? LINE_FEED : CARRIAGE_RETURN
-  let lines = 0
-  for (let at = block.indexOf(end); at !== -1; at = block.indexOf(end, at + 1)) lines += 1
-  return lines
 }

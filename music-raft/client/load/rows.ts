@@ -8,9 +8,9 @@ import {
 } from '../../queue/validate.ts'
 import { UsageError } from '../terminal.ts'
 import { type Columns, columnsOf, FIELDS, type Field } from './columns.ts'
-import { type Durations, durationsLike, secondsIn, type Unit } from './duration.ts'
+import { checkPlausible, type Durations, durationsLike, secondsIn, type Unit } from './duration.ts'
 import { isM3u, m3uEntries } from './m3u.ts'
-import { recordsOf } from './records.ts'
+import { type CsvRecord, recordsOf } from './records.ts'
 import { type ListText, openText } from './text.ts'
 
 /** A row of the file: a track, or the reason why it is not one. */
@@ -49,16 +49,21 @@ const SEPARATORS: ReadonlyMap<string, string> = new Map([
   ['|', 'vertical bars'],
 ])
 /** A title and some remarks may stand above the heading. */
-const ROWS_ABOVE_HEADING = 20
+const ROWS_ABOVE_HEADING = 50
 /** Excel writes this as the first line, and reads it. */
 const SEPARATOR_LINE = /^"?sep=(.)"?(?:\r\n|\n|\r|$)/i
-const SUM = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|insgesamt|somme|suma|totale)\b[^a-z]*$/i
+/** A row that sums up a list has one of these words, and besides them only numbers and what they count. */
+const SUM =
+  /\b(?:(?:grand |sub)?total[es]?|sum(?:me|a)?|(?:ins)?gesamt\w*|somme|average|\d (?:songs|tracks|titel))\b/i
+const COUNTED = /\b(?:time|duration|length|playtime|songs?|tracks?|titel|lieder|dauer|min)\b/gi
 
 /** Opens a list of songs. Throws UsageError if it cannot be understood, and the errors of the file system. */
 export async function openList(path: string, options: ListOptions): Promise<SongList> {
   const text = await openText(path, options.encoding)
   try {
-    const list = isM3u(path, text.sample) ? playlist(text) : await table(text, options.unit)
+    const list = isM3u(path, text.sample)
+      ? await playlist(text, options.unit)
+      : await table(text, options.unit)
     const close = () => text.close()
     return { ...list, close }
   } catch (error) {
@@ -67,30 +72,42 @@ export async function openList(path: string, options: ListOptions): Promise<Song
   }
 }
 
-function playlist(text: ListText): Omit<SongList, 'close'> {
+async function playlist(text: ListText, unit: Unit | null): Promise<Omit<SongList, 'close'>> {
   if (/^#EXT-X-/m.test(text.sample)) {
     throw new UsageError('this playlist names the parts of a stream, and no songs')
   }
+  // They should be seconds, but some programs write milliseconds.
+  const lengths: string[] = []
+  for await (const { duration } of m3uEntries([Buffer.from(text.sample)])) lengths.push(duration)
+  const durations = durationsLike(lengths, unit, null)
   async function* rows(): AsyncGenerator<Row> {
     let number = 0
     for await (const { line, ...song } of m3uEntries(text.pieces)) {
       number += 1
-      yield { number, line, bytes: text.bytes, ...trackOf(song, IN_SECONDS) }
+      yield { number, line, bytes: text.bytes, ...trackOf(song, durations) }
     }
   }
-  return { understood: [`M3U playlist, ${text.encoding}`], rows: rows() }
+  return {
+    understood: [`M3U playlist, ${text.encoding}, durations in ${durations.unit}`],
+    rows: rows(),
+  }
 }
-
-const IN_SECONDS: Durations = { unit: 'seconds', isNamed: true, isTimeOfDay: false }
 
 async function table(text: ListText, unit: Unit | null): Promise<Omit<SongList, 'close'>> {
   const named = SEPARATOR_LINE.exec(text.sample)?.[1]
   const { separator, skipped, columns } = await headingOf(text, named)
   const { places, heading } = columns
-  const durations = durationsLike(
-    await durationsIn(text, separator, skipped, columns),
-    unit ?? columns.unit,
-  )
+  const sample = await sampleOf(text, separator, skipped)
+  const column = (field: Field) =>
+    sample.map((fields) => fields[places[field] ?? -1] ?? '').filter((value) => value !== '')
+  checkColumns(columns, column('title'))
+  const durations = durationsLike(column('duration'), unit, columns.unit)
+  // Programs write `id` and `duration` for this queue, and mean seconds, however few.
+  const isForQueue =
+    places.id !== undefined && /^duration$/i.test(heading[places.duration ?? -1] ?? '')
+  if (!durations.isNamed && !isForQueue) checkPlausible(column('duration'))
+  const widths = sample.map(({ length }) => length).sort((a, b) => a - b)
+  const usualWidth = Math.max(heading.length, widths[Math.floor((widths.length - 1) / 2)] ?? 0)
   const used = FIELDS.flatMap((field) => {
     const at = places[field]
     if (at === undefined) return []
@@ -105,11 +122,16 @@ async function table(text: ListText, unit: Unit | null): Promise<Omit<SongList, 
   async function* rows(): AsyncGenerator<Row> {
     let number = 0
     let above = skipped
-    for await (const { fields, line } of recordsOf(text.pieces, separator)) {
+    for await (const record of recordsOf(text.pieces, separator)) {
       if (above > 0) above -= 1
-      else if (fields === null || fields.some((field) => field !== '')) {
+      else if (record.problem !== '' || !isNothing(record.fields, heading)) {
         number += 1
-        yield { number, line, bytes: text.bytes, ...songOf(fields, columns, durations) }
+        yield {
+          number,
+          line: record.line,
+          bytes: text.bytes,
+          ...songOf(record, columns, durations, usualWidth),
+        }
       }
     }
   }
@@ -132,13 +154,13 @@ async function headingOf(text: ListText, named: string | undefined) {
     let skipped = 0
     for await (const { fields } of recordsOf([Buffer.from(text.sample)], separator)) {
       skipped += 1
-      first ||= (fields ?? []).join(separator)
-      const columns = fields === null ? null : columnsOf(fields)
-      if (columns !== null) {
-        if (best === null || found({ columns }) > found(best))
-          best = { separator, skipped, columns }
-        break
+      first ||= fields.join(separator)
+      const columns = columnsOf(fields)
+      if (columns !== null && (best === null || found({ columns }) > found(best))) {
+        best = { separator, skipped, columns }
       }
+      // A single word, such as `Title`, may stand above the real heading.
+      if (columns !== null && found({ columns }) > 1) break
       if (skipped > ROWS_ABOVE_HEADING) break
     }
   }
@@ -148,67 +170,91 @@ async function headingOf(text: ListText, named: string | undefined) {
       `no line of the file names its columns: ${begins}. Put a line like this above the songs: id,title,artist,duration`,
     )
   }
-  checkOnce(best.columns)
   return best
 }
 
-function checkOnce({ places, heading }: Columns): void {
-  for (const at of Object.values(places)) {
-    const name = heading[at]
-    if (heading.indexOf(name ?? '', at + 1) === -1) continue
-    throw new UsageError(`two columns are named ${JSON.stringify(name)}: name the one that counts`)
+function checkColumns({ places, heading, twice }: Columns, titles: readonly string[]): void {
+  if (twice !== '') {
+    throw new UsageError(`two columns are named "${twice}", or mean it. Keep one that says it all`)
+  }
+  const hasOthers = heading.filter((name) => name !== '').length > Object.keys(places).length
+  const isNumbering =
+    /^track/i.test(heading[places.title ?? -1] ?? '') &&
+    titles.length > 0 &&
+    titles.every((title) => /^\d{1,3}$/.test(title))
+  if (hasOthers && (places.title === undefined || isNumbering)) {
+    throw new UsageError(
+      `which column has the titles? Call it "title". The columns are ${JSON.stringify(short(heading.join(', ')))}`,
+    )
   }
 }
 
-/** The durations in the first part of the list. */
-async function durationsIn(
+/** The rows in the first part of the list. */
+async function sampleOf(
   { sample, isWhole }: ListText,
   separator: string,
   skipped: number,
-  { places }: Columns,
-): Promise<readonly string[]> {
-  const values: string[] = []
-  for await (const { fields } of recordsOf([Buffer.from(sample)], separator)) {
-    values.push(fields?.[places.duration ?? -1] ?? '')
-  }
+): Promise<readonly CsvRecord['fields'][]> {
+  const rows: CsvRecord['fields'][] = []
+  for await (const { fields } of recordsOf([Buffer.from(sample)], separator)) rows.push(fields)
   // The last row of the sample may be cut.
-  return values.slice(skipped, isWhole ? undefined : -1).filter((value) => value !== '')
+  return rows.slice(skipped, isWhole ? undefined : -1)
+}
+
+/** An empty row, a ruled line, the mark with which DOS ends a file, or the heading of a list that was appended. */
+function isNothing(fields: readonly string[], heading: readonly string[]): boolean {
+  return (
+    fields.every((field) => /^(?:[-=:+]{3,}|\p{Cc})?$/u.test(field)) ||
+    heading.every((name, at) => fields[at]?.trim() === name)
+  )
 }
 
 function songOf(
-  fields: readonly string[] | null,
+  { fields, problem }: CsvRecord,
   { places, heading }: Columns,
   durations: Durations,
+  usualWidth: number,
 ): Pick<Row, 'track' | 'problem'> {
-  if (fields === null) return refused('a quotation mark is missing or in the wrong place')
-  if (
-    fields.length > heading.length &&
-    fields.slice(heading.length).some((field) => field !== '')
-  ) {
+  if (problem !== '') return refused(problem)
+  const text = (field: Field) => (fields[places[field] ?? -1] ?? '').trim()
+  // A separator in a title pushes the other fields along. A duration in its place shows that this has not happened.
+  const mayBePushed = fields.length > usualWidth && text('duration') === ''
+  if (mayBePushed || fields.slice(heading.length).some((field) => field !== '')) {
     return refused(`it has ${fields.length} fields, and the heading has ${heading.length}`)
   }
-  const last = fields.at(-1) ?? ''
-  if (fields.length < heading.length && fields.length > 2 && /^\d+([:.,]\d+)*$/.test(last)) {
-    return refused(`it has only ${fields.length} of ${heading.length} fields`)
+  // One field alone is a remark. A number at the end of a short row may have slipped into another column.
+  const named = heading.findLastIndex((name) => name !== '') + 1
+  const last = fields.length - 1
+  if (fields.length < named) {
+    const hasSlipped =
+      last !== places.title &&
+      last !== places.duration &&
+      /^\d+([:.,]\d+)*$/.test(fields[last] ?? '')
+    if (last === 0 || hasSlipped) return refused(`it has only ${fields.length} of ${named} fields`)
   }
-  const text = (field: Field) => (fields[places[field] ?? -1] ?? '').trim()
   const song = { title: text('title'), artist: text('artist'), duration: text('duration') }
-  if (
-    song.title === '' &&
-    heading.length > 1 &&
-    fields.filter((each) => each !== '').length === 1
-  ) {
-    return refused('it has nothing but an id')
-  }
-  return trackOf(places.id === undefined ? song : { ...song, id: text('id') }, durations)
+  // With ="007", Excel keeps the zeros.
+  const id = text('id').replace(/^="(.*)"$/, '$1')
+  if (isSum(id, song)) return refused('it is a sum, and no song')
+  if (named > 1 && id.includes(' ') && fields.join('') === id)
+    return refused('it is a remark, and no song')
+  return trackOf(places.id === undefined ? song : { ...song, id }, durations)
+}
+
+function isSum(id: string, { title = '', artist = '' }: Texts): boolean {
+  // A row with an id of its own is a song, and so is one of the band Sum 41.
+  if (!SUM.test(id || title) && (id !== '' || !SUM.test(artist) || /\d/.test(artist))) return false
+  return !/\p{L}/u.test(`${id} ${title} ${artist}`.replace(SUM, '').replace(COUNTED, ''))
 }
 
 /** Without an id, it is made of artist and title, so that a song that is loaded twice is queued once. */
 function trackOf(texts: Texts, durations: Durations): Pick<Row, 'track' | 'problem'> {
   const { title = '', artist = '', duration = '' } = texts
   const id = texts.id ?? idOf(artist, title)
-  if (artist === '' && (title === '' ? SUM.test(id) : SUM.test(title))) {
-    return refused('it is a sum, and no song')
+  if ([id, title, artist].some((text) => text.includes('\ufffd'))) {
+    return refused(
+      'a character is damaged. If the list has another encoding, name it with --encoding',
+    )
   }
   if (texts.id === undefined && title === '') return refused('it has no title')
   try {

@@ -1,4 +1,4 @@
-import { isUtf8 } from 'node:buffer'
+import { isAscii, isUtf8 } from 'node:buffer'
 import { createReadStream } from 'node:fs'
 import { TextDecoder } from 'node:util'
 import { UsageError } from '../terminal.ts'
@@ -28,6 +28,8 @@ const NO_TEXT: readonly (readonly [string, string])[] = [
   ['%PDF', 'a PDF file. Export the list as CSV or M3U'],
   ['<', 'an XML or HTML file. Export the list as text, CSV or M3U'],
   ['[playlist]', 'a PLS playlist. Export the list as M3U'],
+  ['{\\rtf', 'an RTF document. Save the list as plain text'],
+  ['\xff\xfe\0\0', 'text in UTF-32. Save the list as "CSV UTF-8"'],
   ['{', 'a JSON file. Export the list as CSV or M3U'],
   ['ID3', 'a piece of music. Load a list of songs, as CSV or M3U'],
 ]
@@ -48,7 +50,9 @@ export async function openText(path: string, encoding: string | null): Promise<L
   }
   const sample = Buffer.concat(first)
   const name = encoding ?? encodingOf(sample)
-  const decoder = decoderOf(name)
+  let decoder = decoderOf(name)
+  // Plain English shows no encoding. Then the first piece with other letters does.
+  let isDecided = encoding !== null || name !== 'utf-8' || !isAscii(sample)
   const start = decoder.decode(sample, { stream: true })
   async function* pieces(): AsyncGenerator<Buffer> {
     yield Buffer.from(start)
@@ -56,6 +60,10 @@ export async function openText(path: string, encoding: string | null): Promise<L
       const { value, done } = await chunks.next()
       if (done === true) break
       bytes += value.length
+      if (!isDecided && !isAscii(value)) {
+        decoder = decoderOf(encodingOfLetters(value) ?? name)
+        isDecided = true
+      }
       yield Buffer.from(decoder.decode(value, { stream: true }))
     }
     yield Buffer.from(decoder.decode())
@@ -94,13 +102,20 @@ function encodingOf(bytes: Buffer): string {
   if (start.startsWith('\xff\xfe') || (bytes[1] === 0 && bytes[3] === 0)) return 'utf-16le'
   if (start.startsWith('\xfe\xff') || (bytes[0] === 0 && bytes[2] === 0)) return 'utf-16be'
   if (bytes.includes(0)) throw new UsageError('this is no text. Export the list as CSV or M3U')
+  const found = encodingOfLetters(bytes)
+  if (found !== null) return found
+  throw new UsageError(
+    'the text is not UTF-8. Save the list as "CSV UTF-8", or name its encoding: --encoding windows-1252 (Western Europe), windows-1250 (Central Europe), windows-1251 (Cyrillic) or macintosh',
+  )
+}
+
+/** null: the letters do not show it. */
+function encodingOfLetters(bytes: Buffer): string | null {
   if (isMostlyUtf8(bytes)) return 'utf-8'
   const western = read(bytes, 'windows-1252')
   if (isPlausible(western)) return 'windows-1252'
   if (NEVER_WESTERN.test(western) && isPlausible(read(bytes, 'macintosh'))) return 'macintosh'
-  throw new UsageError(
-    'the text is not UTF-8. Save the list as "CSV UTF-8", or name its encoding, for example --encoding macintosh or --encoding windows-1250',
-  )
+  return null
 }
 
 /** A few damaged characters cost their rows, and the rest is read. */
@@ -117,13 +132,14 @@ const NEVER_WESTERN = /[\u0080-\u009fŠšŽžŸƒˆ˜]/
 
 /** What words look like when they are read in the wrong encoding. */
 const GARBLED: readonly RegExp[] = [
-  /\p{L}[^\0-\x7f\p{Script=Latin}\s’”…®™©°ºª²»«´·]/u, // Zo‘, Ma³gorzata
-  /\p{L}(?:[”™]\p{L}|·(?!l))/u, // C™te
+  /\p{L}[^\0-\x7f\p{Script=Latin}\s’“”…®™©°ºª²»«´·]/u, // Zo‘, Ma³gorzata
+  /\p{L}(?:[“”™]\p{L}|·(?!l))/u, // C™te
   /[¢£¤¥¦§¨©¬®¯±³µ¶¸¹¼½¾€†‡•™]\p{L}/u, // €rzte
-  /(?<!\b(?:[cdjlmnst]|qu))’(?!(?:s|t|d|m|n|re|ll|ve)\b)\p{Ll}/iu, // Garc’a, but not l’amour
+  /(?<!\b(?:[cdjlmnost]|qu))’(?!(?:s|t|d|m|n|re|ll|ve|am|em|all)\b)\p{Ll}/iu, // Garc’a, but not l’amour
   /\p{Ll}[À-ÞŒ]|\p{L}[À-ÞŒ]\p{Ll}/u, // CafÇ
   /[À-ÿ]{3}/, // Ãðóïïà
   /[àåæèêïñòøù][áéíóú]|[áéíóú][àåæèêïñòøù]/, // Dvoøák
+  /È\p{Ll}{3}|[èê][aeijkouw]|[ìò]\p{Ll}|(?:[ij]ê|[aeiy]æ)(?!\p{L})/u, // Koèka, mìsto, siê
   /[ÐðÞþÝý]|õ(?!e)/, // Gülþen, Erdõ
 ]
 

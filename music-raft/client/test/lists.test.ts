@@ -240,3 +240,94 @@ test('a long list is read in pieces, wherever they end', async () => {
   for (const [n, song] of all.entries())
     assert.equal(song, `Me - Tïtle "${n}": Tïtle "${n}" / Me / ${n % 300}`)
 })
+
+const HEADING = 'title,artist,duration\n'
+const BLUE = 'Me - Blue: Blue / Me / 225'
+const BAD_QUOTE = 'a quotation mark is missing or in the wrong place'
+
+understands([
+  ['numbers of tracks', 'Track,Song,Artist,Length\n1,Blue,Me,3:45\n', BLUE],
+  ['the names of guests', 'Name,Song,Artist,Length\nAnn,Blue,Me,3:45\n', BLUE],
+  ['times of playing', 'Time,Title,Artist,Length\n14:05,Blue,Me,3:45\n', BLUE],
+  ['a form in the heading', 'Title,Artist,Length (min:sec)\nBlue,Me,3:45\n', BLUE],
+  ['a unit in words', 'Titel,Künstler:in,Dauer in Sekunden\nBlue,Me,225\n', BLUE],
+  ['the word Title above it', `Title\nParty\n${HEADING}Blue,Me,225\n`, BLUE],
+  ['another one appended', `${HEADING}Blue,Me,225\n\ufeff${HEADING}Blue,Me,225\n`, BLUE, BLUE],
+  ['a ruled line', '|Title|Artist|Time|\n|---|---|---|\n|Blue|Me|225|\n', BLUE],
+  ['empty headings at the end', 'title,artist,duration,,\nBlue,Me,225\n', BLUE],
+  ['typed times', `${HEADING}Blue,Me,3'45"\nBlue,Me,PT3M45S\nBlue,Me,3:45 min\n`, BLUE, BLUE, BLUE],
+  [
+    'real hours among those of Excel',
+    `${HEADING}Blue,Me,03:45:00\nSet,,01:02:03\n`,
+    BLUE,
+    'Set: Set /  / 3723',
+  ],
+  ['ids and little else', `id,${HEADING}a1,,,\n2,Total,,5\n`, 'a1:  /  / 0', '2: Total /  / 5'],
+  ['a quoted word', 'Name\tTime\r"Blue" (Live)\t225\r', '"Blue" (Live): "Blue" (Live) /  / 225'],
+  [
+    'an open quote before an inch mark',
+    `${HEADING}\n"Red,Me,1\nBlue,Me,225\n12",,100\n`,
+    `line 3: ${BAD_QUOTE}`,
+    BLUE,
+    '12": 12" /  / 100',
+  ],
+  [
+    'a bad row after a row of two lines',
+    'id,title\r\na,"x\r\ny"\r\nb,"z\r\n',
+    'a: x\r\ny /  / 0',
+    `line 4: ${BAD_QUOTE}`,
+  ],
+  [
+    'an endless line',
+    `${HEADING}${'x'.repeat(400_000)}\nBlue,Me,225\n`,
+    'line 2: it is too long',
+    BLUE,
+  ],
+  ['M3U milliseconds', '#EXTINF:61000,Jingle\na.mp3\n', 'Jingle: Jingle /  / 61'],
+  ['M3U entries of iTunes', '#EXTINF:225,Blue - Me\r/Music/Me/First/01 Blue.m4a\r', BLUE],
+  [
+    'M3U entries without paths',
+    '#EXTINF:3:45,Me - Blue\n#EXTINF:225,Blue\n#EXTART:Me\n',
+    BLUE,
+    BLUE,
+  ],
+  ['a number in a name', '#EXTM3U\n99 Balloons.mp3\n', '99 Balloons: 99 Balloons /  / 0'],
+])
+
+test('sums, remarks and doubtful durations are named, and become no songs', async () => {
+  for (const row of [
+    'Total time,,3:45',
+    'Total,2 songs,408',
+    'Gesamtdauer,,408',
+    '2 tracks,,408',
+    'Exported by a player',
+    'Red,3:45',
+    'Red, too,,',
+    'Red,Me,3 45',
+    'Red,Me,04:10:00',
+  ]) {
+    const rows = await read(`${HEADING}Blue,Me,3:45\nBlue,Me,3:45\n${row}\n`)
+    assert.match(rows[2] ?? '', /^line 4: /, row)
+  }
+  assert.match(String(await read('Title,Seconds\nSet,"3,723"\n')), /^line 2: .*thousands/)
+})
+
+test('a list that can be read in two ways is refused, with what decides it', async () => {
+  for (const [content, message] of [
+    [`${HEADING}One,Me,1:00:00\nTwo,Me,1:30:00\n`, /can be hours/],
+    [`${HEADING}Blue,Me,4\nRed,Me,3\n`, /--durations minutes/],
+    [`${HEADING}a,Me,500\nb,Me,30000\nc,Me,41000\n`, /--durations milliseconds/],
+    ['Time,Title\n14:05,Blue\n14:09,Red\n', /times of day/],
+    ['Title,Min,Sec\nBlue,3,45\n', /two columns/],
+    ['Track,Piece,Artist\n1,Blue,Me\n', /Call it "title"/],
+    ['ID,Piece,Artist\n1,Blue,Me\n', /Call it "title"/],
+    [latin1('title\nKo\xe8ka\n'), /windows-1250/],
+  ] as const) {
+    await assert.rejects(read(content), message)
+  }
+})
+
+test('Windows-1252 is recognized when its first letter comes late', async () => {
+  const rows = await read(latin1(`${HEADING}${'Blue,Me,225\n'.repeat(6000)}Été,,100\n`))
+  assert.equal(rows.at(-1), 'Été: Été /  / 100')
+})

@@ -146,6 +146,7 @@ test('thousands of bad rows take no more than a screen', async () => {
   assert.equal(stdout, '3000 rows: 0 added, 0 already queued, 3000 refused\n')
   assert.match(stderr, /^More rows like these are only counted\.$/m)
   assert(stderr.match(/^row /gm)?.length === 20, stderr)
+  assert(stderr.split('\n').length < 30, stderr)
 })
 
 test('a list that cannot be understood is refused, with exit 2', async () => {
