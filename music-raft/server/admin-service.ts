@@ -12,6 +12,7 @@ import type { MembershipChange, Refusal } from '../raft/ready.ts'
 import type { ClusterMember } from '../replication/member.ts'
 import { Refused } from '../replication/requests.ts'
 import { TRANSFER_ENDED } from './events.ts'
+import { RollCall } from './roll-call.ts'
 import type { NodeStatus } from './status.ts'
 
 const adminService = loadService<AdminServiceDefinition>('admin.proto', 'admin.AdminService')
@@ -33,6 +34,8 @@ export interface AdminParts {
  * AdminService. Only the leader can change the cluster. The other nodes refuse and name the leader in x-leader.
  */
 export function adminServed(parts: AdminParts): Served {
+  const rollCall = new RollCall(parts.member)
+  parts.member.observe(rollCall)
   const changing = async <T>(call: CallContext, work: () => Promise<T>): Promise<T> => {
     try {
       checkToken(parts.token, call)
@@ -46,6 +49,7 @@ export function adminServed(parts: AdminParts): Served {
   const membership = (call: CallContext, change: () => MembershipChange) =>
     changing(call, async () => {
       const asked = change()
+      await rollCall.before(asked)
       const { index } = await parts.member.request((requestId) => {
         return { kind: 'changeMembership', requestId, change: asked }
       })

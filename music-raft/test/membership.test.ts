@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises'
 import { after, before, describe, test } from 'node:test'
 import { eventually } from '../../test/child.ts'
 import { Client } from './client.ts'
-import { type Node, RaftCluster } from './cluster.ts'
+import { type Node, PATIENT, RaftCluster } from './cluster.ts'
 
 interface Members {
   readonly members: { readonly id: number; readonly voter: boolean }[]
@@ -108,4 +108,17 @@ describe('members come and go', { timeout: 180_000 }, () => {
     await cluster.agree()
     assert.deepEqual(await victim.ids(), expected)
   })
+})
+
+test('a healthy node is not removed in the moment after another one has died', {
+  timeout: 120_000,
+}, async () => {
+  await using cluster = await RaftCluster.start({ size: 3, env: PATIENT })
+  const leader = await cluster.leader()
+  const [dead, healthy] = cluster.followers(leader)
+  assert(dead !== undefined && healthy !== undefined)
+  await dead.child.end('SIGKILL')
+  await assert.rejects(leader.call('admin', 'RemoveServer', { id: healthy.id }), /too few/)
+  await leader.call('admin', 'RemoveServer', { id: dead.id })
+  assert.equal((await leader.add('after')).code, 'APPLIED')
 })
