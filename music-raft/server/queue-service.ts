@@ -30,7 +30,7 @@ export interface QueueServiceParts {
   readonly router: Pick<Router, 'anywhere'>
   readonly member: Pick<ClusterMember<unknown>, 'read'>
   readonly replica: { readonly machine: QueueMachine }
-  readonly applied: Pick<AppliedTimes, 'before'>
+  readonly applied: Pick<AppliedTimes, 'before' | 'newest'>
   describe(trailer: Metadata): void
 }
 
@@ -147,7 +147,7 @@ function submit(
     const identity = who && { ...who, maxSessions: parts.limits.maxSessions }
     const data = encodeCommand({ identity, operation: asked })
     const triedAgo = checkTriedAgo(call.metadata.get('x-first-tried-ms')[0])
-    const triedFrom = triedAgo === 0 ? 0 : parts.applied.before(triedAgo) + 1
+    const triedFrom = triedAgo === 0 ? 0 : forgettableFrom(parts, triedAgo)
     return { command: asked.kind, data, identified: identity !== null, triedFrom }
   })
   const brief = call.metadata.get('x-answer')[0] === 'brief'
@@ -155,6 +155,19 @@ function submit(
     { method, command, data, brief, identified, triedFrom },
     call.deadline - Date.now(),
   )
+}
+
+/**
+ * The index from which a repeated request counts as tried. The queue may have forgotten it `maxSessions` entries later. A
+ * queue that has room for more clients has forgotten nobody, however old the request is, and each entry adds one at most.
+ */
+function forgettableFrom(
+  { applied, limits, replica }: QueueServiceParts,
+  triedAgo: number,
+): number {
+  const { sessionCount } = replica.machine
+  const remembered = sessionCount < limits.maxSessions ? applied.newest - sessionCount : 0
+  return Math.max(applied.before(triedAgo), remembered) + 1
 }
 
 /** Runs a check. Throws CodedError INVALID_ARGUMENT, which names the wrong field. */

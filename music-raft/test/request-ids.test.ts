@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
 import { after, before, describe, test } from 'node:test'
 import { status } from '@grpc/grpc-js'
 import type { QueueResponse__Output } from '../../protos/types/queue/QueueResponse.ts'
@@ -100,4 +101,17 @@ describe('request ids', { timeout: 300_000 }, () => {
       assert((await follower.ids('GetQueue', { 'x-consistency': word })).includes('seen'))
     }
   })
+})
+
+test('a late repetition is applied while nobody is forgotten, and never a second time', {
+  timeout: 120_000,
+}, async () => {
+  await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '5' } })
+  const node = await small.leader()
+  const newClient = () => ({ 'x-client-id': randomUUID(), 'x-request-id': '1' })
+  for (let i = 0; i < 10; i += 1) await node.add(`without a client ${i}`)
+  const sent = { ...newClient(), 'x-first-tried-ms': '600000' }
+  assert.equal((await node.add('late', { sent })).code, 'APPLIED')
+  for (let i = 0; i < 5; i += 1) await node.add(`other ${i}`, { sent: newClient() })
+  await assert.rejects(node.add('late', { sent }), /its answer is forgotten/)
 })
