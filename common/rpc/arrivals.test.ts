@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { type ClientHttp2Session, connect } from 'node:http2'
 import { type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { gzipSync } from 'node:zlib'
 import * as grpc from '@grpc/grpc-js'
 import { eventually } from '../../test/child.ts'
 import { freePort } from '../../test/ports.ts'
@@ -17,7 +19,11 @@ const method = (path: string, requestStream: boolean) => ({
   responseSerialize: same,
   responseDeserialize: same,
 })
-const definition = { Take: method('/test/Take', false), TakeAll: method('/test/TakeAll', true) }
+const definition = {
+  Echo: method('/test/Echo', false),
+  Take: method('/test/Take', false),
+  TakeAll: method('/test/TakeAll', true),
+}
 const LARGE = 3 * 1024 * 1024
 
 /** A server that answers with the length of what it got, and a connection to it. */
@@ -25,6 +31,8 @@ async function start(t: TestContext, limits: Partial<ArrivalLimits>) {
   const server = new grpc.Server()
   const lengthOf = (bytes: number) => Buffer.from(String(bytes))
   server.addService(definition, {
+    Echo: ({ request }: { request: Buffer }, answer: grpc.sendUnaryData<Buffer>) =>
+      answer(null, request),
     Take: ({ request }: { request: Buffer }, answer: grpc.sendUnaryData<Buffer>) =>
       answer(null, lengthOf(request.length)),
     TakeAll: (
@@ -123,4 +131,55 @@ test('large messages that fall silent give their places to others', async (t) =>
   await sleep(100)
   assert.equal(await take(LARGE), LARGE)
   assert(calls.some(({ code }) => code === 'REQUEST_TIMEOUT'))
+})
+
+/** Sends a whole message. It neither ends the request nor reads the answer. */
+function whole(session: ClientHttp2Session, path: string, message: Buffer, encoding = 'identity') {
+  const headers = { 'content-type': 'application/grpc', 'grpc-encoding': encoding }
+  const stream = session.request({ ':method': 'POST', ':path': path, ...headers })
+  stream.on('error', () => undefined)
+  const head = Buffer.of(encoding === 'identity' ? 0 : 1, 0, 0, 0, 0)
+  head.writeUInt32BE(message.length, 1)
+  stream.write(Buffer.concat([head, message]))
+  return stream
+}
+
+const SOON = { timeout: 30_000 }
+
+test(
+  'a whole message whose request never ends gives its place to others, also a compressed one',
+  SOON,
+  async (t) => {
+    const { session } = await start(t, { large: 1, silentMs: 200 })
+    const message = Buffer.alloc(200_000)
+    for (const [encoding, bytes] of Object.entries({
+      identity: message,
+      gzip: gzipSync(message),
+    })) {
+      const streams = [1, 2].map(() => whole(session, definition.Take.path, bytes, encoding))
+      const [headers] = await Promise.race(streams.map((stream) => once(stream, 'response')))
+      assert.equal(headers['x-error-code'], 'REQUEST_TIMEOUT')
+    }
+  },
+)
+
+test('compressed calls all arrive, however many come at once', SOON, async (t) => {
+  const { session } = await start(t, {})
+  const answers = Array.from({ length: 30 }, async () => {
+    const stream = whole(session, definition.Take.path, gzipSync('abc'), 'gzip').end()
+    return String((await once(stream, 'data'))[0].subarray(5))
+  })
+  assert.deepEqual(new Set(await Promise.all(answers)), new Set(['3']))
+})
+
+test('a call whose answer is not read ends, and gives its place to others', SOON, async (t) => {
+  const { session, take } = await start(t, { large: 1, unreadMs: 200 })
+  await once(whole(session, definition.Echo.path, Buffer.alloc(500_000)).end(), 'response')
+  assert.equal(await take(200_000), 200_000)
+})
+
+test('the chunks of an upload wait for no place', SOON, async (t) => {
+  const { session } = await start(t, { large: 0 })
+  const stream = whole(session, definition.TakeAll.path, Buffer.alloc(65_536)).end()
+  assert.equal(String((await once(stream, 'data'))[0].subarray(5)), '65536')
 })

@@ -13,6 +13,8 @@ export interface ArrivalLimits {
   readonly arriveMs: number
   /** While others wait, a large message may not be silent for longer than this. */
   readonly silentMs: number
+  /** A call ends if its answer is ready, and its connection reads nothing for this long. */
+  readonly unreadMs: number
 }
 
 const LIMITS: ArrivalLimits = {
@@ -21,12 +23,23 @@ const LIMITS: ArrivalLimits = {
   bytes: 96 * 1024 * 1024,
   arriveMs: 60_000,
   silentMs: 3000,
+  unreadMs: 10_000,
 }
 
 const SMALL_BYTES = 32 * 1024
+/** The chunks of an upload are smaller than this. If each of them waited for a place, the upload would take minutes. */
+const SMALL_STREAMED_BYTES = 320 * 1024
+/** A connection that reads less than this only answers pings. */
+const LEAST_READ_BYTES = 1024
 /** What a request takes in memory besides its message. */
 const REQUEST_BYTES = 16 * 1024
 const SWEEPS = 10
+
+type Method = Pick<grpc.MethodDefinition<unknown, unknown>, 'requestStream' | 'responseStream'>
+
+/** Libraries add these services, so they are not among the definitions. */
+const REFLECTION_METHOD: Method = { requestStream: true, responseStream: true }
+const HEALTH_METHOD: Method = { requestStream: false, responseStream: true }
 
 /**
  * Bounds what clients have begun to send. grpc-js collects each message until it is whole, for as long as that takes. So a
@@ -38,6 +51,8 @@ export class Arrivals {
   readonly #unfinished = new Set<Arrival>()
   readonly #large = new Set<Arrival>()
   readonly #waiting = new Set<Arrival>()
+  /** Calls that have arrived, until their one answer is read. */
+  readonly #answering = new Set<Arrival>()
   #bytes = 0
   #sweeping: NodeJS.Timeout | null = null
 
@@ -45,25 +60,38 @@ export class Arrivals {
     this.#limits = { ...LIMITS, ...limits }
   }
 
-  /** `isCall`: the request is one message. It stays in memory until it is answered. */
-  watch(stream: ServerHttp2Stream, isCall: boolean): void {
+  /** A request of one message is finished when the client ends it, and stays in memory until it is answered. */
+  watch(stream: ServerHttp2Stream, method: Method, isCompressed: boolean): void {
+    const { requestStream, responseStream } = method
     const arrival = new Arrival(stream)
-    if (isCall) this.#begin(arrival)
+    const small = requestStream ? SMALL_STREAMED_BYTES : SMALL_BYTES
+    if (!requestStream) {
+      this.#begin(arrival)
+      // A few compressed bytes can be a large message.
+      if (isCompressed) this.#enter(arrival)
+    }
     // grpc-js has got the data before, and pauses the stream when the message is whole.
     stream.on('data', (data: Buffer) => {
-      if (stream.isPaused()) {
+      const isWhole = stream.isPaused()
+      if (isWhole && requestStream) {
         this.#end(arrival)
-        if (!isCall) this.#leave(arrival)
+        this.#leave(arrival)
         return
       }
       if (!this.#unfinished.has(arrival)) this.#begin(arrival)
       arrival.bytes += data.length
       arrival.heardAt = performance.now()
       this.#bytes += data.length
-      if (arrival.bytes > SMALL_BYTES && !this.#large.has(arrival)) this.#enter(arrival)
+      if (!isWhole && arrival.bytes > small && !this.#large.has(arrival)) this.#enter(arrival)
       this.#bound()
     })
-    stream.once('close', () => {
+    stream.on('end', () => {
+      this.#end(arrival)
+      if (responseStream || arrival.bytes <= small) this.#leave(arrival)
+      if (!responseStream && !stream.destroyed) this.#answering.add(arrival)
+    })
+    stream.on('close', () => {
+      this.#answering.delete(arrival)
       this.#end(arrival)
       this.#leave(arrival)
     })
@@ -86,6 +114,7 @@ export class Arrivals {
   #enter(arrival: Arrival): void {
     if (this.#hasPlace(arrival)) {
       this.#large.add(arrival)
+      arrival.heardAt = performance.now()
       return
     }
     arrival.stream.pause()
@@ -128,9 +157,24 @@ export class Arrivals {
       const isSilent = isInTheWay && now - arrival.heardAt > silentMs
       if (isSilent || now - arrival.since > arriveMs) this.#refuse(arrival, 'REQUEST_TIMEOUT')
     }
-    if (this.#unfinished.size > 0 || this.#sweeping === null) return
+    for (const arrival of this.#answering) this.#endIfUnread(arrival, now)
+    if (this.#unfinished.size + this.#answering.size > 0 || this.#sweeping === null) return
     clearInterval(this.#sweeping)
     this.#sweeping = null
+  }
+
+  /** An answer that nobody reads would keep its memory and its place for ever. */
+  #endIfUnread(arrival: Arrival, now: number): void {
+    const { stream } = arrival
+    if (stream.destroyed) return
+    const read = stream.session?.socket?.bytesWritten ?? 0
+    if (stream.writableLength === 0 || read - arrival.readBytes >= LEAST_READ_BYTES) {
+      arrival.readBytes = read
+      arrival.heardAt = now
+    } else if (now - arrival.heardAt > this.#limits.unreadMs) {
+      stream.close(constants.NGHTTP2_CANCEL)
+      stream.destroy()
+    }
   }
 
   #refuse(arrival: Arrival, code: ErrorCode): void {
@@ -156,6 +200,8 @@ class Arrival {
   bytes = 0
   since = 0
   heardAt = 0
+  /** What its connection had read when it was last heard. */
+  readBytes = 0
 
   constructor(stream: ServerHttp2Stream) {
     this.stream = stream
@@ -163,27 +209,25 @@ class Arrival {
   }
 }
 
-/** All servers of this process share the bounds. */
-const arrivals = new Arrivals()
-
 /**
  * Bounds what arrives at a gRPC server. Call it when the server listens. It uses a private field of grpc-js, because there
- * is no public way to the HTTP/2 streams.
+ * is no public way to the HTTP/2 streams. Each server has bounds of its own, so that clients cannot hold up the messages
+ * between nodes.
  */
 export function boundArrivals(
   server: grpc.Server,
   definitions: readonly grpc.ServiceDefinition[],
-  bound: Arrivals = arrivals,
+  bound: Arrivals = new Arrivals(),
 ): void {
-  const streamed = new Set(
-    definitions.flatMap((methods) =>
-      Object.values(methods).flatMap(({ path, requestStream }) => (requestStream ? [path] : [])),
-    ),
-  )
+  const all = definitions.flatMap((definition) => Object.values(definition))
+  const methods = new Map(all.map((method) => [method.path, method]))
   const listening = server['http2Servers'] as ReadonlyMap<Http2Server, unknown>
   for (const http2 of listening.keys()) {
     http2.on('stream', (stream, headers) => {
-      if (!stream.destroyed) bound.watch(stream, !streamed.has(String(headers[':path'])))
+      if (stream.destroyed) return
+      const { ':path': path = '', 'grpc-encoding': encoding = 'identity' } = headers
+      const added = path.startsWith('/grpc.reflection.') ? REFLECTION_METHOD : HEALTH_METHOD
+      bound.watch(stream, methods.get(path) ?? added, encoding !== 'identity')
     })
   }
 }

@@ -1,26 +1,14 @@
-import { CodedError } from '../../common/errors.ts'
+import { type AnswerBounds, LargeAnswers } from '../../common/rpc/large-answers.ts'
 import { MAX_MESSAGE_BYTES } from '../../common/rpc.ts'
 import type { CallContext, Served } from '../../common/rpc-server.ts'
 import type { QueueMachine } from '../queue/queue.ts'
 
 const MIB = 1024 * 1024
 
-/** Limits for lists that clients have asked for and not read yet. The bytes are estimated. */
-export interface ListBounds {
-  /** Lists that are made in one turn of the event loop. A list of 4 MiB takes about 20 ms. */
-  readonly makingBytes: number
-  /** Lists that one connection has not read. So a slow client waits only for itself. */
-  readonly connectionBytes: number
-  readonly totalBytes: number
-  readonly waiting: number
-  /** A call that has waited for this long is refused. */
-  readonly waitMs: number
-}
-
-const LIST_BOUNDS: ListBounds = {
+const LIST_BOUNDS: AnswerBounds = {
   makingBytes: 16 * MIB,
   connectionBytes: 32 * MIB,
-  totalBytes: 256 * MIB,
+  totalBytes: 96 * MIB,
   waiting: 1024,
   waitMs: 5000,
 }
@@ -35,7 +23,7 @@ export function withBoundedLists(
   served: Served,
   replica: { readonly machine: QueueMachine },
 ): Served {
-  const lists = new Lists(LIST_BOUNDS)
+  const lists = new LargeAnswers(LIST_BOUNDS)
   const bounded = (name: string, size: () => number): Handler => {
     const handler = served.handlers[name]
     if (handler === undefined) throw new Error(`method ${name} has no handler`)
@@ -43,7 +31,7 @@ export function withBoundedLists(
       const { limit } = request as { limit: number }
       const tracks = limit > 0 ? Math.min(limit, size()) : size()
       const bytes = Math.min(tracks * MOST_TRACK_BYTES, MAX_MESSAGE_BYTES)
-      return lists.list(call as CallContext, bytes, () => handler(request, call))
+      return lists.answer(call as CallContext, bytes, () => handler(request, call))
     }
   }
   const handlers = {
@@ -51,121 +39,4 @@ export function withBoundedLists(
     GetHistory: bounded('GetHistory', () => replica.machine.historySize),
   }
   return { ...served, handlers: { ...served.handlers, ...handlers } }
-}
-
-interface Asked {
-  readonly peer: string
-  readonly bytes: number
-  isHeld: boolean
-  isOver: boolean
-  /** Ends its waiting, with an error or without. null: it does not wait. */
-  endWait: ((error?: CodedError) => void) | null
-}
-
-/**
- * Limits the memory and the time that lists take. Without these limits, a client that asks for lists and does not read
- * them could fill the memory of this process, and many lists at once would delay its heartbeats.
- */
-export class Lists {
-  readonly #bounds: ListBounds
-  readonly #untaken = new Map<string, number>()
-  #total = 0
-  #making = 0
-  #waiting: Asked[] = []
-
-  constructor(bounds: ListBounds) {
-    this.#bounds = bounds
-  }
-
-  /** Bytes of lists that are being made or were not read yet. */
-  get untakenBytes(): number {
-    return this.#total
-  }
-
-  /** Rejects with CodedError OVERLOADED, or CALLER_GONE, or like `make`. */
-  async list<T>(
-    call: Pick<CallContext, 'peer' | 'onEnd'>,
-    bytes: number,
-    make: () => Promise<T>,
-  ): Promise<T> {
-    const { peer } = call
-    const asked: Asked = { peer, bytes, isHeld: false, isOver: false, endWait: null }
-    call.onEnd(() => {
-      asked.isOver = true
-      this.#stopsWaiting(asked)
-      asked.endWait?.(new CodedError('CALLER_GONE'))
-      if (!asked.isHeld) return
-      this.#take(peer, -bytes)
-      this.#next()
-    })
-    if (this.#fits(asked)) this.#hold(asked)
-    else await this.#turn(asked)
-    try {
-      if (asked.isOver) throw new CodedError('CALLER_GONE')
-      return await make()
-    } finally {
-      // The reply is encoded in this turn.
-      setImmediate(() => {
-        this.#making -= bytes
-        this.#next()
-      })
-    }
-  }
-
-  #fits({ peer, bytes }: Asked): boolean {
-    const { makingBytes, connectionBytes, totalBytes } = this.#bounds
-    const within = (held: number, most: number) => held === 0 || held + bytes <= most
-    return (
-      within(this.#making, makingBytes) &&
-      within(this.#untaken.get(peer) ?? 0, connectionBytes) &&
-      within(this.#total, totalBytes)
-    )
-  }
-
-  #hold(asked: Asked): void {
-    asked.isHeld = true
-    this.#making += asked.bytes
-    this.#take(asked.peer, asked.bytes)
-  }
-
-  #turn(asked: Asked): Promise<void> {
-    const { waiting, waitMs } = this.#bounds
-    return new Promise((resolve, reject) => {
-      if (this.#waiting.length >= waiting) {
-        reject(new CodedError('OVERLOADED'))
-        return
-      }
-      const late = setTimeout(() => {
-        this.#stopsWaiting(asked)
-        reject(new CodedError('OVERLOADED'))
-      }, waitMs)
-      asked.endWait = (error) => {
-        clearTimeout(late)
-        if (error === undefined) resolve()
-        else reject(error)
-      }
-      this.#waiting.push(asked)
-    })
-  }
-
-  #stopsWaiting(asked: Asked): void {
-    this.#waiting = this.#waiting.filter((each) => each !== asked)
-  }
-
-  /** Begins every waiting call that fits now. So no client waits for another one that reads slowly. */
-  #next(): void {
-    for (const asked of this.#waiting) {
-      if (!this.#fits(asked)) continue
-      this.#stopsWaiting(asked)
-      this.#hold(asked)
-      asked.endWait?.()
-    }
-  }
-
-  #take(peer: string, bytes: number): void {
-    this.#total += bytes
-    const held = (this.#untaken.get(peer) ?? 0) + bytes
-    if (held === 0) this.#untaken.delete(peer)
-    else this.#untaken.set(peer, held)
-  }
 }

@@ -1,7 +1,8 @@
 import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js'
 import { drained } from '../../common/drained.ts'
 import { CodedError } from '../../common/errors.ts'
-import { MAX_MESSAGE_BYTES } from '../../common/rpc.ts'
+import { type AnswerBounds, LargeAnswers } from '../../common/rpc/large-answers.ts'
+import { CALLER, MAX_MESSAGE_BYTES } from '../../common/rpc.ts'
 import { type Handlers, type Served, serve } from '../../common/rpc-server.ts'
 import { StorageFailure } from '../../common/storage-errors.ts'
 import type { CopyArgs__Output } from '../../protos/types/CopyArgs.ts'
@@ -109,8 +110,28 @@ function plainCalls(parts: ServiceParts) {
   } satisfies Unary
 }
 
+/** `Download` holds a whole picture in memory until its client has read it. */
+const DOWNLOAD_BOUNDS: AnswerBounds = {
+  makingBytes: 4 * MAX_MESSAGE_BYTES,
+  connectionBytes: 8 * MAX_MESSAGE_BYTES,
+  totalBytes: 16 * MAX_MESSAGE_BYTES,
+  waiting: 4096,
+  waitMs: 30_000,
+}
+
+async function download(parts: ServiceParts, filename: string) {
+  const chunks: Buffer[] = []
+  for await (const { picture, data } of bytesOf(parts, filename)) {
+    // The limit is for the whole message, which is a little longer than the picture.
+    if (picture.size > MAX_MESSAGE_BYTES - 64) throw new CodedError('MESSAGE_TOO_LARGE')
+    chunks.push(data)
+  }
+  return { found: chunks.length > 0, data: Buffer.concat(chunks) }
+}
+
 function reads(parts: ServiceParts) {
   const { node, coordinators, driver, blobs, forcedWrites } = parts
+  const downloads = new LargeAnswers(DOWNLOAD_BOUNDS)
   const list = new PictureList()
   driver.read(({ state }) => list.prepare(state)).catch(() => undefined) // the process ends
   return {
@@ -119,14 +140,15 @@ function reads(parts: ServiceParts) {
       if (picture === undefined) return { found: false, node, likes: 0 }
       return { found: true, node, likes: picture.likes, sha256: hashOf(picture) }
     },
-    Download: async ({ filename }) => {
-      const chunks: Buffer[] = []
-      for await (const { picture, data } of bytesOf(parts, filename)) {
-        // The limit is for the whole message, which is a little longer than the picture.
-        if (picture.size > MAX_MESSAGE_BYTES - 64) throw new CodedError('MESSAGE_TOO_LARGE')
-        chunks.push(data)
-      }
-      return { found: chunks.length > 0, data: Buffer.concat(chunks) }
+    Download: async ({ filename }, call) => {
+      let isOver = false
+      call.onEnd(() => {
+        isOver = true
+      })
+      const bytes = Math.min((await find(driver, filename))?.size ?? 0, MAX_MESSAGE_BYTES)
+      // The end of a call is told only once. After it, nothing would give these bytes back.
+      if (isOver) throw new CodedError('CALLER_GONE')
+      return downloads.answer(call, bytes, () => download(parts, filename))
     },
     List: ({ after, limit }) =>
       driver.read(({ state }) => list.page(state, { after, limit, node })),
@@ -247,11 +269,20 @@ function messagesOf(call: StageCall) {
   }
 }
 
+/** A streamed download holds about this much while its client does not read. */
+const STREAM_BYTES = 256 * 1024
+
 function downloadStream(parts: ServiceParts) {
+  const streams = new LargeAnswers(DOWNLOAD_BOUNDS)
   return async (
     { filename, transactionId: id }: DownloadRequest__Output,
     replies: ServerWritableStream<DownloadRequest__Output, DownloadChunk>,
   ) => {
+    // A coordinator limits its downloads itself, and must not wait for those of other clients.
+    if (!parts.coordinators.includes(String(replies.metadata.get(CALLER)[0]))) {
+      const onEnd = (action: () => void) => replies.once('cancelled', action)
+      await streams.answer({ peer: replies.getPeer(), onEnd }, STREAM_BYTES, async () => undefined)
+    }
     let begun = false
     for await (const { picture, data } of bytesOf(parts, filename, id)) {
       if (replies.cancelled) return

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
+import { connect } from 'node:http2'
 import { test } from 'node:test'
 import { eventually } from '../../test/child.ts'
 import { PictureCluster } from './cluster.ts'
@@ -95,5 +96,33 @@ test('others are answered while many pictures are on their way', async () => {
     assert.equal(body['unreachable'], undefined, `a participant did not answer during the ${kind}`)
     assert.ok(done < all.length / 2, `the answer waited for ${done} ${kind}`)
     await Promise.all(all)
+  }
+})
+
+test('a participant begins only some of the downloads that a gRPC client does not read', async (t) => {
+  await using cluster = await PictureCluster.start({ participants: 1, env: { LOG_LEVEL: 'warn' } })
+  assert.equal((await cluster.upload('a', Buffer.alloc(MIB))).status, 200)
+  for (const [method, most] of Object.entries({ Download: 32, DownloadStream: 128 })) {
+    const session = connect(`http://127.0.0.1:${cluster.participantPorts[0]}`)
+    session.on('error', () => undefined)
+    t.after(() => session.destroy())
+    const headers = { ':method': 'POST', 'content-type': 'application/grpc' }
+    let begun = 0
+    const calls = Array.from(
+      { length: most + 10 },
+      () =>
+        session
+          .request({ ...headers, ':path': `/PictureService/${method}` })
+          .on('error', () => undefined)
+          .on('response', () => {
+            begun += 1
+          })
+          .end(Buffer.from('\0\0\0\0\x03\n\x01a')), // the name of the picture, framed
+    )
+    await eventually('the first have begun', () => begun >= most)
+    assert.equal((await cluster.get('/download/a')).status, 200)
+    assert.equal(begun, most, method)
+    for (const call of calls) call.resume()
+    await eventually('the others follow when those are read', () => begun === calls.length)
   }
 })

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { CodedError } from '../../common/errors.ts'
-import { type ListBounds, Lists } from './lists.ts'
+import { CodedError } from '../errors.ts'
+import { type AnswerBounds, LargeAnswers } from './large-answers.ts'
 
-const BOUNDS: ListBounds = {
+const BOUNDS: AnswerBounds = {
   makingBytes: 100,
   connectionBytes: 20,
   totalBytes: 30,
@@ -36,11 +36,11 @@ const refused = (code: string) => (error: unknown) =>
 
 describe('lists that nobody reads', () => {
   test('a connection holds so much and waits for itself; others do not wait for it', async () => {
-    const lists = new Lists(BOUNDS)
+    const lists = new LargeAnswers(BOUNDS)
     const slow = [new Call('slow'), new Call('slow'), new Call('slow')] as const
-    for (const call of slow.slice(0, 2)) assert.equal(await lists.list(call, 10, make), 'a list')
-    const third = lists.list(slow[2], 10, make)
-    assert.equal(await lists.list(new Call('other'), 10, make), 'a list')
+    for (const call of slow.slice(0, 2)) assert.equal(await lists.answer(call, 10, make), 'a list')
+    const third = lists.answer(slow[2], 10, make)
+    assert.equal(await lists.answer(new Call('other'), 10, make), 'a list')
     assert.equal(lists.untakenBytes, 30)
     slow[0].end()
     assert.equal(await third, 'a list')
@@ -48,9 +48,9 @@ describe('lists that nobody reads', () => {
   })
 
   test('whoever waits too long is refused in words, and takes nothing with it', async () => {
-    const lists = new Lists({ ...BOUNDS, waitMs: 20 })
+    const lists = new LargeAnswers({ ...BOUNDS, waitMs: 20 })
     const calls = Array.from({ length: 3 }, () => new Call('slow'))
-    const ends = await Promise.allSettled(calls.map((call) => lists.list(call, 10, make)))
+    const ends = await Promise.allSettled(calls.map((call) => lists.answer(call, 10, make)))
     assert.deepEqual(
       ends.map(({ status }) => status),
       ['fulfilled', 'fulfilled', 'rejected'],
@@ -58,13 +58,13 @@ describe('lists that nobody reads', () => {
     assert(refused('OVERLOADED')((ends[2] as PromiseRejectedResult).reason))
     for (const call of calls) call.end()
     assert.equal(lists.untakenBytes, 0)
-    assert.equal(await lists.list(new Call('slow'), 20, make), 'a list')
+    assert.equal(await lists.answer(new Call('slow'), 20, make), 'a list')
   })
 
   test('more than may wait are refused at once', async () => {
-    const lists = new Lists(BOUNDS)
+    const lists = new LargeAnswers(BOUNDS)
     const calls = Array.from({ length: 6 }, () => new Call('slow'))
-    const asked = calls.map((call) => lists.list(call, 10, make))
+    const asked = calls.map((call) => lists.answer(call, 10, make))
     const settled = Promise.allSettled(asked)
     await assert.rejects(asked[5] ?? Promise.resolve(), refused('OVERLOADED'))
     calls[0]?.end()
@@ -75,10 +75,10 @@ describe('lists that nobody reads', () => {
   })
 
   test('one that gave up while it waited leaves its place to the next', async () => {
-    const lists = new Lists(BOUNDS)
+    const lists = new LargeAnswers(BOUNDS)
     const calls = Array.from({ length: 4 }, () => new Call('slow'))
     const made: number[] = []
-    const asked = calls.map((call, i) => lists.list(call, 10, async () => made.push(i)))
+    const asked = calls.map((call, i) => lists.answer(call, 10, async () => made.push(i)))
     const settled = Promise.allSettled(asked)
     calls[2]?.end()
     calls[0]?.end()
@@ -90,10 +90,10 @@ describe('lists that nobody reads', () => {
   })
 
   test('what is asked for at once is made over several turns', async () => {
-    const lists = new Lists({ ...BOUNDS, makingBytes: 10, totalBytes: 1000 })
+    const lists = new LargeAnswers({ ...BOUNDS, makingBytes: 10, totalBytes: 1000 })
     let made = 0
     const asked = Array.from({ length: 3 }, (_, i) =>
-      lists.list(new Call(`${i}`), 10, async () => {
+      lists.answer(new Call(`${i}`), 10, async () => {
         made += 1
       }),
     )
@@ -108,12 +108,12 @@ describe('lists that nobody reads', () => {
   })
 
   test('a list larger than any bound is made when it is alone; one that fails holds nothing', async () => {
-    const lists = new Lists(BOUNDS)
+    const lists = new LargeAnswers(BOUNDS)
     const call = new Call('big')
-    assert.equal(await lists.list(call, 5000, make), 'a list')
+    assert.equal(await lists.answer(call, 5000, make), 'a list')
     call.end()
     const failing = new Call('big')
-    const failure = lists.list(failing, 5000, () => Promise.reject(new Error('no leader')))
+    const failure = lists.answer(failing, 5000, () => Promise.reject(new Error('no leader')))
     await assert.rejects(failure, /no leader/)
     failing.end()
     assert.equal(lists.untakenBytes, 0)
