@@ -61,8 +61,7 @@ export class Places {
   async hold<T>(request: Request, work: (place: Place) => Promise<T>): Promise<T> {
     const { deadlineMs, stopping } = this.#options
     if (stopping?.aborted === true) throw new CodedError('STOPPING')
-    await this.#turn(request)
-    const place = this.#take(request)
+    const place = await this.#turn(request)
     const lose = () => place.lose(new CodedError('REQUEST_TIMEOUT'))
     const late = deadlineMs === undefined ? null : setTimeout(lose, deadlineMs)
     try {
@@ -73,7 +72,7 @@ export class Places {
     }
   }
 
-  async #turn(request: Request): Promise<void> {
+  async #turn(request: Request): Promise<Taken> {
     const { most, patienceMs = 0 } = this.#options
     const until = performance.now() + patienceMs
     this.#waiting.push(request)
@@ -83,6 +82,7 @@ export class Places {
         if (performance.now() >= until) throw new CodedError('OVERLOADED')
         await sleep(LOOK_MS)
       }
+      return this.#take(request)
     } finally {
       this.#waiting.splice(this.#waiting.indexOf(request), 1)
     }

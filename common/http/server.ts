@@ -39,13 +39,36 @@ export async function startHttpServer(
   { host, port, log, maxConnections, requestTimeout }: HttpServerOptions,
   listener: RequestListener,
 ): Promise<{ readonly port: number; close(graceMs: number): Promise<void> }> {
-  const server = createHttpServer({ ...LIMITS, requestTimeout }, log, listener)
+  const server = createHttpServer({ ...LIMITS, requestTimeout }, log, oneByOne(listener))
   const close = closer(server)
   server.maxConnections = maxConnections
   server.setTimeout(SILENT_SOCKET_MS)
   await listen(server, host, port)
   const address = server.address()
   return { port: typeof address === 'object' && address !== null ? address.port : 0, close }
+}
+
+/** A connection ends if more of its requests than this wait for an earlier answer. */
+const MOST_PIPELINED = 128
+
+/**
+ * A client may send requests without waiting for the answers. Each begins only when the one before it is answered: Node.js
+ * does not tell a waiting answer that its client has gone, so it would keep its place and its memory for ever.
+ */
+function oneByOne(listener: RequestListener): RequestListener {
+  const waiting = new WeakMap<object, number>()
+  return (request, response) => {
+    if (response.socket !== null) return listener(request, response)
+    const { socket } = request
+    const count = (waiting.get(socket) ?? 0) + 1
+    waiting.set(socket, count)
+    if (count > MOST_PIPELINED) socket.destroy()
+    response.once('socket', () => {
+      waiting.set(socket, (waiting.get(socket) ?? 1) - 1)
+      // Node.js is still handing the connection over.
+      process.nextTick(listener, request, response)
+    })
+  }
 }
 
 function createHttpServer(options: ServerOptions, log: Logger, listener: RequestListener): Server {
@@ -69,11 +92,14 @@ const NEXT_REQUEST_MS = 200
 export function closer(server: Server): (graceMs: number) => Promise<void> {
   const open = new Set<ServerResponse>()
   let closing = false
-  server.prependListener('request', (_request, response) => {
-    if (closing) response.setHeader('connection', 'close')
-    open.add(response)
-    response.once('close', () => open.delete(response))
-  })
+  server.prependListener(
+    'request',
+    oneByOne((_request, response) => {
+      if (closing) response.setHeader('connection', 'close')
+      open.add(response)
+      response.once('close', () => open.delete(response))
+    }),
+  )
   return async (graceMs) => {
     closing = true
     for (const response of open) {

@@ -83,7 +83,7 @@ async function respond(
     checkSameOrigin(request.headers)
     const query = new URLSearchParams(request.url?.split('?')[1])
     refuseNearMisses(query.keys(), 'from')
-    await parts.commands.run(id, command, query.get('from') ?? '')
+    await parts.commands.run(id, command, query.getAll('from').join(','))
     send(request, response, { status: 200, body: { status: 'done' } })
     return
   }

@@ -55,7 +55,8 @@ test('a backup goes on when the participant that sends it dies, and ends alone w
   const names = Array.from({ length: 12 }, (_, at) => `${at}.png`)
   for (const name of names) await cluster.upload(name, LARGE)
   const client = await RawHttp.open(cluster.url)
-  client.write('GET /backup HTTP/1.1\r\nhost: localhost\r\n\r\n')
+  // The requests that wait behind the first one must not keep the places for backups.
+  client.write('GET /backup HTTP/1.1\r\nhost: localhost\r\n\r\n'.repeat(10))
   await new Promise((resolve) => client.socket.once('data', resolve))
   client.close()
 
@@ -90,4 +91,11 @@ test('one participant alone is not believed to have all pictures, but can be ask
     /grpc-node1 and grpc-node2 may have more pictures/,
   )
   assert.equal(unpacked(await backupOf(cluster, '?node=grpc-node3'), 'new.png').toString(), 'bytes')
+
+  await rm(join(cluster.folder, 'grpc-node2'), { recursive: true })
+  cluster.participant('grpc-node2').start()
+  await eventually('two that have lost their disks are not believed either', async () => {
+    const { body } = await cluster.get('/backup')
+    return String(body['error']).includes('grpc-node1 may have more pictures')
+  })
 })

@@ -284,10 +284,11 @@ test('wrong query parameters are refused: given twice, unknown participants, num
 
 test('a change whose parameter for one node is mistyped, or has no place there, changes no node', async () => {
   const body = multipart([{ disposition: 'name="file"; filename="kept.png"', bytes: 'other' }])
-  const inForm = multipart([
-    { disposition: 'name="file"; filename="kept.png"', bytes: 'other' },
-    { disposition: 'name="node"', bytes: 'grpc-node2' },
-  ])
+  const inForm = (field: string) =>
+    multipart([
+      { disposition: 'name="file"; filename="kept.png"', bytes: 'other' },
+      { disposition: `name="${field}"`, bytes: 'grpc-node2' },
+    ])
   const upload = (query: string, sent = body) =>
     rawRequest(
       cluster.url,
@@ -303,7 +304,8 @@ test('a change whose parameter for one node is mistyped, or has no place there, 
     await ask('POST', '/nodes/grpc-node1/cut?form=http-node1'),
     await upload('?Node=grpc-node2'),
     await upload('?node=grpc-node2&nodee=grpc-node3'),
-    await upload('', inForm),
+    await upload('', inForm('node')),
+    await upload('', inForm('Node')),
   ]
   for (const [index, answer] of answers.entries()) {
     assert.deepEqual([answer?.status, answer?.json['code']], [400, 'INVALID_ARGUMENT'], `${index}`)

@@ -30,7 +30,7 @@ export function sendBackup({ participants, log }: HttpParts) {
     const names = node === null ? participants.names : [node]
     const gone = new AbortController()
     response.once('close', () => gone.abort())
-    await settled(participants, names)
+    const holders = await settled(participants, names)
     if (gone.signal.aborted) return
     response.attachment('pictures.tar.gz')
     if (request.method === 'HEAD') {
@@ -38,20 +38,31 @@ export function sendBackup({ participants, log }: HttpParts) {
       return
     }
     const tar = pack()
-    const filling = fill(tar, participants, names, gone.signal).catch((error: unknown) => {
-      if (gone.signal.aborted) return
-      log.error(`GET /backup broke off: ${messageOf(error)}`)
-      tar.destroy(error as Error)
-    })
+    const filling = fill(tar, participants, { names, holders }, gone.signal).catch(
+      (error: unknown) => {
+        if (gone.signal.aborted) return
+        log.error(`GET /backup broke off: ${messageOf(error)}`)
+        tar.destroy(error as Error)
+      },
+    )
     // If this fails, the client has gone, or it sees that the file is not complete.
     await pipeline(tar, createGzip(GZIP), response).catch(() => undefined)
     await filling
   }
 }
 
-/** The disk of a participant may have been replaced by an empty one. So a single one is not believed. */
-function checkEnough(names: readonly string[], unreachable: readonly string[]): void {
-  if (unreachable.length === 0 || names.length - unreachable.length >= 2) return
+/** The participants of a backup. */
+interface Asked {
+  readonly names: readonly string[]
+  /** Those that have pictures, and do not know of any that they lack. */
+  readonly holders: readonly string[]
+}
+
+/** The disk of a participant may have been replaced by an empty one. So a single one is not believed, nor are empty ones. */
+function checkEnough({ names, holders }: Asked, unreachable: readonly string[]): void {
+  if (unreachable.length === 0) return
+  const answering = names.filter((name) => !unreachable.includes(name))
+  if (answering.length >= 2 && answering.some((name) => holders.includes(name))) return
   throw new CodedError(
     'UNREACHABLE',
     `${unreachable.join(' and ')} may have more pictures; /backup?node=NODE saves what one node has`,
@@ -60,37 +71,42 @@ function checkEnough(names: readonly string[], unreachable: readonly string[]): 
 
 /**
  * Waits until the participants know the decisions of all transactions that they are in doubt about now. The client of a
- * commit may have its answer already.
+ * commit may have its answer already. Returns the `holders`.
  */
 async function settled(participants: HttpParts['participants'], names: readonly string[]) {
-  const { answers, unreachable } = await participants.askAll(knowsAll, names)
-  checkEnough(names, unreachable)
-  if (answers.some(([, knows]) => !knows)) throw new CodedError('PICTURE_LOCKED')
+  const { answers, unreachable } = await participants.askAll(statusWhenSettled, names)
+  if (answers.some(([, status]) => status === null)) throw new CodedError('PICTURE_LOCKED')
+  const holders = answers
+    .filter(([, status]) => status !== null && status.pictures > 0 && !status.lacksPictures)
+    .map(([name]) => name)
+  checkEnough({ names, holders }, unreachable)
+  return holders
 }
 
-async function knowsAll(client: PictureClient): Promise<boolean> {
-  const inDoubt = async () => {
-    const status = await client.unary('Status', {}, { deadlineMs: CALL_MS })
-    return status.inDoubt.map(({ transactionId }) => transactionId)
+/** null: a transaction stays in doubt. */
+async function statusWhenSettled(client: PictureClient) {
+  const ask = () => client.unary('Status', {}, { deadlineMs: CALL_MS })
+  const end = Date.now() + SETTLE_MS
+  let status = await ask()
+  const before = new Set(status.inDoubt.map(({ transactionId }) => transactionId))
+  while (status.inDoubt.some(({ transactionId }) => before.has(transactionId))) {
+    if (Date.now() > end) return null
+    await sleep(100)
+    status = await ask()
   }
-  const before = new Set(await inDoubt())
-  for (const end = Date.now() + SETTLE_MS; before.size > 0; await sleep(100)) {
-    if (!(await inDoubt()).some((id) => before.has(id))) return true
-    if (Date.now() > end) return false
-  }
-  return true
+  return status
 }
 
 async function fill(
   tar: Pack,
   participants: HttpParts['participants'],
-  names: readonly string[],
+  asked: Asked,
   signal: AbortSignal,
 ): Promise<void> {
   let after = ''
   do {
-    const page = await nextPictures(participants, { after, limit: 1000 }, names)
-    checkEnough(names, page.unreachable)
+    const page = await nextPictures(participants, { after, limit: 1000 }, asked.names)
+    checkEnough(asked, page.unreachable)
     for (const [name, { nodes }] of page.pictures) {
       await add(tar, name, readPicture(participants.sources(nodes), name, signal), signal)
     }

@@ -36,7 +36,6 @@ export function runTransaction(
   added: (outcome: Outcome) => Readonly<Record<string, unknown>>,
 ) {
   return async (request: Request, response: Response) => {
-    refuseNearMisses(Object.keys(request.query), 'node')
     refuseNode(request.query)
     const filename = pictureName(request.params['file'])
     const fingerprint = `${kind} ${filename}`
@@ -49,6 +48,7 @@ export function runTransaction(
 
 /** Refuses a request that names a node but would change all of them. */
 function refuseNode(given: object): void {
+  refuseNearMisses(Object.keys(given), 'node')
   if (!Object.hasOwn(given, 'node')) return
   throw new CodedError(
     'INVALID_ARGUMENT',
