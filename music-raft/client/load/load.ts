@@ -236,6 +236,7 @@ class Load {
   }
 
   #progress() {
-    return { ...this.#result, bytes: this.#bytes }
+    const { rows, refused } = this.#result
+    return { rows, refused, bytes: this.#bytes }
   }
 }

@@ -1,4 +1,4 @@
-import { CsvError } from 'csv-parse'
+import { CsvError, type Options } from 'csv-parse'
 import { parse } from 'csv-parse/sync'
 
 /** One row of a list, as its separators and quotes divide it. */
@@ -16,6 +16,16 @@ const LINE_FEED = 10
 const CARRIAGE_RETURN = 13
 const LINE_END = /\r\n|\n|\r/
 
+const OPTIONS = {
+  // Some files mix the line ends. Without this, the parser would take only the one of the first line.
+  record_delimiter: ['\r\n', '\n', '\r'],
+  relax_column_count: true,
+  // A quotation mark inside a text is an inch mark.
+  relax_quotes: true,
+  trim: true,
+  max_record_size: MAX_RECORD_BYTES,
+} satisfies Options
+
 /**
  * The rows of a list that comes in pieces of UTF-8. A row with a bad quotation mark costs only that row: reading goes on
  * at the next line.
@@ -32,7 +42,8 @@ export async function* recordsOf(
     const end = isLast ? block.length : endOfLastLine(block)
     let at = 0
     while (at < end) {
-      const { records, bytes, error } = parsed(block.subarray(at, end), separator)
+      const part = block.subarray(at, end)
+      const { records, bytes, error } = lineByLine(part, separator) ?? parsed(part, separator)
       for (const { fields, lines } of records) {
         line += lines
         yield { fields, problem: '', line }
@@ -62,23 +73,33 @@ function withoutQuoting(line: Buffer, separator: string): Omit<CsvRecord, 'line'
   return { fields: [], problem: 'a quotation mark is missing or in the wrong place' }
 }
 
+/** The rows, if each line is one. The parser is faster when it need not say where each row ends. */
+function lineByLine(block: Buffer, separator: string): ReturnType<typeof parsed> | null {
+  try {
+    const rows = parse(block, { ...OPTIONS, delimiter: separator })
+    if (rows.some(hasLineEnd)) return null
+    return { records: rows.map((fields) => ({ fields, lines: 1 })), bytes: block.length, error: '' }
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error
+    return null
+  }
+}
+
+function hasLineEnd(fields: readonly string[]): boolean {
+  return fields.some((field) => LINE_END.test(field))
+}
+
 /** The rows up to the first error, and the bytes that they take. */
 function parsed(block: Buffer, separator: string) {
   const records: { fields: string[]; lines: number }[] = []
   let bytes = 0
   try {
     parse(block, {
+      ...OPTIONS,
       delimiter: separator,
-      // Some files mix the line ends. Without this, the parser would take only the one of the first line.
-      record_delimiter: ['\r\n', '\n', '\r'],
-      relax_column_count: true,
-      // A quotation mark inside a text is an inch mark.
-      relax_quotes: true,
-      trim: true,
-      max_record_size: MAX_RECORD_BYTES,
       on_record: (fields: string[], context) => {
         let lines = 1
-        if (fields.some((field) => LINE_END.test(field))) {
+        if (hasLineEnd(fields)) {
           const texts = block.toString('utf8', bytes, context.bytes).trimEnd().split(LINE_END)
           if (areRows(texts, fields, separator)) throw new CsvError('CSV_INVALID_CLOSING_QUOTE', '')
           lines = texts.length
