@@ -5,6 +5,7 @@ import { test } from 'node:test'
 import { temporaryFolder } from '../test/leftovers.ts'
 import { needsShell } from '../test/needs.ts'
 import { makeCertificates } from './authority.ts'
+import { readProtection } from './protection.ts'
 
 test('containers can read the certificates, whatever the umask was; only the owner finds them', {
   skip: needsShell,
@@ -19,4 +20,13 @@ test('containers can read the certificates, whatever the umask was; only the own
     const expected = name === 'ca-key.pem' ? 0o600 : 0o644
     assert.equal(await modeOf(join(folder, name)), expected, name)
   }
+})
+
+test('a start can tell whether the certificates have the address of HOST', async () => {
+  const folder = temporaryFolder('certificates-')
+  await makeCertificates(folder, ['127.0.0.7'])
+  const fits = ['0.0.0.0', '127.0.0.7', '127.0.1.1'].map((host) =>
+    readProtection(folder)?.isFor(host),
+  )
+  assert.deepEqual(fits, [true, true, false])
 })

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -5,6 +6,8 @@ import { join } from 'node:path'
 export interface Protection {
   /** The environment variables with which a process uses the certificate of this name. */
   env(name: string): Readonly<Record<string, string>>
+  /** Whether clients and browsers accept nodes that listen at this IP address. */
+  isFor(host: string): boolean
 }
 
 /** null: there are no certificates in this folder. */
@@ -18,5 +21,12 @@ export function readProtection(folder: string): Protection | null {
       TLS_CA: join(folder, 'ca.pem'),
       API_TOKEN: token,
     }),
+    isFor: (host) => {
+      if (['127.0.0.1', '0.0.0.0', '::'].includes(host)) return true
+      const file = join(folder, 'raft-node1.pem')
+      return (
+        !existsSync(file) || new X509Certificate(readFileSync(file)).checkIP(host) !== undefined
+      )
+    },
   }
 }

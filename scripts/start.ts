@@ -35,6 +35,11 @@ export async function start(
       `Connections are protected with ${certificates}; pages ask for the token in token.env.`,
     )
   }
+  if (protection?.isFor(host) === false) {
+    console.log(
+      `HOST makes the nodes listen at ${host}, and their certificates lack this address, so the client will refuse them. Leave HOST empty, or add the address to your names: ${called(`certificates ${host}`)}`,
+    )
+  }
   const chosen = chosenOf(names, clusters(data, protection, host))
   return supervise({
     members: chosen.flatMap(([, { members }]) =>
