@@ -29,7 +29,7 @@ if (changed(types) <= newest) {
     rmSync(types, { recursive: true, force: true })
   } catch {
     rmSync(fresh, { recursive: true })
-    end(`A part of the old build belongs to another user. Remove it first: sudo rm -r ${types}`)
+    end(`A part of the old build belongs to another user. In ${root}, run: sudo rm -r protos/types`)
   }
   renameSync(fresh, types)
 }

@@ -1,7 +1,7 @@
 // npm runs this after `npm ci`, and before it makes a package, also of a Git address. It builds what is out of date. If
 // the packages for that were left out on purpose, `npm ci` still succeeds, but no package is made without its program.
 import { spawnSync } from 'node:child_process'
-import { cpSync, rmSync, statSync, utimesSync } from 'node:fs'
+import fs from 'node:fs' // an old Node.js lacks some of its names, and would end before ready.mjs says why
 import { join } from 'node:path'
 import { isFresh } from './fresh.mjs'
 import { missingPackages, root, whyNotBuild } from './ready.mjs'
@@ -25,10 +25,12 @@ if (isForPackage) addPackages()
 function addPackages() {
   const names = ['@grpc/proto-loader', '@grpc/reflection', 'grpc-health-check', 'protobufjs']
   const dist = join(root, 'dist')
-  const { atime, mtime } = statSync(dist)
-  rmSync(join(dist, 'node_modules'), { recursive: true, force: true }) // those of the last package
+  const { atime, mtime } = fs.statSync(dist)
+  fs.rmSync(join(dist, 'node_modules'), { recursive: true, force: true }) // those of the last package
   for (const name of [...names, 'lodash.camelcase', 'long']) {
-    cpSync(join(root, 'node_modules', name), join(dist, 'node_modules', name), { recursive: true })
+    fs.cpSync(join(root, 'node_modules', name), join(dist, 'node_modules', name), {
+      recursive: true,
+    })
   }
-  utimesSync(dist, atime, mtime)
+  fs.utimesSync(dist, atime, mtime)
 }
