@@ -50,7 +50,7 @@ export async function writeNewCluster(
     await storage.close()
   }
   const { nodeId } = survivor
-  const begun = { hasBegun: true, initialConfiguration: configuration, addresses: config.members }
+  const begun = { hasBegun: true, initialConfiguration: configuration }
   const identity = { ...emptyDisk(nodeId), ...begun, cluster: clusterId }
   await writeIdentity(folder, identity, fileSystem)
   const readBack = await readSurvivor(folder, config, fileSystem)

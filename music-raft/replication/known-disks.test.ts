@@ -2,14 +2,15 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { machineClock } from '../../common/clock.ts'
 import { MemoryDisk } from '../../common/record-log/test/memory-disk.ts'
-import { KnownDisks } from './known-disks.ts'
+import { OlderCopy } from '../../common/storage-errors.ts'
+import { KnownDisks, type KnownDisksParts, NOTHING_KNOWN } from './known-disks.ts'
 import { openDisk } from './storage/disk.ts'
 import type { Place } from './storage/identity.ts'
 import { type Identity, readIdentity } from './storage/identity.ts'
 import { ListMachine } from './test/list-machine.ts'
 
 /** What node 1 knows. `again` is node 1 after a restart. */
-async function node1(fileSystem = new MemoryDisk()) {
+async function node1(fileSystem = new MemoryDisk(), parts: Partial<KnownDisksParts> = {}) {
   const disk = await openDisk(1, new ListMachine(), {
     directory: '/node1',
     fileSystem,
@@ -20,7 +21,12 @@ async function node1(fileSystem = new MemoryDisk()) {
     fileSystem,
     peers: { position: async () => null },
     clock: machineClock,
+    status: () => ({
+      configuration: { voters: [{ id: 3, address: 'c' }], learners: [] },
+      lastApplied: 0,
+    }),
     fatal: (error) => assert.fail(String(error)),
+    ...parts,
   })
   const confirms = (term: number, matchIndex: number) =>
     known.received({
@@ -33,13 +39,13 @@ async function node1(fileSystem = new MemoryDisk()) {
     const isOlder = place.term < knownTerm || (place.term === knownTerm && place.index < knownIndex)
     return !isReplaced && !isOlder
   }
-  return { accepts, confirms, known, again: () => node1(fileSystem.kill()), fileSystem }
+  return { disk, accepts, confirms, known, again: () => node1(fileSystem.kill()), fileSystem }
 }
 
 test('a disk that lacks what its node has confirmed is an older copy, also after a restart of the others', async () => {
   const { accepts, confirms, known, again } = await node1()
-  assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
-  assert.equal(await accepts({ disk: 'a', term: 2, index: 4 }), true, 'nobody confirmed the rest')
+  assert.equal(await accepts({ disk: 'a', term: 2, index: 4 }), true)
+  assert.equal(await accepts({ disk: 'a', term: 2, index: 3 }), false, 'it has told of more')
   confirms(2, 7)
   assert.equal(await accepts({ disk: 'a', term: 2, index: 7 }), true)
   assert.equal(await accepts({ disk: 'a', term: 2, index: 6 }), false)
@@ -55,7 +61,7 @@ test('a disk that lacks what its node has confirmed is an older copy, also after
 test('a disk never comes back when another one has taken its place', async () => {
   const { accepts, again } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
-  assert.equal(await accepts({ disk: 'b', term: 2, index: 1 }), true)
+  assert.equal(await accepts({ disk: 'b', term: 2, index: 10 }), true)
   assert.equal(await accepts({ disk: 'a', term: 9, index: 9 }), false)
   assert.equal(await (await again()).accepts({ disk: 'a', term: 9, index: 9 }), false)
 })
@@ -71,6 +77,30 @@ test('what is remembered of others leaves the rest of the identity as it is', as
   const { accepts, fileSystem } = await node1()
   const before = (await readIdentity('/node1', fileSystem)) as Identity
   await accepts({ disk: 'a', term: 2, index: 9 })
-  const heard = { 3: { disk: 'a', term: 2, index: 0, replaced: [] } }
+  const heard = { 3: { disk: 'a', term: 2, index: 9, replaced: [] } }
   assert.deepEqual(await readIdentity('/node1', fileSystem), { ...before, heard })
+})
+
+test('an old disk of which a node has never heard does not shut the right one out', async () => {
+  const { accepts } = await node1()
+  await accepts({ disk: 'right', term: 2, index: 9 })
+  await accepts({ disk: 'old', term: 2, index: 3 })
+  assert.equal(await accepts({ disk: 'right', term: 2, index: 9 }), true)
+})
+
+test('a node that was too slow at the start is asked again before its requests are taken', async () => {
+  for (const knownIndex of [0, 5]) {
+    const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false }
+    const answers = [null, { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex }]
+    let end: (how: unknown) => void = () => undefined
+    const ended = new Promise((resolve) => {
+      end = resolve
+    })
+    const peers = { position: async () => answers.shift() ?? null }
+    const { known, disk } = await node1(new MemoryDisk(), { peers, fatal: end })
+    await disk.storage.begin(1, 2)
+    await known.ask()
+    known.whenAsked(3, () => end('taken'))
+    assert.deepEqual(await ended, knownIndex === 0 ? 'taken' : new OlderCopy())
+  }
 })

@@ -1,8 +1,9 @@
 import type { Clock } from '../../common/clock.ts'
 import { writeIdentity } from '../../common/identity.ts'
 import type { FileSystem } from '../../common/record-log/file-system.ts'
-import { DiskFull, OlderCopy } from '../../common/storage-errors.ts'
+import { DiskFull, OlderCopy, TooManyOpenFiles } from '../../common/storage-errors.ts'
 import type { LogIndex, Message, NodeId, Position, Term } from '../raft/messages.ts'
+import type { Status } from '../raft/status.ts'
 import type { Answer } from './peers/peer.ts'
 import type { Peers } from './peers/peers.ts'
 import type { Disk } from './storage/disk.ts'
@@ -18,11 +19,15 @@ export interface KnownDisksParts {
   readonly fileSystem: FileSystem | undefined
   readonly peers: Pick<Peers, 'position'>
   readonly clock: Clock
+  status(): Pick<Status, 'configuration' | 'lastApplied'>
   fatal(error: unknown): void
 }
 
-const ANSWER_WITHIN_MS = 1000
-const ASK_AGAIN_MS = 5000
+/** A start waits this long for nodes that may be down. */
+const START_WITHIN_MS = 1000
+const ANSWER_WITHIN_MS = 5000
+/** While the log grows, a node tells the others so this often, and saves what it has heard. */
+const ROUND_MS = 2000
 /** Of each node, this many disks are remembered that were replaced. */
 const MOST_REPLACED = 100
 
@@ -32,17 +37,22 @@ const MOST_REPLACED = 100
  * 2. Somebody puts an older copy of its disk back, or an old disk in whose place another one was used meanwhile.
  * 3. Node 3 votes for a candidate that lacks the entry, and the entry is lost.
  *
- * So each node remembers how far every other one has confirmed the log, and on which disk. A node that starts asks the
- * others. If one of them knows of more than its disk holds, it ends before it votes. If nobody who knows better
- * can be reached, it cannot be recognised: a cluster must work without some of its nodes.
+ * So each node remembers how far the log of every other one reaches, and on which disk. The leader knows that from each
+ * confirmation, and all nodes tell it to each other every few seconds. A node that starts asks the others. If one of them
+ * knows of more than its disk holds, it ends before it votes. If nobody who knows better can be reached, it cannot be
+ * recognised: a cluster must work without some of its nodes.
  *
  * Places are compared by their terms first. In one term, a follower never drops an entry that it has confirmed.
  */
 export class KnownDisks {
   readonly #parts: KnownDisksParts
   readonly #heard: Map<NodeId, Identity['heard'][string]>
-  /** When to ask each node, if it has not answered since this process started. */
-  readonly #askAt = new Map<NodeId, number>()
+  /** The nodes that did not answer at the start, and the second question to them, while that is under way. */
+  readonly #missed = new Map<NodeId, Promise<void> | null>()
+  /** What the others were told in the last round. */
+  #told = ''
+  #roundAt = 0
+  #saved = ''
   #saving: Promise<void> = Promise.resolve()
 
   constructor(parts: KnownDisksParts) {
@@ -51,12 +61,28 @@ export class KnownDisks {
     this.#heard = new Map(heard.map(([id, place]) => [Number(id), place]))
   }
 
-  /** Asks these nodes before this one takes part. Rejects with OlderCopy. */
-  async ask(ids: readonly NodeId[]): Promise<void> {
-    await Promise.all(ids.map((id) => this.#ask(id)))
+  /** Asks the other members before this one takes part. Rejects with OlderCopy. */
+  async ask(): Promise<void> {
+    const asking = this.#others.map(async (id) => {
+      if (!(await this.#tell(id, START_WITHIN_MS))) this.#missed.set(id, null)
+    })
+    await Promise.all(asking)
   }
 
-  /** Notes what another node confirms. Asks it if it could not be reached before. */
+  /**
+   * Calls `take` when a request of this node may be handled. One that did not answer at the start is asked once more first.
+   * Otherwise its term and its entries would hide that this disk is an older copy.
+   */
+  whenAsked(id: NodeId, take: () => void): void {
+    if (!this.#missed.has(id)) return take()
+    const asking =
+      this.#missed.get(id) ??
+      this.#tell(id, ANSWER_WITHIN_MS).then(() => void this.#missed.delete(id))
+    this.#missed.set(id, asking)
+    asking.then(take).catch(this.#parts.fatal)
+  }
+
+  /** Notes what another node confirms. Messages also begin the rounds, so an idle node needs no timer for them. */
   received(message: Message): void {
     const { from, type, term } = message
     if (type === 'AppendEntriesResponse' && message.success && message.recovering === 0) {
@@ -65,9 +91,18 @@ export class KnownDisks {
     if (type === 'RequestVoteResponse' && message.voteGranted && !message.preVote) {
       this.#confirmed(from, term, 0)
     }
-    if ((this.#askAt.get(from) ?? 0) <= this.#parts.clock.now()) {
-      this.#ask(from).catch(this.#parts.fatal)
-    }
+    const { clock, disk } = this.#parts
+    if (this.#roundAt <= clock.now() && disk.storage.clusterId !== '') this.#round()
+  }
+
+  #round(): void {
+    const { clock, fatal } = this.#parts
+    this.#roundAt = clock.now() + ROUND_MS
+    void this.save()
+    const place = JSON.stringify(this.#place)
+    if (place === this.#told) return
+    this.#told = place
+    for (const id of this.#others) this.#tell(id, ANSWER_WITHIN_MS).catch(fatal)
   }
 
   /** What this node has heard of another one. */
@@ -86,29 +121,30 @@ export class KnownDisks {
     const answer = isSame
       ? { isReplaced: false, knownTerm: known.term, knownIndex: known.index }
       : NOTHING_KNOWN
-    if (!isOfThisCluster || (isSame && known.term >= place.term)) return answer
+    if (!isOfThisCluster) return answer
+    // Another disk that reaches less far may be an old one, of which this node has never heard.
+    if (known !== undefined && isBefore(place, known)) return answer
     const replaced = known === undefined || isSame ? [] : [known.disk]
-    // The log may end with entries that were never confirmed and will be replaced. So only its term counts here.
     this.#heard.set(id, {
-      disk: place.disk,
-      term: place.term,
-      index: 0,
+      ...place,
       replaced: [...(known?.replaced ?? []), ...replaced].slice(-MOST_REPLACED),
     })
-    await this.save()
+    if (!isSame) await this.save()
     return answer
   }
 
-  /** If the disk is full, the next call writes it. */
+  /** Writes the identity of the disk, if it has changed. If that is not possible now, the next call writes it. */
   save(): Promise<void> {
     const { disk, fileSystem, fatal } = this.#parts
-    const write = () => {
+    const write = async () => {
       const heard = Object.fromEntries(this.#heard)
       const identity = { ...disk.identity, cluster: disk.storage.clusterId, heard }
-      return writeIdentity(disk.directory, identity, fileSystem)
+      const text = JSON.stringify(identity)
+      if (text !== this.#saved) await writeIdentity(disk.directory, identity, fileSystem)
+      this.#saved = text
     }
     this.#saving = this.#saving.then(write).catch((error: unknown) => {
-      if (!(error instanceof DiskFull)) fatal(error)
+      if (!(error instanceof DiskFull || error instanceof TooManyOpenFiles)) fatal(error)
     })
     return this.#saving
   }
@@ -119,22 +155,33 @@ export class KnownDisks {
     this.#heard.set(id, { ...known, term, index })
   }
 
-  async #ask(id: NodeId): Promise<void> {
-    const { clock, peers, disk } = this.#parts
-    const { reached, clusterId } = disk.storage
-    if (reached === null || reached.term === 0) return // it has promised nothing yet
-    this.#askAt.set(id, clock.now() + ASK_AGAIN_MS)
-    const own = { disk: disk.identity.disk, ...reached }
-    const answer = await peers.position(id, ANSWER_WITHIN_MS, own)
-    if (answer === null) return
+  get #others(): NodeId[] {
+    const { voters, learners } = this.#parts.status().configuration
+    const { nodeId } = this.#parts.disk.identity
+    return [...voters, ...learners].map(({ id }) => id).filter((id) => id !== nodeId)
+  }
+
+  /** Only applied entries count, because a leader may replace the others. null: this disk has promised nothing yet. */
+  get #place(): Place | null {
+    const { disk, status } = this.#parts
+    const { reached } = disk.storage
+    if (reached === null || reached.term === 0) return null
+    const index = Math.min(reached.index, status().lastApplied)
+    return { disk: disk.identity.disk, term: reached.term, index }
+  }
+
+  /** Tells a node how far this disk reaches, and hears what it knew. False: it does not answer. Rejects with OlderCopy. */
+  async #tell(id: NodeId, withinMs: number): Promise<boolean> {
+    const { peers, disk } = this.#parts
+    const place = this.#place
+    if (place === null) return true
+    const answer = await peers.position(id, withinMs, place)
+    if (answer === null) return false
     // Meanwhile this node may have confirmed more. So its disk is compared as it is now, and not as it was asked about.
-    const now = disk.storage.reached ?? reached
+    const now = disk.storage.reached ?? place
     const known = { term: answer.knownTerm, index: answer.knownIndex }
     if (answer.isReplaced || isBefore(now, known)) throw new OlderCopy()
-    // If one of the two does not know its cluster yet, the other has not noted this disk.
-    if (clusterId !== '' && answer.clusterId === clusterId) {
-      this.#askAt.set(id, Number.POSITIVE_INFINITY)
-    }
+    return true
   }
 }
 

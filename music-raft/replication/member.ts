@@ -4,6 +4,7 @@ import { CodedError } from '../../common/errors.ts'
 import type { Logger } from '../../common/logger.ts'
 import type { FileSystem } from '../../common/record-log/file-system.ts'
 import type { Wording } from '../../common/rpc-log.ts'
+import { decodeConfiguration } from '../raft/configuration.ts'
 import type {
   Configuration,
   Entry,
@@ -41,7 +42,7 @@ import type { RaftStorage } from './storage/raft-storage.ts'
 /** How a member behaves. */
 export interface MemberSettings {
   readonly id: NodeId
-  /** The configured addresses, this member's included. They are used instead of the addresses in the log. */
+  /** The configured addresses, this member's included. They count before those in the log (membership.ts). */
   readonly members: readonly Member[]
   /** The members that a new cluster begins with. Empty for a member that joins a running cluster. */
   readonly initialConfiguration: Configuration
@@ -147,6 +148,8 @@ export class ClusterMember<Outcome> implements Observer {
   #stopChecks: () => void = () => undefined
   #isDraining = false
   #givesWayFrom = 0
+  /** Entries up to here may be older than the settings. While a new disk is being filled, all may be. */
+  #pastIndex: LogIndex = Number.POSITIVE_INFINITY
 
   constructor(options: MemberOptions<Outcome>) {
     const { settings, disk, machine, log, wording, fatal } = options
@@ -243,7 +246,7 @@ export class ClusterMember<Outcome> implements Observer {
       if (this.#isDraining) throw new CodedError('STOPPING')
       if (this.#guard.isFull) throw new CodedError('DISK_FULL')
     }
-    this.#loop.submit({ kind: 'receive', message })
+    this.#disks?.whenAsked(message.from, () => this.submit({ kind: 'receive', message }))
   }
 
   /**
@@ -355,7 +358,6 @@ export class ClusterMember<Outcome> implements Observer {
     this.#guard.stop()
     this.#stopChecks()
     await this.#loop?.stop()
-    this.#disk.identity = { ...this.#disk.identity, addresses: this.membership.agreedNow() }
     await this.#disks?.save()
     this.#requests.rejectAll(new CodedError('STOPPING'))
     this.peers.close()
@@ -364,6 +366,7 @@ export class ClusterMember<Outcome> implements Observer {
 
   event(event: RaftEvent): void {
     if (event.kind === 'configChanged') this.#reconfigure(event.configuration)
+    if (event.kind === 'recovered' && event.id === this.id) this.#pastIndex = this.lastIndex
     if (event.kind !== 'roleChanged' && event.kind !== 'leaderChanged') return
     if (event.leaderId !== null) this.peers.leaderIs(event.leaderId)
   }
@@ -400,8 +403,18 @@ export class ClusterMember<Outcome> implements Observer {
     this.#disks?.received(message)
   }
 
-  applied({ command, data }: Entry): void {
+  applied({ command, data, index }: Entry): void {
     if (command === CLUSTER) this.membership.join(Buffer.from(data).toString('latin1'))
+    if (command === CONFIG && index > this.#pastIndex) this.#noteAdded(data)
+  }
+
+  /** Every node that is added begins as a learner. */
+  #noteAdded(data: Uint8Array): void {
+    const { membership } = this
+    for (const learner of decodeConfiguration(data)?.learners ?? []) membership.added(learner)
+    this.peers.reconfigure(membership.configuration)
+    this.#disk.identity = { ...this.#disk.identity, outdated: membership.outdated }
+    void this.#disks?.save()
   }
 
   async #begin(): Promise<void> {
@@ -413,13 +426,20 @@ export class ClusterMember<Outcome> implements Observer {
     const { clock, fileSystem } = this.#world
     const core = this.#core()
     const status = core.status()
-    this.membership.agreed = disk.identity.addresses ?? disk.identity.initialConfiguration.voters
+    this.membership.outdated = disk.identity.outdated
+    if (!status.recovering) this.#pastIndex = status.lastIndex
     this.#reconfigure(status.configuration)
     const { peers } = this
-    const disks = new KnownDisks({ disk, fileSystem, peers, clock, fatal: this.#fatal })
+    const disks = new KnownDisks({
+      disk,
+      fileSystem,
+      peers,
+      clock,
+      status: () => core.status(),
+      fatal: this.#fatal,
+    })
     this.#disks = disks
-    const { voters, learners } = status.configuration
-    await disks.ask([...voters, ...learners].map(({ id }) => id).filter((id) => id !== settings.id))
+    await disks.ask()
     if (this.#beginning.signal.aborted) return
     const compactor = new Compactor({
       rules: {
@@ -467,7 +487,7 @@ export class ClusterMember<Outcome> implements Observer {
 
   /** False: the process stops before the others have answered. */
   async #beginOnEmptyDisk(): Promise<boolean> {
-    const { id, initialConfiguration, members: addresses } = this.#settings
+    const { id, initialConfiguration } = this.#settings
     const { clock, fileSystem } = this.#world
     const { signal } = this.#beginning
     const { voters } = initialConfiguration
@@ -480,7 +500,7 @@ export class ClusterMember<Outcome> implements Observer {
     const lostDisk = joins || clusterId !== ''
     if (clusterId !== '') this.membership.join(clusterId)
     if (!lostDisk) this.#disk.found.hardState = await this.#storage.begin(id, term)
-    const begun = { hasBegun: true, initialConfiguration, lostDisk, addresses }
+    const begun = { hasBegun: true, initialConfiguration, lostDisk }
     this.#disk.identity = { ...this.#disk.identity, ...begun }
     const options = { clock, fileSystem, signal }
     return writeIdentityWhenRoom(this.#disk.directory, this.#disk.identity, options)

@@ -13,8 +13,8 @@ export class Membership implements ClusterMembership {
   readonly #log: Logger
   /** The configuration that is in force in the core. */
   configuration: Configuration = NO_CONFIGURATION
-  /** The addresses in the settings when they last agreed with those in the log. */
-  agreed: readonly Member[] = []
+  /** Addresses in the settings that do not count, because the node was added with another one afterwards. */
+  outdated: readonly Member[] = []
   /**
    * Whether this node takes the name that a leader sends. It does so only when it knows whether its own cluster has
    * begun (bootstrap.ts). Before that, a node of another cluster could give it a wrong name.
@@ -35,25 +35,25 @@ export class Membership implements ClusterMembership {
     this.#log = log
   }
 
-  /** Compares the addresses in the settings with those in force. Returns what `agreed` must be after the next start. */
-  agreedNow(): readonly Member[] {
-    const { voters, learners } = this.configuration
-    const inForce = new Map([...voters, ...learners].map(({ id, address }) => [id, address]))
-    return this.#configured.flatMap((member) => {
-      if (inForce.get(member.id) === member.address) return [member]
-      return this.agreed.filter(({ id }) => id === member.id)
-    })
+  /** A node has just been added. Its address is newer than the one in the settings. */
+  added({ id, address }: Member): void {
+    const configured = this.#configured.find((member) => member.id === id)
+    if (configured === undefined || configured.address === address || id === this.id) return
+    this.outdated = [...this.outdated.filter((member) => member.id !== id), configured]
+    this.#log.warn(
+      `Node ${id} is called at ${address} from now on, but PEERS says ${configured.address}. Correct PEERS on all nodes, because a node with a new disk relies on it.`,
+    )
   }
 
   /**
-   * Whether the address of a node in the settings counts, and not the one in the log. It does if it was changed after the
-   * two last agreed: somebody has moved the node. Otherwise the node was added again, with another address.
+   * Whether the address of a node in the settings counts, and not the one in the log. It usually does: so nodes can be moved
+   * to other machines, and each may reach the others in its own way.
    */
   isMoved(id: NodeId): boolean {
-    const [configured, agreed] = [this.#configured, this.agreed].map(
+    const [configured, outdated] = [this.#configured, this.outdated].map(
       (list) => list.find((member) => member.id === id)?.address,
     )
-    return configured !== undefined && configured !== agreed
+    return configured !== undefined && configured !== outdated
   }
 
   clusterId(): string {

@@ -4,48 +4,76 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { eventually } from '../../test/child.ts'
 import { freePorts } from '../../test/ports.ts'
-import { CALM, Node, RaftCluster } from './cluster.ts'
+import { readIdentity } from '../replication/storage/identity.ts'
+import { Client } from './client.ts'
+import { CALM, Node, PATIENT, RaftCluster } from './cluster.ts'
 
-describe('disks that were changed', { timeout: 240_000 }, () => {
-  test('a node refuses an older copy of its disk, and a disk that was replaced; an empty one is filled', async () => {
-    await using cluster = await RaftCluster.start({ size: 3, env: CALM })
-    const [node] = cluster.followers(await cluster.leader())
-    assert(node !== undefined)
+/** Waits until the disks of all other nodes say how far the disk of this one reaches. */
+async function known(cluster: RaftCluster, node: Node): Promise<void> {
+  await cluster.agree(cluster.nodes)
+  const { lastApplied } = await node.status()
+  const own = await readIdentity(node.dataFolder)
+  for (const other of cluster.followers(node)) {
+    await eventually(`node ${other.id} knows the disk of node ${node.id}`, async () => {
+      const heard = (await readIdentity(other.dataFolder))?.heard[node.id]
+      return heard !== undefined && heard.disk === own?.disk && heard.index >= lastApplied
+    })
+  }
+}
+
+describe('disks that were changed', { timeout: 240_000, concurrency: 2 }, () => {
+  test('an older copy of the disk of a leader is refused after all were killed; an empty disk is filled, and replaces the old one', async () => {
+    await using cluster = await RaftCluster.start({ size: 3, env: PATIENT })
+    const node = await cluster.leader()
+    const others = cluster.followers(node)
+    const client = new Client(cluster)
     const copy = join(cluster.folder, 'copy')
-    const write = async (id: string) => (await cluster.leader()).add(id)
-    const restart = async (change: () => Promise<void>) => {
-      await node.child.end('SIGKILL')
-      await change()
-      const from = node.child.lines.length
-      node.child.start()
-      return from
-    }
-    const putBack = async () => {
+    const refusesCopy = async () => {
       await rm(node.dataDir, { recursive: true })
       await cp(copy, node.dataDir, { recursive: true })
-    }
-    const refused = async (from: number) => {
-      assert.equal((await node.child.exit).code, 74)
+      const from = node.child.lines.length
+      node.child.start()
       await node.child.line(/DATA_DIR is an older copy: .*Put the right disk back/, { from })
+      assert.equal((await node.child.exit).code, 74)
     }
 
-    await write('before')
-    await cluster.agree()
-    await restart(() => cp(node.dataDir, copy, { recursive: true }))
+    await client.add('before')
+    node.child.signal('SIGSTOP')
+    await cp(node.dataDir, copy, { recursive: true, filter: (path) => !path.endsWith('.tmp') })
+    node.child.signal('SIGCONT')
+    await client.add('after')
+    await known(cluster, node)
+    await Promise.all(cluster.nodes.map(({ child }) => child.end('SIGKILL')))
+    for (const { child } of others) child.start()
     await cluster.leader()
-    await write('after')
-    await cluster.agree()
-    await refused(await restart(putBack))
+    await refusesCopy()
 
-    // The others fill an empty disk. From then on the old one may not come back.
     await rm(node.dataDir, { recursive: true })
     node.child.start()
-    await cluster.agree(cluster.nodes)
+    await known(cluster, node)
     assert.deepEqual(await node.ids(), ['before', 'after'])
-    await node.child.line(/has caught up|votes again/)
-    await restart(async () => undefined)
+    await node.child.end('SIGKILL')
+    await refusesCopy()
+  })
+
+  test('after all nodes were moved by PEERS, one with a new disk does not call the old addresses in the log', async () => {
+    await using cluster = await RaftCluster.start({ size: 3, env: PATIENT })
+    const [unused] = await freePorts(1)
+    const first = await cluster.leader()
+    await first.call('admin', 'AddLearner', { id: 4, address: `127.0.0.1:${unused}` })
+    await cluster.agree()
+    await Promise.all(cluster.nodes.map(({ child }) => child.end('SIGKILL')))
+    await rm(first.dataDir, { recursive: true })
+    const PEERS = (await freePorts(3)).map((port, place) => `${place + 1}=127.0.0.1:${port}`).join()
+    for (const { child } of cluster.nodes) child.start({ PEERS })
     await cluster.leader()
-    await refused(await restart(putBack))
+    await cluster.agree()
+    await eventually('it forwards a write to the leader', () =>
+      first.add('a').then(
+        () => true,
+        () => false,
+      ),
+    )
   })
 
   test('a node that is added again with another address is called there, although PEERS has the old one', async () => {
@@ -77,6 +105,19 @@ describe('disks that were changed', { timeout: 240_000 }, () => {
       'it has the queue',
       async () => (await moved.statusOrNull())?.lastApplied !== 0,
     )
+    await cluster.agree()
+
+    // The others remember that, also if they are killed.
+    const others = cluster.followers(moved)
+    for (const { child, dataFolder } of others) {
+      await eventually(
+        'it is saved',
+        async () => (await readIdentity(dataFolder))?.outdated.length === 1,
+      )
+      await child.end('SIGKILL')
+      child.start(PATIENT)
+    }
+    await (await cluster.leader(others)).add('b')
     await cluster.agree()
   })
 })

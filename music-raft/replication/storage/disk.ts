@@ -23,11 +23,12 @@ export async function openDisk(
   id: NodeId,
   machine: Pick<StateMachine<unknown>, 'restore'>,
   options: StorageOptions,
+  ifEmpty: Identity = emptyDisk(id),
 ): Promise<Disk> {
   const { directory, fileSystem } = options
   let identity = await readIdentity(directory, fileSystem)
   if (identity === null) {
-    identity = emptyDisk(id)
+    identity = ifEmpty
     await writeIdentity(directory, identity, fileSystem)
   }
   if (identity.nodeId !== id) {

@@ -23,8 +23,8 @@ const own = {
   initialConfiguration: z.custom<Configuration>(isConfiguration),
   /** The disk was empty though the cluster had begun (raft/recovery.ts). */
   lostDisk: z.boolean(),
-  /** The addresses in the settings, as they were when they last agreed with those in the log (peers/peers.ts). */
-  addresses: z.array(member).readonly().nullable().default(null),
+  /** Addresses in the settings that do not count any more (membership.ts). */
+  outdated: z.array(member).readonly().default([]),
   /** What this node has heard of the disks of the others, by their ids (known-disks.ts). */
   heard: z
     .record(
@@ -48,7 +48,7 @@ export interface Place extends Position {
 
 /** The identity of an empty disk. The node has not begun, so it does not know yet what its cluster is. */
 export function emptyDisk(nodeId: NodeId): Identity {
-  const unknown = { initialConfiguration: NO_CONFIGURATION, lostDisk: false, addresses: null }
+  const unknown = { initialConfiguration: NO_CONFIGURATION, lostDisk: false, outdated: [] }
   return { ...newIdentity(), nodeId, ...unknown, heard: {} }
 }
 

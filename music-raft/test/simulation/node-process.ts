@@ -29,7 +29,8 @@ export class NodeProcess extends Machine implements DiskOwner {
   readonly id: NodeId
   readonly world: World
   readonly random: Random
-  readonly directory: string
+  /** The same on all nodes, so that a node finds the data on another one's disk. */
+  readonly directory = '/data'
   config: RaftConfig
   running: RunningServer | null = null
   /** Bits on its disk have changed by themselves since it was last wiped. */
@@ -52,7 +53,6 @@ export class NodeProcess extends Machine implements DiskOwner {
     super(world.scheduler)
     this.world = world
     this.id = id
-    this.directory = `/n${id}`
     this.random = new Random(world.plan.seed, `node ${id}`)
     this.config = configOf(world, id, joins)
   }
@@ -162,7 +162,8 @@ export class NodeProcess extends Machine implements DiskOwner {
     if (!expected) world.fail(`n${this.id} stopped: ${what}`)
     world.count('stops by itself')
     this.crash()
-    if (isOther) world.count('other disks refused')
+    if (isOther && !atStart) world.count('old disks refused')
+    if (isOther && error instanceof ConfigError) world.count('foreign disks refused')
     else if (corrupt && atStart) world.count('rot found')
     if (isOther || (corrupt && atStart)) this.wipe()
   }
@@ -296,7 +297,7 @@ function configOf(world: World, id: NodeId, joins: boolean): RaftConfig {
   const config = readRaftConfig({
     NODE_ID: String(id),
     PEERS: members.map((each) => `${each}=${addressOf(each)}`).join(','),
-    DATA_DIR: `/n${id}`,
+    DATA_DIR: '/data',
     JOIN: joins ? 'true' : 'false',
     PORT: '1000',
     HTTP_PORT: '1001',

@@ -10,6 +10,7 @@ import { checkMembership } from '../../replication/peers/membership-guard.ts'
 import { isResponse, wireEnvelope } from '../../replication/peers/wire.ts'
 import { dataFolder } from '../../replication/storage/data-folder.ts'
 import { type Disk, openDisk } from '../../replication/storage/disk.ts'
+import { emptyDisk } from '../../replication/storage/identity.ts'
 import type { RaftStorage } from '../../replication/storage/raft-storage.ts'
 import { EventLogger } from '../../server/events.ts'
 import { StateCheck } from '../../server/replica.ts'
@@ -49,15 +50,13 @@ export class RunningServer {
     const { segmentBytes, writeMode } = world.plan.disk
     const replica = new ObservedReplica(clock, this)
     const directory = await dataFolder(node.directory, this.disk)
-    const disk = await openDisk(node.id, replica, {
-      directory,
-      fileSystem: this.disk,
-      clock,
-      writeMode,
-      segmentBytes,
-    })
+    const options = { directory, fileSystem: this.disk, clock, writeMode, segmentBytes }
+    // A name by real chance would make the files, and so the run, differ from one time to the next.
+    const ifEmpty = { ...emptyDisk(node.id), disk: `disk of ${world.scheduler.now}` }
+    const disk = await openDisk(node.id, replica, options, ifEmpty)
     if (clock.isOver) return
     this.data = disk
+    if (disk.identity.nodeId !== node.id) world.fail(`n${node.id} runs on the disk of another node`)
     // If the process that knows better has ended meanwhile, the disk is taken out again.
     if (node.damage === 'other' && !node.hasWitness) throw new OlderCopy()
     this.#observe(disk)

@@ -158,8 +158,8 @@ export class Troubles {
   }
 
   #putInForeign(victim: NodeProcess, other: NodeProcess | undefined): boolean {
-    if (other === undefined || other === victim || !this.#world.operator.mayLoseDisk(victim))
-      return false
+    if (other === undefined || other === victim || other.isDamaged || other.isRotten) return false
+    if (!this.#world.operator.mayLoseDisk(victim)) return false
     victim.putIn(other.copyDisk(), null)
     return true
   }
