@@ -202,7 +202,7 @@ export class Driver {
         break
       case 'fenced':
         this.#parts.log.error(
-          `Node ${output.from} listens to another copy of this coordinator, so this one begins no more transactions. Stop one of the two.`,
+          `Node ${output.from} listens to another copy of this coordinator, so this one begins no more transactions. Stop one of the two. If only this one runs, put its right disk back, or start it with an empty one (docs/DISKS.md).`,
         )
         break
       case 'reply':

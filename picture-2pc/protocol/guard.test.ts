@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { describe, test } from 'node:test'
-import { query } from './test/build.ts'
+import { hasPicture, query } from './test/build.ts'
 import { Office, Store, stores } from './test/desk.ts'
 
 describe('disks of the coordinator', () => {
@@ -108,6 +108,39 @@ describe('disks of a participant', () => {
     office.begin('T4')
     assert.deepEqual(office.told.at(-1), 'commit', 'the new one may restart')
     assert.equal(put(new Store('n1', back.disk)).isOutdated, true)
+  })
+
+  test('a filled disk that never committed is refused once another one has', () => {
+    const participants = stores()
+    const office = new Office(participants)
+    office.begin('T1')
+    const put = (disk: Store['disk']) => {
+      const store = new Store('n1', disk)
+      participants.set('n1', store)
+      office.meet('n1')
+      return store
+    }
+    const old = participants.get('n1')?.disk ?? []
+    const filled = put([hasPicture])
+    assert.equal(put(filled.disk).isOutdated, false, 'it may restart')
+    put(old)
+    office.begin('T2', 'delete')
+    assert.deepEqual(office.told, ['commit', 'commit'])
+    assert.equal(put(filled.disk).isOutdated, true, 'it still has the deleted picture')
+  })
+
+  test('when all start, a disk of another cluster stops the process that has it, and no other', () => {
+    const [ours, theirs] = [stores(), stores()]
+    const [office, other] = [new Office(ours), new Office(theirs)]
+    office.begin('T1')
+    other.begin('T2')
+    assert.equal(new Office(ours, other.disk).core.fenced, true)
+    ours.set('n1', new Store('n1', theirs.get('n1')?.disk ?? []))
+    assert.equal(new Office(ours, office.disk).core.fenced, false)
+    assert.deepEqual(
+      [...ours.values()].map(({ isOutdated }) => isOutdated),
+      [true, false, false],
+    )
   })
 
   test('an older copy that lacks a commit is refused', () => {

@@ -33,7 +33,7 @@ interface Member {
  * | this log, as long or longer   | the right one                                                    |
  * | this log, but shorter         | an older copy: refused                                           |
  * | a log that has no commits     | a new disk: accepted, and remembered from its first commit on    |
- * | another log with commits      | a disk that was replaced: refused                                |
+ * | another log with commits      | a disk that was replaced, or is of another cluster: refused      |
  *
  * After each start (a new "run") the coordinator asks all participants what they remember of its log. Only when all have
  * answered does it ask them to listen to this run, and to no other. So if its own disk is the wrong one, nobody listens to
@@ -170,12 +170,30 @@ export class Guard {
       return true
     }
     member.run = null
-    this.fenced ||= !this.#mayReplace(member, welcome)
+    if (!this.#isStranger(member)) this.fenced ||= !this.#mayReplace(member, welcome)
+    this.fenced ||= this.#isAmongStrangers
     if (wasSilent && this.#silent.length === 0) {
       // It was the last one to answer, so now all can be asked to listen to this run.
       for (const each of this.#members.values()) each.nextAt = now
     }
     return false
+  }
+
+  /** Whether the disk of a participant and this one have each committed something, but never together. */
+  #isStranger({ committed, welcome }: Member): boolean {
+    if (committed === null || welcome?.committed == null) return false
+    const itsCoordinators = [welcome.coordinator?.log, welcome.committed.log]
+    return welcome.log.log !== committed.log && !itsCoordinators.includes(this.lineage.log)
+  }
+
+  /**
+   * Whether it is this disk that does not belong here. If some participant listens to this log, it is the stranger's, which
+   * stops when it is asked to listen.
+   */
+  get #isAmongStrangers(): boolean {
+    const members = [...this.#members.values()]
+    if (this.#silent.length > 0 || !members.some((member) => this.#isStranger(member))) return false
+    return members.every(({ welcome }) => welcome?.coordinator?.log !== this.lineage.log)
   }
 
   /** Whether this run may replace the one that a participant listens to. */

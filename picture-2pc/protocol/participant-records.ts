@@ -37,6 +37,8 @@ export type ParticipantRecord =
       readonly type: 'follow'
       readonly coordinatorId: NodeName
       readonly place: KnownPlace
+      /** Where the log of another disk of this node ended, whose place this one takes. */
+      readonly replaces?: KnownPlace
       /** This disk is empty, and takes the place of another one. */
       readonly lacksPictures?: true
     }

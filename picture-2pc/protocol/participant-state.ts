@@ -10,10 +10,7 @@ export interface ParticipantSnapshot {
   readonly prepared: readonly Prepared[]
   readonly committed: readonly (readonly [TransactionId, Origin | null])[]
   /** `committed` is missing if commit d9225b2 wrote this. It did not tell the two places apart. */
-  readonly coordinators: readonly (readonly [
-    NodeName,
-    KnownPlace & Partial<Pick<Followed, 'committed'>>,
-  ])[]
+  readonly coordinators: readonly (readonly [NodeName, KnownPlace & Partial<Followed>])[]
   readonly byHand: readonly (readonly [TransactionId, Decision])[]
   readonly lacksPictures: boolean
 }
@@ -22,6 +19,8 @@ export interface ParticipantSnapshot {
 export interface Followed extends KnownPlace {
   /** The last place in the coordinator's log that is known from a commit. Null: they never committed anything together. */
   readonly committed: KnownPlace | null
+  /** Until their first commit: where the log ended whose place this disk takes. */
+  readonly replaces?: KnownPlace
 }
 
 /** At least this many of the latest changes to the list of names are remembered. */
@@ -94,7 +93,7 @@ export class ParticipantState {
       case 'start':
         return []
       case 'follow':
-        this.#follow(record.coordinatorId, record.place)
+        this.#follow(record)
         this.lacksPictures ||= record.lacksPictures === true
         return []
       case 'prepare':
@@ -153,9 +152,13 @@ export class ParticipantState {
     this.locks.set(filename, transactionId)
   }
 
-  #follow(coordinatorId: NodeName, place: KnownPlace): void {
+  #follow({
+    coordinatorId,
+    place,
+    replaces,
+  }: Extract<ParticipantRecord, { type: 'follow' }>): void {
     const committed = this.coordinators.get(coordinatorId)?.committed ?? null
-    this.coordinators.set(coordinatorId, { ...place, committed })
+    this.coordinators.set(coordinatorId, { ...place, committed, ...(replaces && { replaces }) })
   }
 
   #commit({

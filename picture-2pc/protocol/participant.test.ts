@@ -294,7 +294,7 @@ describe('participant: greeted by a run of a coordinator', () => {
     assert.deepEqual(reach({ position: 4 }), ['refuse', 'outdated'])
     assert.deepEqual(reach({ run: 'n1.2', position: 1 }), ['refuse', 'outdated'])
     const other = { log: 'another disk', position: 9 }
-    assert.deepEqual(reach(other), ['force', 'welcome'], 'this one is new')
+    assert.deepEqual(reach(other), ['refuse', 'outdated'], 'another one came after this one')
     const used = [hasPicture, prepare, commit]
     assert.deepEqual(reach(other, used), ['refuse', 'outdated'], 'this one was replaced')
     assert.deepEqual(

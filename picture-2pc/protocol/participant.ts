@@ -141,9 +141,10 @@ export class Participant {
     }
     const current = coordinators.get(coordinatorId)
     if (current?.run !== theirs.run && follows === (current?.run ?? '')) {
-      const isNew = known !== null && known.log !== lineage.log && this.state.pictures.size === 0
+      const other = known !== null && known.log !== lineage.log ? { replaces: known } : null
+      const isNew = other !== null && this.state.pictures.size === 0
       const lacks = isNew ? ({ lacksPictures: true } as const) : {}
-      this.#record('force', { type: 'follow', coordinatorId, place: theirs, ...lacks })
+      this.#record('force', { type: 'follow', coordinatorId, place: theirs, ...other, ...lacks })
       if (isNew) this.#emit({ kind: 'event', event: { kind: 'lacksPictures' } })
     }
     const coordinator = coordinators.get(coordinatorId) ?? null
@@ -165,13 +166,18 @@ export class Participant {
 
   /**
    * Whether this disk is still the one that counts. `known`: where the log of this node ended when it and the coordinator
-   * last committed something. If that was another log, this disk must be new to the coordinator, or it was replaced.
-   * But as long as the coordinator only asks, its own disk may be the old one.
+   * last committed something. If that was another log, this disk must be new: it has committed nothing, and no other
+   * disk has since it came. But as long as the coordinator only asks, its own disk may be the old one.
    */
-  #isCurrent(known: KnownPlace, { coordinatorId, follows }: Hello): boolean {
+  #isCurrent(known: KnownPlace, { coordinatorId, follows, log }: Hello): boolean {
     const { lineage, coordinators } = this.state
     if (known.log === lineage.log) return lineage.covers(known)
-    return follows === null || (coordinators.get(coordinatorId)?.committed ?? null) === null
+    const followed = coordinators.get(coordinatorId)
+    if (follows === null || followed === undefined) return true
+    const { committed, replaces } = followed
+    if (committed !== null) return false
+    if (followed.log !== log.log) return true
+    return replaces?.log === known.log && known.position <= replaces.position
   }
 
   /**
