@@ -45,6 +45,11 @@ export function newerBuild(what: string): ConfigError {
   ])
 }
 
+/** The error for the data of a picture process in a music node, or the other way round. */
+export function otherHalf(owner: string): ConfigError {
+  return new ConfigError([`DATA_DIR belongs to ${owner}: set it to another directory.`])
+}
+
 /** Another process, or this one, already has the data directory open. */
 export class DataDirectoryInUse extends Error {
   readonly code = 'DATA_DIRECTORY_IN_USE'

@@ -11,6 +11,7 @@ import type { BlobStore } from '../participant/pictures/blob-store.ts'
 import type { Picture } from '../protocol/participant-records.ts'
 import { aboutPicture } from '../shell/backup-entry.ts'
 import { pictureName } from '../shell/picture-name.ts'
+import { ownerOf } from '../shell/storage/disk.ts'
 import { pictureService } from '../shell/wire.ts'
 import { participantWording } from '../shell/wording.ts'
 
@@ -30,6 +31,7 @@ export async function restoreBackup(
   if ((await contentOf(data.path)).length > 0) {
     throw new Error(`${data.path} is not empty: a backup can only be restored into a new cluster.`)
   }
+  await ownerOf(data.path, node)
   await refuseWhereOthersRun(config)
   const { state } = await replaceContent(data.path, node, async (blobs) => {
     const tar = extract()

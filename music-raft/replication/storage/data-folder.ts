@@ -1,7 +1,7 @@
 import { basename, dirname, join } from 'node:path'
 import { readIfExists, replaceFile, syncDirectory } from '../../../common/durable-file.ts'
 import { type FileSystem, nodeFileSystem } from '../../../common/record-log/file-system.ts'
-import { CorruptLog, toStorageError } from '../../../common/storage-errors.ts'
+import { CorruptLog, errnoOf, otherHalf, toStorageError } from '../../../common/storage-errors.ts'
 
 /**
  * A node keeps its data in a folder inside its data directory, at first `data-1`. The file `current` names
@@ -12,7 +12,7 @@ const CURRENT = 'current'
 const FIRST = 'data-1'
 
 /**
- * The folder with the node's data, made if it is missing. Rejects with CorruptLog, DiskFull or StorageFailure.
+ * The folder with the node's data, made if it is missing. Rejects with ConfigError, CorruptLog, DiskFull or StorageFailure.
  */
 export async function dataFolder(
   directory: string,
@@ -20,6 +20,9 @@ export async function dataFolder(
 ): Promise<string> {
   const path = join(directory, CURRENT)
   const bytes = await readIfExists(path, fs)
+  if (bytes === null && (await namesIn(directory, fs)).includes('identity.json')) {
+    throw otherHalf('a process of the pictures')
+  }
   const name = bytes === null ? FIRST : Buffer.from(bytes).toString('latin1').trim()
   if (!/^data-[1-9]\d{0,8}$/.test(name)) throw new CorruptLog(path, null, 'it names no folder')
   const folder = join(directory, name)
@@ -67,7 +70,7 @@ async function namesIn(folder: string, fs: FileSystem): Promise<string[]> {
   try {
     return await fs.list(folder)
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return []
+    if (errnoOf(error) === 'ENOENT') return []
     throw toStorageError(error, `reading ${folder}`)
   }
 }

@@ -37,3 +37,10 @@ test('the disk of a first start of commit d9225b2 that was killed before it made
   disk.put('/node1/current', Buffer.from('data-1\n'))
   assert.equal((await open(disk)).identity.hasBegun, false)
 })
+
+test('the disk of a process of the pictures is not taken for an empty one', async () => {
+  const disk = new MemoryDisk()
+  disk.put('/node1/identity.json', Buffer.from('{"name":"grpc-node1"}'))
+  await assert.rejects(open(disk), { name: 'ConfigError', message: /a process of the pictures/ })
+  assert.deepEqual(disk.paths, ['/node1/identity.json'])
+})

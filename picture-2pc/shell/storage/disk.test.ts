@@ -62,3 +62,16 @@ test('a disk that has lost its log is not taken for a new one', async () => {
   for (const path of disk.paths) if (path.endsWith('.log')) await disk.remove(path)
   await assert.rejects(open(disk), { name: 'CorruptLog', message: /its log is gone/ })
 })
+
+test('an operation that only a newer build knows stops the start', async () => {
+  const disk = new MemoryDisk()
+  const { journal } = await open(disk)
+  await journal.append([{ type: 'note', transaction: { operation: { kind: 'rename' } } } as Note])
+  await assert.rejects(open(disk), { name: 'ConfigError', message: /newer build.*the kind rename/ })
+})
+
+test('the disk of a music node is not taken for an empty one', async () => {
+  const disk = new MemoryDisk()
+  disk.put('/data/current', Buffer.from('data-1\n'))
+  await assert.rejects(open(disk), { name: 'ConfigError', message: /belongs to a music node/ })
+})

@@ -1,10 +1,13 @@
 import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
 import { z } from 'zod'
 import { ConfigError } from '../../../common/config-error.ts'
+import { readIfExists } from '../../../common/durable-file.ts'
 import { newIdentity, readIdentity, writeIdentity } from '../../../common/identity.ts'
 import type { FileSystem } from '../../../common/record-log/file-system.ts'
-import { CorruptLog, DiskFull, newerBuild } from '../../../common/storage-errors.ts'
+import { CorruptLog, DiskFull, newerBuild, otherHalf } from '../../../common/storage-errors.ts'
 import type { Run } from '../../protocol/lineage.ts'
+import { WIRE_OPERATION } from '../wire.ts'
 import type { OpenedJournal } from './journal.ts'
 
 const own = { name: z.string() }
@@ -38,6 +41,7 @@ export async function openDisk<R extends { readonly type: string }, S>(
   if (isEmpty && identity.hasBegun) throw new CorruptLog(directory, null, 'its log is gone')
   const unknown = records.find(({ type }) => !Object.hasOwn(kinds, type))
   if (unknown !== undefined) throw newerBuild(`a record of the kind ${unknown.type}`)
+  checkOperations(snapshot, records)
   return {
     ...opened,
     run: isEmpty ? identity.disk : newRun(),
@@ -52,9 +56,31 @@ export async function openDisk<R extends { readonly type: string }, S>(
   }
 }
 
+/** Where the records and checkpoints of coordinator and participant hold operations. */
+interface Holder {
+  readonly operation?: { readonly kind: string }
+  readonly transaction?: Holder
+  readonly prepared?: readonly Holder[]
+  readonly core?: { readonly unfinished: readonly Holder[] }
+}
+
+/** Throws ConfigError if only a newer build knows an operation. This one would take its commit and change nothing. */
+function checkOperations(snapshot: unknown, records: readonly object[]): void {
+  const { prepared = [], core }: Holder = snapshot ?? {}
+  const holders: readonly Holder[] = [...prepared, ...(core?.unfinished ?? []), ...records]
+  for (const holder of holders) {
+    const { operation } = holder.transaction ?? holder
+    if (operation === undefined || Object.hasOwn(WIRE_OPERATION, operation.kind)) continue
+    throw newerBuild(`an operation of the kind ${operation.kind}`)
+  }
+}
+
 /** Reads the identity of a data directory. Null: it is new. Rejects with ConfigError if another node owns it. */
 export async function ownerOf(directory: string, node: string, fileSystem?: FileSystem) {
   const identity = await readIdentity(directory, own, fileSystem)
+  if (identity === null && (await readIfExists(join(directory, 'current'), fileSystem)) !== null) {
+    throw otherHalf('a music node')
+  }
   if (identity === null || identity.name === node) return identity
   throw new ConfigError([
     `NODE_NAME is ${JSON.stringify(node)}, but DATA_DIR belongs to ${identity.name}: set NODE_NAME to that name, or DATA_DIR to another directory.`,

@@ -15,6 +15,7 @@ const BLOCKING_LIMIT_BYTES = 768
 /**
  * The log reserves this much space, because a transaction that has begun must be decided even if the disk is full.
  * It is enough for 512 transactions whose records take 1,536 bytes each. With the longest names and keys they can take 2,140.
+ * If that many of those meet a full disk, the process ends before it has told anybody of them.
  */
 const RESERVE_BYTES = 768 * 1024
 /** This part of the reserve is only for the decisions of transactions that were begun before. */
