@@ -52,7 +52,9 @@ export async function refill(
   try {
     await ownerOf(data.path, node).catch(unlessDamaged)
     const answering = await describe(sources, out)
-    const chosen = answering.find(({ name, lacks }) => (from === null ? !lacks : name === from))
+    const fit = answering.filter(({ name, lacks }) => (from === null ? !lacks : name === from))
+    // An empty disk learns that it lacks pictures only when the coordinator greets it.
+    const chosen = fit.find(({ pictures }) => pictures > 0) ?? fit[0]
     if (chosen === undefined) {
       const why =
         from === null
@@ -90,7 +92,7 @@ async function describe(
         const { pictures, inDoubtTotal, lacksPictures: lacks } = status
         const note = lacks ? ', but it began with an empty disk and lacks pictures' : ''
         out(`${source.name}  ${pictures} pictures, ${inDoubtTotal} transactions in doubt${note}\n`)
-        return [{ ...source, lacks }]
+        return [{ ...source, lacks, pictures }]
       } catch (error) {
         out(`${source.name}  does not answer: ${reasonOf(error)}\n`)
         return []

@@ -13,7 +13,7 @@ Usage: refill.js [--from NODE] [--i-understand]
        refill.js --from-backup < FILE
 
   (nothing)        shows what the other participants hold, and what this command would do; changes nothing
-  --from NODE      copies from this participant; without it, from the one that has most pictures
+  --from NODE      copies from this participant; without it, from the first one that lacks nothing
   --i-understand   copies, and moves what was on the disk to the folder before-refill-1 of the data directory
   --from-backup    copies from standard input, which must be a file from GET /backup of a coordinator. The data
                    directory must be empty, and no other process of the cluster may run

@@ -13,6 +13,7 @@ import {
   heal,
   pictureClient,
   refusal,
+  settled,
   startCrashCluster,
 } from './crash-cluster.ts'
 
@@ -139,6 +140,22 @@ describe('commands of the operator', { concurrency: 2 }, () => {
     assert.equal(held.get('a.png')?.likes, 1)
     assert.equal((await cluster.get('/drain')).status, 200)
     assert.equal((await cluster.deleteEverywhere('a.png')).status, 200)
+  })
+
+  test('two disks are lost while the coordinator is down: the copy is not made of the other empty one', async () => {
+    await using cluster = await startCrashCluster()
+    assert.equal((await cluster.upload('a.png', 'bytes')).status, 200)
+    await settled(cluster)
+    await cluster.coordinator.end('SIGKILL')
+    for (const child of cluster.participants.slice(0, 2)) {
+      await child.end('SIGKILL')
+      await rm(join(cluster.folder, child.name), { recursive: true })
+    }
+    const empty = cluster.participant('grpc-node2')
+    empty.start()
+    await empty.line(/serves on port/, { from: empty.lines.length })
+    const shown = await run('participant/refill.js', [], environment(cluster, 'grpc-node1'))
+    assert.match(shown, /gets everything that grpc-node3 holds/)
   })
 
   test('a disk is damaged while an upload is in doubt: the copy of another one waits for the decision too', async () => {
