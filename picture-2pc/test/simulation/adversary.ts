@@ -112,6 +112,7 @@ export class Chance implements Adversary {
       case 'restore':
         return this.#restore(process)
       case 'empty':
+        process.tryDiskOf(other)
         return this.#restore(process, true)
       case 'checkpoint':
         coordinator.checkpoint()

@@ -26,8 +26,9 @@ export const coordinatorName = 'c'
 
 /** The coordinator's process: its core, its disk, and the driver between them. */
 export class CoordinatorProcess extends Process {
-  protected override readonly disk = new Disk<CoordinatorRecord, CoordinatorState>((record) =>
-    this.#onDurable(record),
+  protected override readonly disk = new Disk<CoordinatorRecord, CoordinatorState>(
+    this.name,
+    (record) => this.#onDurable(record),
   )
   /** The latest run of each participant that it has heard. */
   #runs = new Map<NodeName, string>()

@@ -5,11 +5,12 @@ import { Random } from '../../../lab/world/random.ts'
 import { Disk } from './disk.ts'
 
 interface Note {
+  readonly type: 'start'
   readonly text: string
 }
 
 async function written(count: number, synced: number): Promise<Disk<Note, null>> {
-  const disk = new Disk<Note, null>(() => undefined)
+  const disk = new Disk<Note, null>('a', () => undefined)
   await disk.open()
   for (const note of notes(synced)) {
     disk.append([note])
@@ -20,7 +21,10 @@ async function written(count: number, synced: number): Promise<Disk<Note, null>>
 }
 
 function notes(count: number): Note[] {
-  return Array.from({ length: count }, (_, index) => ({ text: `${index}`.repeat(1 + index * 40) }))
+  return Array.from({ length: count }, (_, index) => ({
+    type: 'start',
+    text: `${index}`.repeat(1 + index * 40),
+  }))
 }
 
 describe('the simulated disk', () => {

@@ -1,5 +1,9 @@
+import assert from 'node:assert/strict'
 import { type Fault, MemoryDisk } from '../../../common/record-log/test/memory-disk.ts'
 import type { Random } from '../../../lab/world/random.ts'
+import { COORDINATOR_RECORDS } from '../../protocol/coordinator-io.ts'
+import { PARTICIPANT_RECORDS } from '../../protocol/participant-records.ts'
+import { openDisk } from '../../shell/storage/disk.ts'
 import { Journal } from '../../shell/storage/journal.ts'
 
 const FOLDER = '/data'
@@ -7,6 +11,9 @@ const FOLDER = '/data'
 const SEGMENT_BYTES = 4096
 /** A save takes at most so many operations of the disk, where it begins a segment. */
 const SAVE_STEPS = 8
+/** A first start takes at most so many. */
+const START_STEPS = 40
+const KINDS: { readonly [type: string]: true } = { ...COORDINATOR_RECORDS, ...PARTICIPANT_RECORDS }
 
 /** How a process ends, as its disk sees it. */
 export interface Ending {
@@ -31,10 +38,12 @@ export type AnyDisk = Pick<
   | 'restore'
   | 'keepCopy'
   | 'isCopy'
+  | 'killFirstStart'
+  | 'refuses'
 >
 
 /** The disk of one process: the shipped journal with its checkpoints, on the simulated disk. */
-export class Disk<Record, Base> {
+export class Disk<Record extends { readonly type: string }, Base> {
   #disk = new MemoryDisk()
   /** Damaged files, as they were before. */
   readonly #sound = new Map<string, Uint8Array>()
@@ -49,9 +58,11 @@ export class Disk<Record, Base> {
   #backup: MemoryDisk | null = null
   /** The disk that an older copy of it has replaced. */
   #replaced: { readonly disk: MemoryDisk; readonly known: number } | null = null
+  readonly #owner: string
   readonly #onDurable: (record: Record) => void
 
-  constructor(onDurable: (record: Record) => void) {
+  constructor(owner: string, onDurable: (record: Record) => void) {
+    this.#owner = owner
     this.#onDurable = onDurable
   }
 
@@ -62,16 +73,34 @@ export class Disk<Record, Base> {
 
   /** Reads what is there. Rejects with CorruptLog, or StorageFailure. */
   async open(): Promise<{ readonly base: Base | null; readonly records: readonly Record[] }> {
-    const { journal, snapshot, records } = await Journal.open<Record, Base>(FOLDER, {
-      fileSystem: this.#disk,
-      segmentBytes: SEGMENT_BYTES,
-      writeMode: 'blocking',
-    })
+    const { journal, snapshot, records } = await this.#openAs(this.#owner, this.#disk)
     this.#sound.clear() // the damage was in a part that nobody needs any more
     this.#journal = journal
     for (const record of records.slice(this.#known)) this.#onDurable(record)
     this.#known = records.length
     return { base: snapshot, records }
+  }
+
+  #openAs(node: string, fileSystem: MemoryDisk) {
+    const options = { fileSystem, segmentBytes: SEGMENT_BYTES, writeMode: 'blocking' } as const
+    const journal = () => Journal.open<Record, Base>(FOLDER, options)
+    return openDisk<Record, Base>(FOLDER, node, KINDS as never, journal, fileSystem)
+  }
+
+  /** If the disk is empty: a start on it dies at some step. False: that did not happen. */
+  async killFirstStart(random: Random): Promise<boolean> {
+    if (this.#disk.paths.length > 0) return false
+    this.#disk.fault = dieAtStep(random.below(START_STEPS))
+    const opened = await this.#openAs(this.#owner, this.#disk).catch(() => null)
+    await opened?.journal.close().catch(() => undefined)
+    const some = () => random.chance(0.5)
+    this.#disk = some() ? this.#disk.crash(some) : this.#disk.kill(some)
+    return opened === null
+  }
+
+  /** Another process is started on a copy of this disk. Rejects if it takes it. */
+  async refuses(node: string): Promise<void> {
+    await assert.rejects(this.#openAs(node, this.#disk.crash()), /DATA_DIR belongs to/)
   }
 
   /** A save of these records begins. */
@@ -131,7 +160,7 @@ export class Disk<Record, Base> {
 
   /** Changes a byte of what is on the disk. False: there is nothing. */
   rot(random: Random): boolean {
-    const paths = this.#disk.paths.filter((path) => !path.endsWith('.tmp'))
+    const paths = this.#disk.paths.filter((path) => /(\.log|checkpoint\.json)$/.test(path))
     const path = paths[random.below(paths.length)]
     if (path === undefined) return false
     const bytes = Buffer.from(this.#disk.bytes(path))

@@ -25,8 +25,9 @@ interface Call {
 
 /** A participant's process: its core, its disk with the files, and the driver between them. */
 export class ParticipantProcess extends Process {
-  protected override readonly disk = new Disk<ParticipantRecord, ParticipantSnapshot>((record) =>
-    this.#onDurable(record),
+  protected override readonly disk = new Disk<ParticipantRecord, ParticipantSnapshot>(
+    this.name,
+    (record) => this.#onDurable(record),
   )
   /** Files with the bytes of pictures, by name. */
   blobs = new Map<string, string>()

@@ -2,7 +2,7 @@ import { messageOf } from '../../../common/errors.ts'
 import { CorruptLog } from '../../../common/storage-errors.ts'
 import type { ClockModel, Life } from '../../../lab/world/life.ts'
 import { Machine } from '../../../lab/world/machine.ts'
-import type { Random } from '../../../lab/world/random.ts'
+import { Random } from '../../../lab/world/random.ts'
 import type { NodeName } from '../../protocol/messages.ts'
 import type { AnyDisk } from './disk.ts'
 import { about, describe, type Reply, type Request } from './messages.ts'
@@ -36,6 +36,11 @@ export abstract class Process extends Machine {
   }
 
   async #begin(life: Life): Promise<void> {
+    const { plan, scheduler, history } = this.world
+    if (plan.faults.troubles.length > 0) {
+      const random = new Random(plan.seed, `start of ${this.name} at ${scheduler.now}`)
+      if (await this.disk?.killFirstStart(random)) history.count('first starts killed')
+    }
     try {
       await this.open(life)
     } catch (error) {
@@ -185,6 +190,13 @@ export abstract class Process extends Machine {
   repair(): void {
     if (this.#isRotten) this.disk?.repair()
     this.#isRotten = false
+  }
+
+  /** Somebody starts it on a copy of the disk of another process. */
+  tryDiskOf(other: Process): void {
+    if (other === this || other.disk === null || !other.isUp) return
+    this.world.history.count('foreign disks refused')
+    this.runs(other.disk.refuses(this.name))
   }
 
   backUp(): void {

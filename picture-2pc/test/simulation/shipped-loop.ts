@@ -9,7 +9,7 @@ interface Duty<R> {
   readonly record?: R
 }
 
-interface Parts<I, O, R, S> {
+interface Parts<I, O, R extends { readonly type: string }, S> {
   readonly process: Process
   readonly life: Life
   readonly core: Core<I, O>
@@ -22,7 +22,9 @@ interface Parts<I, O, R, S> {
  * The loop that ships, in a simulated process. The process may die or stand still before and after each save, and before
  * and after each other duty. What a dead process still wants to do never happens.
  */
-export function shippedLoop<I, O extends Duty<R>, R, S>(parts: Parts<I, O, R, S>) {
+export function shippedLoop<I, O extends Duty<R>, R extends { readonly type: string }, S>(
+  parts: Parts<I, O, R, S>,
+) {
   const { process, life, core, disk, perform, snapshot } = parts
   return new DutyLoop<I, O, R, S>({
     core,

@@ -74,6 +74,8 @@ const worthwhile = {
   'torn writes': 50,
   'older copies': 20,
   'empty disks': 20,
+  'foreign disks refused': 20,
+  'first starts killed': 50,
   told: 80,
   'told by a peer': 50,
   TRANSACTION_ABORTED: 8,
