@@ -1,48 +1,134 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { symlinkSync } from 'node:fs'
+import { mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type Node, PATIENT, RaftCluster } from '../../music-raft/test/cluster.ts'
+import { Workload } from '../../music-raft/test/workload.ts'
 import { PictureCluster, SHIPPED } from '../../picture-2pc/test/cluster.ts'
-import { PATIENCE } from '../../picture-2pc/test/crash-cluster.ts'
-import { Child, eventually } from '../child.ts'
+import { PATIENCE, settled } from '../../picture-2pc/test/crash-cluster.ts'
+import { Child, eventually, shipped } from '../child.ts'
 import { removeFolder, temporaryFolder } from '../leftovers.ts'
 
-/** The first released commit. */
-const FIRST = 'd9225b2'
 const ROOT = join(import.meta.dirname, '../../..')
-const old = temporaryFolder('released-build-')
-after(() => removeFolder(old))
+const MUSIC_MAIN = 'music-raft/server/main.js'
+const builds = temporaryFolder('released-build-')
+after(() => removeFolder(builds))
 
-/** Builds that commit from the history of this repository. Says why it cannot. */
-function build(): string | false {
-  const shell = (command: string) =>
-    execFileSync('sh', ['-c', command], { cwd: ROOT, stdio: 'pipe' })
+/** Builds a commit from the history of this repository. Says why it cannot. */
+function build(commit: string): string | false {
+  const folder = join(builds, commit)
+  mkdirSync(folder)
   try {
-    shell(`git archive ${FIRST} | tar -x -C "${old}"`)
+    execFileSync('sh', ['-c', `git archive ${commit} | tar -x -C "${folder}"`], {
+      cwd: ROOT,
+      stdio: 'pipe',
+    })
   } catch {
-    return `${FIRST} is not in this checkout`
+    return `${commit} is not in this checkout`
   }
-  symlinkSync(join(ROOT, 'node_modules'), join(old, 'node_modules'))
-  const compile = `import(${JSON.stringify(join(old, 'scripts/compile.mjs'))}).then((it) => it.compileTests())`
-  execFileSync(process.execPath, ['-e', compile], { stdio: 'pipe' })
+  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
+  const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')
+  const options = ['--noCheck', '--noEmit', 'false', '--outDir', 'dist']
+  execFileSync(process.execPath, [compiler, ...options], { cwd: folder })
   return false
 }
 
-const skip = build()
+const skip = build('d9225b2') || build('520a455')
 
-test('the picture cluster is upgraded one process after the other while clients work', {
+/** The same process, with the build of that commit. */
+function older(commit: string, main: string, { name, environment }: Child): Child {
+  const child = new Child(
+    name,
+    shipped(join(builds, commit), main, join(builds, `${name}.log`)),
+    environment,
+  )
+  after(() => child.end('SIGKILL'))
+  return child
+}
+
+/** Stops the one of the two builds that runs, and starts the other. */
+async function swap(one: Child, other: Child | undefined): Promise<void> {
+  assert(other !== undefined)
+  const [from, to] = one.running ? [one, other] : [other, one]
+  assert.equal((await from.end()).code, 0)
+  to.start()
+}
+
+function ready(node: Node): Promise<void> {
+  return eventually(`node ${node.id} is ready`, async () => {
+    return (await node.http('/readyz').catch(() => null))?.status === 200
+  })
+}
+
+test('the music cluster is upgraded one node after the other while clients work, and can go back before the last', {
+  skip,
+}, async () => {
+  await using cluster = await RaftCluster.create({
+    size: 3,
+    env: { ...PATIENT, SNAPSHOT_ENTRIES: '20' },
+  })
+  const before = cluster.nodes.map(({ child }) => older('d9225b2', MUSIC_MAIN, child))
+  for (const child of before) child.start()
+  await Promise.all(cluster.nodes.map(ready))
+  const workload = Workload.start(cluster, 'song')
+  try {
+    // Two go forward, both go back, and then all go forward.
+    for (const id of [1, 2, 1, 2, 3, 2, 1]) {
+      await swap(cluster.node(id).child, before[id - 1])
+      await ready(cluster.node(id))
+      const enough = workload.acknowledged.length + 10
+      await eventually('clients have added some', () => workload.acknowledged.length > enough)
+    }
+  } finally {
+    await workload.stop()
+  }
+  await workload.check()
+})
+
+test('the songs, votes and history of 520a455 arrive by the commands that its refusal names', {
+  skip,
+}, async () => {
+  await using cluster = await RaftCluster.create({ size: 1 })
+  const node = cluster.node(1)
+  execFileSync('tar', ['-xzf', join(ROOT, 'test/released/520a455.tar.gz'), '-C', cluster.folder])
+  node.child.start({ DATA_DIR: join(cluster.folder, 'raft-node1') })
+  await node.child.line(/recover\.js --copy-of/)
+  assert.equal((await node.child.exit).code, 2)
+  const held = async () => {
+    await ready(node)
+    node.closeClient()
+    const lists = ['GetQueue', 'GetHistory'].map((method) =>
+      node.call<{ queue: object[] }>('queue', method),
+    )
+    return (await Promise.all(lists)).map(({ reply }) => reply.queue)
+  }
+  const first = older('520a455', MUSIC_MAIN, node.child)
+  first.start()
+  const before = await held()
+  assert.deepEqual(
+    before.map(({ length }) => length),
+    [23, 1],
+  )
+  const recover = join(import.meta.dirname, '../../music-raft/server/recover.js')
+  const env = { ...node.child.environment, DATA_DIR: node.dataDir }
+  const input = execFileSync(process.execPath, [recover, '--copy-of', `127.0.0.1:${node.port}`], {
+    env,
+  })
+  await first.end()
+  execFileSync(process.execPath, [recover, '--from-backup'], { env, input })
+  node.child.start(env)
+  assert.deepEqual(await held(), before)
+})
+
+test('the picture cluster is upgraded one process after the other while clients work, and can go back', {
   skip,
 }, async () => {
   await using cluster = await PictureCluster.create({ env: PATIENCE })
   const before = cluster.all.map((child) => {
     const main = child === cluster.coordinator ? SHIPPED.coordinatorMain : SHIPPED.participantMain
-    const command = [process.execPath, join(old, '.test-build', main)] as const
-    return new Child(
-      child.name,
-      { command, log: join(old, `${child.name}.log`) },
-      child.environment,
-    )
+    return older('d9225b2', main, child)
   })
   const held = new Map<string, boolean>()
   let working = true
@@ -56,6 +142,7 @@ test('the picture cluster is upgraded one process after the other while clients 
         )
         if (status === 200) held.set(name, done)
         else if (status !== 409 && status !== 503) held.delete(name) // nobody knows
+        if (status !== 200) await sleep(50)
         return status === 200
       }
       held.set(name, false)
@@ -67,15 +154,17 @@ test('the picture cluster is upgraded one process after the other while clients 
     for (const child of before) child.start()
     await cluster.ready()
     const client = work()
-    for (const [index, child] of cluster.all.entries()) {
-      assert.equal((await before[index]?.end())?.code, 0)
-      child.start()
-      await cluster.ready()
-    }
     const stored = () => [...held.values()].filter((isHeld) => isHeld).length
-    await eventually('clients have stored some', () => stored() > 5)
+    // Both ways have the same order, so each build of the coordinator meets each build of a participant.
+    for (const [index, child] of [...cluster.all.entries(), ...cluster.all.entries()]) {
+      await swap(child, before[index])
+      await cluster.ready()
+      const enough = stored() + 2
+      await eventually('clients have stored some', () => stored() > enough)
+    }
     working = false
     await client
+    await settled(cluster)
     for (const [name, isHeld] of held) {
       assert.equal((await cluster.holders(name)).length, isHeld ? 3 : 0, name)
     }
