@@ -175,7 +175,8 @@ export class ParticipantState {
     if (place !== undefined && origin?.log === place.log) {
       const { log, run } = place
       const known = { log, run, position: Math.max(position, place.position) }
-      this.coordinators.set(coordinatorId, { ...known, committed: by ?? known })
+      // A participant that told the decision may listen to a coordinator on an empty disk, which has committed nothing.
+      this.coordinators.set(coordinatorId, { ...known, committed: by?.log === log ? by : known })
     }
     switch (operation.kind) {
       case 'delete':

@@ -281,6 +281,13 @@ describe('participant: greeted by a run of a coordinator', () => {
     assert.equal(vote(node, voteRequest({ ...second, filename: 'b.png' })).length, 2)
   })
 
+  test('a commit that a peer tells is not credited to the empty coordinator to which that peer listens', () => {
+    const by = { log: 'empty', run: 'empty', position: 1 }
+    const told = { type: 'commit', transactionId: 'T1', position: 0, by } as const
+    const { state } = participant([hasPicture, prepare, told])
+    assert.equal(state.coordinators.get('c')?.committed?.log, place(1).log)
+  })
+
   test('an older copy, or a disk that was replaced, stops', () => {
     const reach = (
       known: Partial<typeof log>,
