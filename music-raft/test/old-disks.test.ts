@@ -21,7 +21,7 @@ async function known(cluster: RaftCluster, node: Node): Promise<void> {
   }
 }
 
-describe('disks that were changed', { timeout: 240_000, concurrency: 2 }, () => {
+describe('disks that were changed', { timeout: 240_000 }, () => {
   test('an older copy of the disk of a leader is refused after all were killed; an empty disk is filled, and replaces the old one', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: PATIENT })
     const node = await cluster.leader()
