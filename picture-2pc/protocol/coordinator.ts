@@ -435,6 +435,8 @@ export class Coordinator {
   #onAck(id: TransactionId, from: NodeName): void {
     const transaction = this.#transactions.get(id)
     if (transaction === undefined || transaction.state === 'preparing') return
+    // Only a greeting shows which disk has the commit. It is sent again after that.
+    if (transaction.state === 'committing' && this.#guard.runOf(from) === null) return
     if (!transaction.delivery.acknowledge(from)) return
     if (transaction.state === 'committing') this.#guard.committed([from])
     this.#emit({ kind: 'event', event: { kind: 'acknowledged', transactionId: id, from } })

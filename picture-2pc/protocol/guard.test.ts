@@ -143,6 +143,23 @@ describe('disks of a participant', () => {
     )
   })
 
+  test('an Ack that comes before the greeting is not credited to the empty disk that was there before', () => {
+    const participants = stores()
+    const office = new Office(participants)
+    office.late = []
+    office.begin('T1')
+    const right = new Store('n1', participants.get('n1')?.disk ?? [])
+    participants.set('n1', new Store('n1', []))
+    for (const vote of office.late) office.step(vote)
+    office.meet('n1')
+    participants.delete('n1')
+    office.meet('n1')
+    office.step({ kind: 'ack', transactionId: 'T1', from: 'n1', position: 6 })
+    participants.set('n1', right)
+    office.wait(200)
+    assert.deepEqual([right.isOutdated, right.core.state.prepared.size], [false, 0])
+  })
+
   test('an older copy that lacks a commit is refused', () => {
     const participants = stores()
     const office = new Office(participants)

@@ -65,7 +65,8 @@ export class CoordinatorProcess extends Process {
     const observed = {
       step: (input: CoordinatorInput, now: number) => {
         const outputs = core.step(input, now)
-        if (input.kind === 'ack') {
+        // An Ack may be ignored only while a participant has to be greeted.
+        if (input.kind === 'ack' && (core.allListen || outputs.length > 0)) {
           this.world.history.fact(input.transactionId).acknowledged.add(input.from)
         }
         for (const output of outputs) {
