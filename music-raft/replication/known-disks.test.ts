@@ -16,6 +16,7 @@ async function node1(fileSystem = new MemoryDisk(), parts: Partial<KnownDisksPar
     fileSystem,
     segmentBytes: 2048,
   })
+  disk.storage.adoptCluster('c')
   const known = new KnownDisks({
     disk,
     fileSystem,
@@ -78,7 +79,7 @@ test('what is remembered of others leaves the rest of the identity as it is', as
   const before = (await readIdentity('/node1', fileSystem)) as Identity
   await accepts({ disk: 'a', term: 2, index: 9 })
   const heard = { 3: { disk: 'a', term: 2, index: 9, replaced: [] } }
-  assert.deepEqual(await readIdentity('/node1', fileSystem), { ...before, heard })
+  assert.deepEqual(await readIdentity('/node1', fileSystem), { ...before, cluster: 'c', heard })
 })
 
 test('an old disk of which a node has never heard does not shut the right one out', async () => {
@@ -103,4 +104,11 @@ test('a node that was too slow at the start is asked again before its requests a
     known.whenAsked(3, () => end('taken'))
     assert.deepEqual(await ended, knownIndex === 0 ? 'taken' : new OlderCopy())
   }
+})
+
+test('what a node confirms counts before it has told the name of its disk', async () => {
+  const { accepts, confirms } = await node1()
+  confirms(1, 4)
+  assert.equal(await accepts({ disk: 'a', term: 1, index: 3 }), false)
+  assert.equal(await accepts({ disk: 'a', term: 1, index: 4 }), true)
 })

@@ -30,6 +30,8 @@ const ANSWER_WITHIN_MS = 5000
 const ROUND_MS = 2000
 /** Of each node, this many disks are remembered that were replaced. */
 const MOST_REPLACED = 100
+/** Stands for a disk whose node has confirmed entries, but has not told its name yet. */
+export const UNNAMED = '?'
 
 /**
  * Recognises a disk that does not hold what its node has promised:
@@ -85,14 +87,18 @@ export class KnownDisks {
   /** Notes what another node confirms. Messages also begin the rounds, so an idle node needs no timer for them. */
   received(message: Message): void {
     const { from, type, term } = message
+    const { clock, disk } = this.#parts
+    if (disk.storage.clusterId === '') return // nothing is acknowledged before the cluster has a name
     if (type === 'AppendEntriesResponse' && message.success && message.recovering === 0) {
+      if (!this.#heard.has(from)) {
+        this.#heard.set(from, { disk: UNNAMED, term, index: 0, replaced: [] })
+      }
       this.#confirmed(from, term, message.matchIndex)
     }
     if (type === 'RequestVoteResponse' && message.voteGranted && !message.preVote) {
       this.#confirmed(from, term, 0)
     }
-    const { clock, disk } = this.#parts
-    if (this.#roundAt <= clock.now() && disk.storage.clusterId !== '') this.#round()
+    if (this.#roundAt <= clock.now()) this.#round()
   }
 
   #round(): void {
@@ -117,7 +123,7 @@ export class KnownDisks {
   async hear(id: NodeId, place: Place, isOfThisCluster: boolean): Promise<Known> {
     const known = this.#heard.get(id)
     if (known?.replaced.includes(place.disk)) return { ...NOTHING_KNOWN, isReplaced: true }
-    const isSame = known?.disk === place.disk
+    const isSame = known?.disk === place.disk || known?.disk === UNNAMED
     const answer = isSame
       ? { isReplaced: false, knownTerm: known.term, knownIndex: known.index }
       : NOTHING_KNOWN

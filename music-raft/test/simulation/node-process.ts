@@ -7,6 +7,7 @@ import type { ClockModel, Life } from '../../../lab/world/life.ts'
 import { Machine } from '../../../lab/world/machine.ts'
 import { Random } from '../../../lab/world/random.ts'
 import type { Message, NodeId } from '../../raft/messages.ts'
+import { UNNAMED } from '../../replication/known-disks.ts'
 import type { Answer } from '../../replication/peers/peer.ts'
 import type { Place } from '../../replication/storage/identity.ts'
 import { type RaftConfig, readRaftConfig } from '../../server/config.ts'
@@ -176,9 +177,8 @@ export class NodeProcess extends Machine implements DiskOwner {
   /** Whether that node remembers how far this one has confirmed the log. */
   isKnownTo({ running }: NodeProcess): boolean {
     const [own, known] = [this.running?.data?.identity.disk, running?.server?.heardOf(this.id)]
-    return (
-      known !== undefined && known.disk === own && known.term === running?.server?.raft.currentTerm
-    )
+    if (known === undefined || ![own, UNNAMED].includes(known.disk)) return false
+    return known.term === running?.server?.raft.currentTerm
   }
 
   /** Somebody puts in a copy of an earlier disk of this node, or of another node's. */
