@@ -1,19 +1,17 @@
-import type { ServiceError } from '@grpc/grpc-js'
 import { openDataDirectory } from '../../common/data-directory.ts'
+import { CodedError } from '../../common/errors.ts'
 import { createLogger } from '../../common/logger.ts'
-import { ERROR_CODE } from '../../common/rpc.ts'
 import { createClient } from '../../common/rpc-client.ts'
 import { CorruptLog } from '../../common/storage-errors.ts'
 import type { CopyChunk__Output } from '../../protos/types/CopyChunk.ts'
-import type { DownloadChunk__Output } from '../../protos/types/DownloadChunk.ts'
-import type { DownloadRequest } from '../../protos/types/DownloadRequest.ts'
 import type { ParticipantEnvironment } from '../participant/config.ts'
 import { type NewState, replaceContent } from '../participant/new-state.ts'
 import type { BlobStore } from '../participant/pictures/blob-store.ts'
 import type { Staged } from '../protocol/participant-io.ts'
 import type { Picture, Prepared } from '../protocol/participant-records.ts'
 import type { ParticipantSnapshot } from '../protocol/participant-state.ts'
-import { reasonOf } from '../shell/reason.ts'
+import { readPicture, type Source } from '../shell/read-picture.ts'
+import { reasonOf, toCodedError } from '../shell/reason.ts'
 import { CheckpointReader } from '../shell/storage/checkpoint.ts'
 import { ownerOf } from '../shell/storage/disk.ts'
 import { type PictureClient, pictureService } from '../shell/wire.ts'
@@ -70,7 +68,7 @@ export async function refill(
       return
     }
     const { state, kept } = await replaceContent(data.path, node, (blobs) =>
-      copyOf(chosen.client, blobs, MAX_PICTURE_BYTES),
+      copyOf(chosen, answering, blobs, MAX_PICTURE_BYTES),
     )
     if (kept !== null) out(`What was on the disk is now in ${kept}.\n`)
     out(`${state.pictures.length} pictures were copied. You can start the node now.\n`)
@@ -80,10 +78,7 @@ export async function refill(
 }
 
 /** Says what the other participants hold, and returns those that answer. */
-async function describe(
-  sources: readonly { readonly name: string; readonly client: PictureClient }[],
-  out: (text: string) => void,
-) {
+async function describe(sources: readonly Source[], out: (text: string) => void) {
   const answering = await Promise.all(
     sources.map(async (source) => {
       try {
@@ -107,17 +102,19 @@ function unlessDamaged(error: unknown): void {
   if (!(error instanceof CorruptLog)) throw error
 }
 
-/** Copies the state of another node, and then the bytes of its pictures. */
+/** Copies the state of another node, and then the bytes of its pictures. If its copy of one is damaged, all are asked. */
 async function copyOf(
-  source: PictureClient,
+  source: Source,
+  all: readonly Source[],
   blobs: BlobStore,
   maxBytes: number,
 ): Promise<NewState> {
-  const { pictures, prepared, committed, byHand } = await stateOf(source)
+  const { pictures, prepared, committed, byHand } = await stateOf(source.client)
+  const sources = [source, ...all.filter((each) => each !== source)]
   const locked = new Set(prepared.map(({ filename }) => filename))
   const copied: [string, Picture][] = []
   for (const [filename, picture] of pictures) {
-    const staged = await copyBytes({ filename })
+    const staged = await store(readPicture(sources, filename, new AbortController().signal))
     // If it is gone, it was deleted meanwhile. If that was a transaction in doubt, the copy will hear of its decision too.
     if (staged !== null || locked.has(filename)) copied.push([filename, { ...picture, ...staged }])
   }
@@ -128,7 +125,9 @@ async function copyOf(
       doubts.push(transaction)
       continue
     }
-    const staged = await copyBytes({ filename, transactionId })
+    const asked = { filename, transactionId }
+    const chunks = source.client.serverStream('DownloadStream', asked, { deadlineMs: TRANSFER_MS })
+    const staged = await store(chunks)
     if (staged?.sha256 !== operation.sha256) {
       throw new Error(`The upload of ${filename} was decided meanwhile. Run this command again.`)
     }
@@ -136,18 +135,15 @@ async function copyOf(
   }
   return { pictures: copied, prepared: doubts, committed, byHand, lacksPictures: false }
 
-  function copyBytes(asked: DownloadRequest): Promise<Staged | null> {
-    return blobs.receive(bytesOf(source, asked), maxBytes).catch(unlessGone)
+  function store(pieces: Pieces): Promise<Staged | null> {
+    return blobs.receive(bytesOf(pieces), maxBytes).catch(unlessGone)
   }
 }
 
 function unlessGone(error: unknown): null {
-  if (toCode(error) === 'PICTURE_NOT_FOUND') return null
+  const { code } = error instanceof CodedError ? error : toCodedError(error)
+  if (code === 'PICTURE_NOT_FOUND') return null
   throw error
-}
-
-function toCode(error: unknown): string {
-  return String((error as Partial<ServiceError>).metadata?.get(ERROR_CODE)[0] ?? '')
 }
 
 async function stateOf(source: PictureClient): Promise<ParticipantSnapshot> {
@@ -157,7 +153,8 @@ async function stateOf(source: PictureClient): Promise<ParticipantSnapshot> {
   return reader.end().state
 }
 
-async function* bytesOf(source: PictureClient, asked: DownloadRequest): AsyncGenerator<Buffer> {
-  const chunks = source.serverStream('DownloadStream', asked, { deadlineMs: TRANSFER_MS })
-  for await (const { data } of chunks as AsyncIterable<DownloadChunk__Output>) yield data
+type Pieces = AsyncIterable<{ readonly data: Buffer }>
+
+async function* bytesOf(pieces: Pieces): AsyncGenerator<Buffer> {
+  for await (const { data } of pieces) yield data
 }

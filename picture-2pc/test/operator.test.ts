@@ -128,7 +128,13 @@ describe('commands of the operator', { concurrency: 2 }, () => {
     await writeFile(join(disk, 'unfinished', 'half'), 'bytes')
     first.start()
     assert.equal((await first.exit).code, 74, 'it would hold nothing')
+    // The first source has a damaged picture, so that one comes from the second.
+    const blobs = join(cluster.folder, 'grpc-node2', 'pictures')
+    const blob = join(blobs, (await readdir(blobs))[0] ?? '')
+    const sound = await readFile(blob)
+    await writeFile(blob, Buffer.alloc(sound.length))
     assert.match(await refill('--i-understand'), /2 pictures were copied\. .*\nexit 0/)
+    await writeFile(blob, sound)
     const files = await readdir(disk, { recursive: true })
     assert.deepEqual(
       files.filter((name) => /unfinished|half/.test(name)),
