@@ -96,7 +96,10 @@ export class CoordinatorProcess extends Process {
 
   #isMissed(): boolean {
     return this.world.participantProcesses.some((participant) => {
-      const place = participant.listensTo()
+      const followed = participant.listensTo()
+      if (followed === null) return false
+      // While it listens to a coordinator on an empty disk, it knows only the last commit of this log.
+      const place = followed.log === this.#backedUp.log ? followed : followed.committed
       return place !== null && !this.#backedUp.covers(place)
     })
   }

@@ -1,5 +1,4 @@
 import type { Life } from '../../../lab/world/life.ts'
-import type { KnownPlace } from '../../protocol/lineage.ts'
 import type {
   CallId,
   Operation,
@@ -10,7 +9,7 @@ import type {
 import { Participant } from '../../protocol/participant.ts'
 import type { ParticipantInput, ParticipantOutput, Staged } from '../../protocol/participant-io.ts'
 import type { ParticipantRecord, Picture } from '../../protocol/participant-records.ts'
-import type { ParticipantSnapshot } from '../../protocol/participant-state.ts'
+import type { Followed, ParticipantSnapshot } from '../../protocol/participant-state.ts'
 import type { DutyLoop } from '../../shell/duty-loop.ts'
 import { coordinatorName } from './coordinator-process.ts'
 import { Disk } from './disk.ts'
@@ -90,7 +89,7 @@ export class ParticipantProcess extends Process {
   }
 
   /** How far its disk knows the coordinator's log; null: not at all, or it cannot be asked now. */
-  listensTo(): KnownPlace | null {
+  listensTo(): Followed | null {
     if (this.#core === null || this.unsynced > 0 || this.disk.isCopy) return null
     return this.core.state.coordinators.get(coordinatorName) ?? null
   }
