@@ -5,6 +5,7 @@
  * - The first line is `Saved`. Empty lines mean nothing.
  * - Then come the parts, one after the other. A node writes a part from its start until it ends.
  * - A part begins with a `PartHead`. Then come the objects that the core found on its disk, and then its turns, as arrays.
+ * - If a node went on without recording, its part ends with `Ended`.
  * - In the place of a node that did not answer is `Missing`.
  */
 export interface Saved {
@@ -17,6 +18,11 @@ export interface Saved {
 /** The parts of this node are missing, or the last one is cut off. */
 export interface Missing {
   readonly missing: string
+}
+
+/** This node had no room to record more. */
+export interface Ended {
+  readonly ended: string
 }
 
 export interface PartHead<Start = unknown> {
@@ -54,6 +60,8 @@ export interface Part<Start = unknown, Held = unknown, Input = unknown> extends 
   /** What the core found on its disk. */
   readonly held: readonly Held[]
   readonly turns: readonly Turn<Input>[]
+  /** The node did more than this, but had no room to record it. */
+  readonly isFull?: boolean
 }
 
 export interface Recording extends Saved {
@@ -67,12 +75,13 @@ export class RecordingError extends Error {}
 
 /** Larger recordings are refused. Bytes of text. */
 const MOST_BYTES = 1024 ** 3
+const LONGEST_LINE = 64 * 1024 ** 2
 
 /** Reads a file. Rejects with a RecordingError if this is no recording. */
 export async function readRecording(file: ReadableStream<Uint8Array>): Promise<Recording> {
   let saved: Saved | null = null
   const missing: string[] = []
-  const parts: (PartHead & { held: unknown[]; turns: Turn[] })[] = []
+  const parts: (PartHead & { held: unknown[]; turns: Turn[]; isFull?: boolean })[] = []
   let [line, half] = [0, 0]
   for await (const text of linesOf(file)) {
     line += 1
@@ -83,6 +92,8 @@ export async function readRecording(file: ReadableStream<Uint8Array>): Promise<R
     if (saved === null) saved = checkedSaved(value)
     else if (isHead(value)) parts.push({ ...value, held: [], turns: [] })
     else if (isMissing(value)) missing.push(value.missing)
+    else if (isEnded(value) && part?.node === value.ended) part.isFull = true
+    else if (isEnded(value)) missing.push(value.ended)
     else if (half > 0) throw new RecordingError(`Line ${half} of this recording is damaged.`)
     // A node that was killed may have left half a line at the end of its part.
     else if (value === undefined) half = line
@@ -90,7 +101,7 @@ export async function readRecording(file: ReadableStream<Uint8Array>): Promise<R
     else part?.held.push(value)
   }
   if (saved === null) throw new RecordingError('This file is empty.')
-  return { ...saved, missing, parts }
+  return { ...saved, missing: [...new Set(missing)], parts }
 }
 
 async function* linesOf(file: ReadableStream<Uint8Array>): AsyncGenerator<string> {
@@ -105,8 +116,10 @@ async function* linesOf(file: ReadableStream<Uint8Array>): AsyncGenerator<string
     })
     if (done) break
     bytes += value.length
-    if (bytes > MOST_BYTES) throw new RecordingError('This recording is too large.')
-    const lines = (rest + decoder.decode(value, { stream: true })).split('\n')
+    if (bytes > MOST_BYTES || rest.length > LONGEST_LINE)
+      throw new RecordingError('This recording is too large.')
+    const lines = decoder.decode(value, { stream: true }).split('\n')
+    lines[0] = rest + lines[0]
     rest = lines.pop() ?? ''
     yield* lines
   }
@@ -139,6 +152,10 @@ function isHead(value: unknown): value is PartHead {
 
 function isMissing(value: unknown): value is Missing {
   return isObject(value) && 'missing' in value && typeof value.missing === 'string'
+}
+
+function isEnded(value: unknown): value is Ended {
+  return isObject(value) && 'ended' in value && typeof value.ended === 'string'
 }
 
 function isTurn(value: unknown): value is Turn {

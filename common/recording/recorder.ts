@@ -5,7 +5,7 @@ import { freeSpace } from '../disk-space.ts'
 import { messageOf } from '../errors.ts'
 import type { Logger } from '../logger.ts'
 import { version } from '../version.ts'
-import { type PartHead, stopped, type Turn } from './format.ts'
+import { type Ended, type PartHead, stopped, type Turn } from './format.ts'
 
 export interface RecorderOptions {
   /** The data directory of the node. */
@@ -33,8 +33,10 @@ export class Recorder {
   readonly #options: RecorderOptions
   readonly #folder: string
   readonly #file: FileHandle
-  /** How large this part may become. */
-  readonly #most: number
+  /** Ends a part that has no room for more. */
+  readonly #lastLine: string
+  /** How many bytes this part may still take. */
+  #room: number
   #isOpen = true
   /** Lines that are not in the file yet. */
   #text = ''
@@ -49,7 +51,8 @@ export class Recorder {
     this.#options = options
     this.#folder = folder
     this.#file = file
-    this.#most = most
+    this.#lastLine = `\n${JSON.stringify({ ended: options.node } satisfies Ended)}\n`
+    this.#room = most
   }
 
   /** Begins a part of the recording that RECORD names, and deletes recordings of other names. Null: nothing is recorded. */
@@ -121,15 +124,22 @@ export class Recorder {
   }
 
   async close(): Promise<void> {
-    while (this.#isScheduled || this.#writing !== null) await (this.#writing ?? nextTurn())
     this.#isOpen = false
+    while (this.#isScheduled || this.#writing !== null) await (this.#writing ?? nextTurn())
     await this.#file.close()
   }
 
   #line(value: object): void {
-    this.#text += `${JSON.stringify(value)}\n`
-    if (this.#end + this.#text.length > this.#most) this.#stop('it has reached RECORD_MAX_BYTES')
-    else if (!this.#isScheduled && this.#writing === null) {
+    const line = `${JSON.stringify(value)}\n`
+    const fits = Buffer.byteLength(line) + Buffer.byteLength(this.#lastLine) <= this.#room
+    if (fits) this.#add(line)
+    else this.#stop('it has reached RECORD_MAX_BYTES')
+  }
+
+  #add(line: string): void {
+    this.#text += line
+    this.#room -= Buffer.byteLength(line)
+    if (!this.#isScheduled && this.#writing === null) {
       this.#isScheduled = true
       // All lines of this turn of the event loop share one write.
       queueMicrotask(() => this.#write())
@@ -138,7 +148,7 @@ export class Recorder {
 
   #write(): void {
     this.#isScheduled = false
-    if (!this.#isOpen || this.#text === '') return
+    if (this.#text === '') return
     const bytes = Buffer.from(this.#text)
     this.#text = ''
     const position = this.#end
@@ -146,9 +156,12 @@ export class Recorder {
     this.#writing = new Promise((resolve) => {
       write(this.#file.fd, bytes, 0, bytes.length, position, (error, written) => {
         this.#writing = null
-        if (error !== null) this.#stop(messageOf(error))
-        else if (written < bytes.length) this.#stop('the disk is full')
-        else this.#look()
+        if (error === null && written === bytes.length) this.#look()
+        else {
+          // Turns after a gap cannot be replayed.
+          this.#text = ''
+          this.#stop(error === null ? 'the disk is full' : messageOf(error))
+        }
         this.#write()
         resolve()
       })
@@ -168,8 +181,8 @@ export class Recorder {
   #stop(reason: string): void {
     if (!this.#isOpen) return
     this.#isOpen = false
-    this.#text = ''
     this.#numbers = []
+    if (Buffer.byteLength(this.#lastLine) <= this.#room) this.#add(this.#lastLine)
     this.#options.log.warn(`the recording has ended, and the node goes on: ${reason}`)
   }
 }

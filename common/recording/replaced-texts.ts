@@ -18,7 +18,11 @@ export async function* withReplacedTexts(
 /** Half a line is left out, because nobody can tell what is in it. */
 function replaced(line: string, texts: Texts): string {
   try {
-    return JSON.stringify(JSON.parse(line, (key, value) => texts.at(key, value)))
+    return JSON.stringify(
+      JSON.parse(line, function (this: Owner, key: string, value: unknown) {
+        return texts.at(this, key, value)
+      }),
+    )
   } catch {
     return ''
   }
@@ -28,15 +32,21 @@ function replaced(line: string, texts: Texts): string {
 const PRIVATE = /^(text|filename|address|key|fingerprint|sha256|blob|trouble|reason)$/
 const CODE = /^[A-Z_]+$/
 
+/** The object that has a field. */
+interface Owner {
+  readonly command?: unknown
+}
+
 class Texts {
   readonly #known = new Map<string, string>()
   /** How many texts there are of each length. */
   readonly #counts = new Map<number, number>()
 
-  at(key: string, value: unknown): unknown {
-    if (typeof value !== 'string' || !PRIVATE.test(key) || CODE.test(value)) return value
+  at(owner: Owner, key: string, value: unknown): unknown {
+    if (typeof value !== 'string' || !PRIVATE.test(key)) return value
+    if (key === 'reason' && CODE.test(value)) return value
     // The configuration of a Raft cluster. The core reads it.
-    if (value.startsWith('{"voters":')) return replaced(value, this)
+    if (owner.command === 'CONFIG') return replaced(value, this)
     return this.#other(value)
   }
 

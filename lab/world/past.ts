@@ -64,6 +64,8 @@ export class Past<T extends Types> {
       schedule.runTo(at)
       for (const flight of heard) this.#arrives(flight)
       this.#settle()
+      if (turn.kind === 'full')
+        return `The recording ends here, because ${node.name} had no room for more. ${SIMULATED}`
       const other = this.#repeat(node, turn)
       if (other !== null) return `${OTHER} ${node.name} ${other}. ${SIMULATED}`
     }

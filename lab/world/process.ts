@@ -30,7 +30,8 @@ export interface Host<T extends Types> {
 
 /** Something that a real process did. */
 export interface PastTurn {
-  readonly kind: 'start' | 'turn' | 'end'
+  /** `full`: it went on, but had no room to record more. */
+  readonly kind: 'start' | 'turn' | 'end' | 'full'
   /** Milliseconds since 1970, by the clock of its machine. */
   readonly at: number
   /** The messages that it received, each under the name that `Protocol.letterName` gives it. */

@@ -102,7 +102,8 @@ export class Tape<Start, Held, Input> {
     if (turn !== undefined) {
       const heard = turn[1].flatMap((input) => this.#heard(input))
       this.next = { kind: 'turn', at: timeOf(turn[0]), heard }
-    } else this.next = this.#hasEnded ? { kind: 'end', at: last, heard: [] } : null
+    } else if (part.isFull === true) this.next = { kind: 'full', at: last, heard: [] }
+    else this.next = this.#hasEnded ? { kind: 'end', at: last, heard: [] } : null
   }
 }
 
