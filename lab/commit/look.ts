@@ -1,6 +1,6 @@
 import type { Seen } from '../run/lesson.ts'
 import type { Name } from '../world/process.ts'
-import type { Recording } from '../world/recording.ts'
+import { countUntil, type Recording } from '../world/recording.ts'
 import type { CommitEvent, CommitMessage, CommitTypes, ParticipantView } from './types.ts'
 
 /* Questions that the lessons ask about two-phase commit. The answers depend only on the recording. */
@@ -58,15 +58,28 @@ export function isBroken({ recording }: CommitSeen, promise: string): boolean {
   return recording.broken.some((broken) => broken.promise === promise)
 }
 
-/** The votes that the coordinator has counted, in words, such as `2 yes, 1 no`. Silence counts as no. */
-export function votesOn({ told }: Recording<Watched>, transactionId: string, at: number): string {
-  const isVote = (event: Watched['event']): event is Extract<CommitEvent, { kind: 'voted' }> =>
-    event.kind === 'voted'
-  const votes = told.flatMap(({ at: votedAt, event }) =>
-    votedAt <= at && isVote(event) && event.transactionId === transactionId ? event.vote.vote : [],
-  )
-  const yes = votes.filter((vote) => vote === 'commit').length
-  return `${yes} yes, ${votes.length - yes} no`
+/** The events of a transaction from that time back to its beginning. A real cluster has thousands of others before it. */
+export function eventsOf(
+  { told }: Recording<Watched>,
+  transactionId: string,
+  at: number,
+): readonly CommitEvent[] {
+  const events: CommitEvent[] = []
+  for (let place = countUntil(told, at, (each) => each.at) - 1; place >= 0; place -= 1) {
+    const event = told[place]?.event as CommitEvent
+    if (!('transactionId' in event) || event.transactionId !== transactionId) continue
+    events.push(event)
+    if (event.kind === 'began') break
+  }
+  return events
+}
+
+/** The votes that the coordinator has counted, in words, such as `2 yes, 1 no`. */
+export function votesIn(events: readonly CommitEvent[]): string {
+  const votes = events.flatMap((event) => (event.kind === 'voted' ? event.vote.vote : []))
+  const count = (kind: (typeof votes)[number]) => votes.filter((vote) => vote === kind).length
+  const silent = count('none') === 0 ? '' : `, and nothing from ${count('none')} of them`
+  return `${count('commit')} yes, ${count('abort')} no${silent}`
 }
 
 /** Whether a node that asked has got a decision as an answer. */

@@ -256,5 +256,7 @@ export class Office {
 
 /** The decisions in a log, as the page shows them. */
 export function decisionsIn(records: readonly CoordinatorRecord[]): readonly string[] {
-  return records.map(({ type }) => type).filter((type) => type === 'commit' || type === 'end')
+  // The page shows only the last ones, and a real log has thousands.
+  const last = records.slice(-100)
+  return last.map(({ type }) => type).filter((type) => type === 'commit' || type === 'end')
 }

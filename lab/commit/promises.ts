@@ -14,7 +14,8 @@ const CHECKERS = { allOrNone: agreement, final: noReversal, oneNo: unanimity } a
  * not see begin, it does not check: a transaction can be older than the recording of its cluster.
  */
 export class Observer {
-  readonly #history = new History()
+  /** Each transaction has its own, so that a decision does not make the checkers read thousands of others. */
+  readonly #histories = new Map<TransactionId, History>()
   readonly #participants: readonly Name[]
   readonly #fail: Fail
   readonly #broken = new Set<string>()
@@ -26,19 +27,22 @@ export class Observer {
 
   begins(transactionId: TransactionId, filename: string): void {
     const participants = this.#participants
-    this.#history.begin({ transactionId, filename, operation: { kind: 'delete' }, participants })
+    const history = new History()
+    this.#histories.set(transactionId, history)
+    history.begin({ transactionId, filename, operation: { kind: 'delete' }, participants })
   }
 
   saysYes(transactionId: TransactionId, node: Name): void {
-    this.#history.facts.get(transactionId)?.yes.add(node)
+    this.#histories.get(transactionId)?.fact(transactionId).yes.add(node)
   }
 
   /** Call this when the decision is on the disk of the node, or when the node has sent it to others. */
   decided(transactionId: TransactionId, node: Name, decision: Decision): void {
-    if (!this.#history.facts.has(transactionId)) return
-    this.#history.decided(transactionId, node, decision)
+    const history = this.#histories.get(transactionId)
+    if (history === undefined) return
+    history.decided(transactionId, node, decision)
     for (const [promise, check] of Object.entries(CHECKERS)) {
-      const wrong = check({ history: this.#history })
+      const wrong = check({ history })
       if (wrong === null || this.#broken.has(promise)) continue
       this.#broken.add(promise)
       this.#fail(promise, wrong)

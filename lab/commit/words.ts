@@ -4,7 +4,7 @@ import type { Line, Pill, Rule } from '../run/line.ts'
 import type { Name } from '../world/process.ts'
 import type { Recording, Told } from '../world/recording.ts'
 import type { Action } from '../world/world.ts'
-import { heardDecision, votesOn, type Watched } from './look.ts'
+import { eventsOf, heardDecision, votesIn, type Watched } from './look.ts'
 import { COORDINATOR } from './office.ts'
 import type { CommitEvent, CommitMessage, CommitRequest } from './types.ts'
 
@@ -48,21 +48,10 @@ const OPERATIONS = {
   like: { asks: 'like', commit: 'likes', abort: 'does not like' },
 } as const
 
-/** Without the recording of its coordinator, a transaction counts as a delete. */
-function operationOf({ told }: Recording<Watched>, transactionId: string) {
-  const began = told.find(
-    (each): each is Told<Extract<CommitEvent, { kind: 'began' }>> =>
-      each.event.kind === 'began' &&
-      'transactionId' in each.event &&
-      each.event.transactionId === transactionId,
-  )
-  return OPERATIONS[began?.event.operation ?? 'delete']
-}
-
 const REASONS: Partial<Record<Refusal, string>> = {
   DISK_FULL: 'its disk is full, so it has no room for a promise',
   PICTURE_NOT_FOUND: 'it has no such picture',
-  PICTURE_LOCKED: 'another delete holds the picture',
+  PICTURE_LOCKED: 'another transaction holds the picture',
   TRANSACTION_ABORTED: 'it promised another node to say no',
   NODE_RESTARTED: 'it was off, and does not know what it said before',
 }
@@ -109,26 +98,24 @@ function decisionWords(
         rule: RULES.decide,
       }
     case 'decided': {
+      const events = eventsOf(recording, event.transactionId, at)
+      // Without the recording of its coordinator, a transaction counts as a delete.
+      const began = events.find((each) => each.kind === 'began')
+      const operation = OPERATIONS[began?.operation ?? 'delete']
       if (!('by' in event)) {
-        const heard = `${who} heard ${votesOn(recording, event.transactionId, at)}.`
+        const heard = `${who} heard ${votesIn(events)}.`
         const text =
           event.decision === 'commit'
             ? `${heard} It writes “commit” to its disk: now it is decided.`
-            : `${heard} So nobody may ${operationOf(recording, event.transactionId).asks}.`
+            : `${heard} So nobody may ${operation.asks}.`
         return { text, weight: 'main', rule: RULES.decide }
       }
-      const operation = operationOf(recording, event.transactionId)
       const does = `${operation[event.decision]} ${pictureWords(event.filename)}`
-      const isTold = heardDecision(recording, event.transactionId, node, at)
-      const asked = isTold
+      if (!event.asked) return { text: `${who} ${does}.`, weight: 'plain', rule: RULES.told }
+      const asked = heardDecision(recording, event.transactionId, node, at)
         ? `asked ${nodeWords(event.by).toLowerCase()} and`
         : 'got no decision, guesses, and'
-      const text = `${who} ${event.asked ? `${asked} ` : ''}${does}.`
-      return {
-        text,
-        weight: event.asked ? 'main' : 'plain',
-        rule: event.asked ? RULES.asked : RULES.told,
-      }
+      return { text: `${who} ${asked} ${does}.`, weight: 'main', rule: RULES.asked }
     }
     default:
       return null
@@ -198,8 +185,8 @@ export function pillOf(message: CommitMessage): Pill {
 }
 
 const ANSWERS = {
-  commit: { text: 'do it!', tone: 'data', title: 'It was decided: delete' },
-  abort: { text: 'keep it', tone: 'data', title: 'It was decided: keep' },
+  commit: { text: 'do it!', tone: 'data', title: 'It was decided: commit' },
+  abort: { text: 'keep it', tone: 'data', title: 'It was decided: abort' },
   pending: { text: 'wait', tone: 'quiet', title: 'It is not decided yet' },
   inDoubt: { text: 'no idea', tone: 'no', title: 'I am in doubt myself' },
   unknown: { text: 'no idea', tone: 'no', title: 'I cannot know' },

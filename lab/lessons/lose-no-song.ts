@@ -39,5 +39,5 @@ export const loseNoSong: RaftLesson = {
     },
   ],
   learned:
-    'The leader called your song safe only when three of five disks had it. The next leader needed three votes, and nobody votes for a computer whose playlist is behind its own. So every winner has your song.',
+    'The leader called your song safe only when at least three of five disks had it. The next leader needed three votes, and nobody votes for a computer whose playlist is behind its own. So every winner has your song.',
 }

@@ -44,9 +44,11 @@ export const oneNo: CommitLesson = {
       fill,
       {
         text: 'Now delete a picture everywhere.',
-        done: ({ recording, now, ...seen }) => {
-          const held = participants(recording, now).map(({ view }) => view.pictures.length)
-          return isBroken({ recording, now, ...seen }, 'oneNo') && new Set(held).size > 1
+        done: (seen) => {
+          const held = participants(seen.recording, seen.now).map(
+            ({ view }) => view.pictures.length,
+          )
+          return isBroken(seen, 'oneNo') && new Set(held).size > 1
         },
         next: () => 'add',
       },

@@ -36,5 +36,5 @@ export const throwAway: RaftLesson = {
     },
   ],
   learned:
-    'Where node 1 has C, the leader has the ★ that begins its own term. Only one playlist can be right, and it is the leader’s. So C and D are thrown away. Nobody was ever told that they are safe. A safe song is never thrown away.',
+    'Where node 1 had C, the leader has the ★ that begins its own term. Only one playlist can be right, and it is the leader’s. So C and D were thrown away. Nobody was ever told that they are safe. A safe song is never thrown away.',
 }

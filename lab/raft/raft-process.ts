@@ -50,7 +50,8 @@ export type LabRaftEvent =
 export interface Cell {
   readonly index: LogIndex
   readonly term: Term
-  /** The song of the entry. Null for the first entry of a leader's term, which has none. */
+  readonly command: string
+  /** The song that the entry adds. Null for other entries, such as the first one of a leader's term. */
   readonly song: string | null
 }
 
@@ -411,7 +412,7 @@ export function nameOf(id: NodeId): Name {
 }
 
 function cellOf(entry: Disk['entries'][number]): Cell {
-  return { index: entry.index, term: entry.term, song: songOf(entry) }
+  return { index: entry.index, term: entry.term, command: entry.command, song: songOf(entry) }
 }
 
 function isSame(a: RaftView, b: RaftView): boolean {

@@ -13,8 +13,16 @@ export function bytesOf(song: string): Uint8Array {
   return text.encode(song)
 }
 
-export function songOf(entry: Pick<Entry, 'command' | 'data'>): string | null {
-  return entry.command === ADD ? plain.decode(entry.data).replace(/\0+$/, '') : null
+/** Real clients also add many songs with one entry, and repeat requests. */
+const ADDING = [ADD, 'ADDS', 'REPEAT']
+/** A sentence has room for so many letters of a real title. */
+const MOST_LETTERS = 40
+
+export function songOf({ command, data }: Pick<Entry, 'command' | 'data'>): string | null {
+  if (!ADDING.includes(command)) return null
+  const [song = ''] = plain.decode(data).split('\0', 1)
+  if (song === '') return null
+  return song.length > MOST_LETTERS ? `${song.slice(0, MOST_LETTERS)}…` : song
 }
 
 export function encodeEntry({

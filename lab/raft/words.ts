@@ -181,12 +181,15 @@ export function pillOf(message: Message): Pill {
     case 'AppendEntries': {
       const songs = message.entries.flatMap((entry) => songOf(entry) ?? [])
       if (songs.length > 0) {
-        const text = `♪ ${songs.join(' ')}`
+        const all = songs.join(' ')
+        const text = all.length > 14 ? `♪ ${all.slice(0, 13)}…` : `♪ ${all}`
         return { text, tone: 'data', title: `Take song ${songs.join(', ')}` }
       }
       if (message.entries.some(({ command }) => command === NOOP)) {
         return { text: 'I lead', tone: 'data', title: `I lead term ${message.term}` }
       }
+      if (message.entries.length > 0)
+        return { text: 'note it', tone: 'data', title: 'Write this into your copy of the log' }
       return { text: '♥', tone: 'quiet', title: 'I am still here (heartbeat)' }
     }
     case 'AppendEntriesResponse':

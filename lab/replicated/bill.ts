@@ -35,9 +35,10 @@ export function billOf(recording: Recording<Billed>, now: number): Bill | null {
     return null
   }
   const billed = flightsOf(until, first.message.transactionId)
-  const records = [...recording.moments.values()].flatMap(
-    (moments) => latest(moments, end + AFTER_MS)?.view.records ?? [],
-  )
+  // A node writes each kind of record once for a delete. More of them belong to the next one.
+  const records = [...recording.moments.values()].flatMap((moments) => [
+    ...new Set(latest(moments, end + AFTER_MS)?.view.records),
+  ])
   return {
     messages: billed.length,
     inARow: longestChain(billed),

@@ -1,9 +1,7 @@
-import type { Message } from '../../music-raft/raft/messages.ts'
 import { pillOf as commitPill, wordsOf as commitWords, nodeWords } from '../commit/words.ts'
 import { pillOf as raftPill } from '../raft/words.ts'
 import type { Line, Pill } from '../run/line.ts'
 import type { Recording, Told } from '../world/recording.ts'
-import { RECORD } from './replica-process.ts'
 import type { ReplicatedEvent, ReplicatedTypes } from './types.ts'
 
 /** Describes an event in words. Null if it is not important enough for a line. */
@@ -19,7 +17,7 @@ export function wordsOf(
     }
     case 'tookOffice': {
       const found = event.records === 1 ? '1 record' : `${event.records} records`
-      const text = `${who} takes over. It finds ${found} in its copy of the shared log.`
+      const text = `${who} takes over. It has read ${found} of its copy of the shared log.`
       return { text, weight: 'main', rule: null }
     }
     case 'leftOffice':
@@ -31,14 +29,5 @@ export function wordsOf(
 
 /** How a message looks while it is on its way. */
 export function pillOf(message: ReplicatedTypes['message']): Pill {
-  if ('kind' in message) return commitPill(message)
-  return bringsRecord(message)
-    ? { text: 'note it', tone: 'data', title: 'Write this into your copy of the log' }
-    : raftPill(message)
-}
-
-function bringsRecord(message: Message): boolean {
-  return (
-    message.type === 'AppendEntries' && message.entries.some(({ command }) => command === RECORD)
-  )
+  return 'kind' in message ? commitPill(message) : raftPill(message)
 }

@@ -62,18 +62,21 @@ export class Lines<T extends Types, L extends Lesson<T>> {
    */
   #deedsOf(actions: readonly Action<T['request']>[]): { at: number; text: string }[] {
     const deeds: { at: number; text: string }[] = []
+    const others = this.#run.world.names.length - 1
     let before: Action<T['request']> | null = null
+    let inARow = 0
     for (const action of actions) {
       const isLine = action.kind === 'cut' || action.kind === 'join'
       const goesOn =
         isLine && before?.kind === action.kind && before.a === action.a && before.at === action.at
+      inARow = goesOn ? inARow + 1 : 1
       before = action
       const text = this.#course.deedWords(action)
-      if (text === null) continue
-      if (goesOn) deeds.pop()
-      const node = isLine ? this.#course.nameOf(action.a).replace(/^./, (a) => a.toLowerCase()) : ''
+      if (text !== null) deeds.push({ at: action.at, text })
+      if (!isLine || inARow < others) continue
+      const node = this.#course.nameOf(action.a).toLowerCase()
       const all = action.kind === 'cut' ? `You cut ${node} off.` : `You connected ${node} again.`
-      deeds.push({ at: action.at, text: goesOn ? all : text })
+      deeds.splice(-others, others, { at: action.at, text: all })
     }
     return deeds
   }

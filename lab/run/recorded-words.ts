@@ -4,7 +4,10 @@ import type { Recording } from '../../common/recording/format.ts'
 export function recordedWords({ parts, savedAt, missing }: Recording) {
   const began = new Date(Math.min(...parts.map(({ wallTime }) => wallTime)))
   const absent = missing.map((name) => (/^\d+$/.test(name) ? `node ${name}` : name))
-  const lacks = absent.length === 0 ? '' : ` What ${absent.join(' and ')} did is missing.`
+  const lacks =
+    absent.length === 0
+      ? ''
+      : ` What ${absent.join(' and ')} did is missing, and is drawn as “Off”.`
   const builds = [...new Set(parts.map(({ build }) => build))].join(' and ')
   return {
     id: `recording-${savedAt}`,

@@ -87,6 +87,8 @@ export class Run<T extends Types> implements RunPlan<T> {
 
   /** Lets time pass. Steps are checked at regular times, so that a repeated run finds them done at the same times. */
   letPass(until: number): void {
+    // A recording has no steps, and can last for days.
+    if (this.steps.length === 0) this.#looked = Math.max(this.#looked, until)
     while (this.#looked + LOOK_MS <= until) this.#pace()
     this.world.runTo(until)
   }

@@ -91,7 +91,7 @@ test('without a rule, the captions say what happened, and not what the rule woul
   assert.match(inDoubt ?? '', /got no decision, guesses, and keeps the sun/)
   assert.doesNotMatch(
     [split, cutOff, old, oneNo, inDoubt].join(),
-    /more than half|asked the coordinator/,
+    /more than half|asked the coordinator|You cut (node 1|the coordinator) off/,
   )
 })
 

@@ -17,6 +17,7 @@ import { replicatedCourse } from '../replicated/course.ts'
 import type { ReplicatedTypes } from '../replicated/types.ts'
 import type { Course } from '../run/course.ts'
 import type { Lesson } from '../run/lesson.ts'
+import { Lines } from '../run/lines.ts'
 import type { Types } from '../world/process.ts'
 import { World } from '../world/world.ts'
 import { played } from './follow.ts'
@@ -102,4 +103,29 @@ test('three coordinators cost more messages and forced writes than one', () => {
   three.act({ at: 2_500, kind: 'ask', node: 'c1', request })
   three.runTo(10_000)
   assert.deepEqual(billOf(three.recording, three.now), { messages: 16, inARow: 6, forcedWrites: 9 })
+})
+
+test('a node that is cut off is silent, and the captions do not count it as a no', () => {
+  const course = commitCourse(cores, { Coordinator: {}, Participant: {} })
+  const run = played(course, freePlay.commit)
+  run.letPass(2_000)
+  for (const b of [COORDINATOR, 'n1', 'n2']) run.act({ kind: 'cut', a: 'n3', b })
+  run.act({ kind: 'ask', node: COORDINATOR, request: { kind: 'deleteAll', filename: 'sun' } })
+  run.letPass(8_000)
+  const told = new Lines(course, run).all().map(({ text }) => text)
+  assert.equal(told[0], 'You cut node 3 off.')
+  assert.match(told.join(), /heard 2 yes, 0 no, and nothing from 1 of them/)
+})
+
+test('a second delete that comes quickly is not on the bill of the first', () => {
+  const protocol = commitCluster(cores, { pictures: ['sun', 'sea'] })
+  const world = new World({ seed: 1, protocol, delay: [160, 220] })
+  for (const [at, filename] of [
+    [500, 'sun'],
+    [1_500, 'sea'],
+  ] as const) {
+    world.act({ at, kind: 'ask', node: COORDINATOR, request: { kind: 'deleteAll', filename } })
+  }
+  world.runTo(8_000)
+  assert.deepEqual(billOf(world.recording, world.now), { messages: 12, inARow: 4, forcedWrites: 7 })
 })

@@ -4,6 +4,7 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { type Part, type Recording, readRecording } from '../../../common/recording/format.ts'
+import { bytesOf, songOf } from '../../raft/songs.ts'
 import { ALL, openCommit, openRaft, repeated } from './shown.ts'
 
 const SAMPLES = join(import.meta.dirname, '../../../../samples')
@@ -57,4 +58,28 @@ test('clocks of machines may differ: nothing arrives before it was sent', async 
   assert.ok(same.arrived > 50)
   assert.equal(other.arrived, same.arrived)
   assert.ok(Math.abs(other.until - same.until) < 1000)
+})
+
+test('the replay ends where a node had no room for more, because nobody knows its later state', async () => {
+  const recording = await kept('leader-killed.recording')
+  const parts = recording.parts.map((part) =>
+    part.node === '2' ? { ...part, turns: part.turns.slice(0, 3), isFull: true } : part,
+  )
+  const { why, recording: seen } = repeated(openRaft({ ...recording, parts }))
+  assert.match(why, /^The recording ends here, because n2 had no room/)
+  assert.deepEqual(seen.power, [])
+})
+
+test('songs of a playlist and of a repeated request are songs too, and a vote is none', () => {
+  const song = (command: string, text: string) => songOf({ command, data: bytesOf(`${text}\0\0`) })
+  assert.equal(song('REPEAT', 'Retry'), 'Retry')
+  assert.equal(song('ADDS', 'One, Two, '.repeat(500)), `${'One, Two, '.repeat(4)}…`)
+  assert.deepEqual([song('VOTE', '7'), song('REPEAT', '')], [null, null])
+})
+
+test('no promise counts as broken because the part of a node is missing', async () => {
+  const recording = await kept('in-doubt.recording')
+  const parts = recording.parts.filter(({ node }) => node !== 'grpc-node2')
+  assert.equal(parts.length, recording.parts.length - 1)
+  repeated(openCommit({ ...recording, parts, missing: ['grpc-node2'] }))
 })

@@ -1,4 +1,5 @@
-import type { RaftTypes } from '../../raft/raft-process.ts'
+import { NOOP } from '../../../music-raft/raft/messages.ts'
+import type { Cell, RaftTypes } from '../../raft/raft-process.ts'
 import type { Recording } from '../../world/recording.ts'
 import { termColour } from './Ring.tsx'
 
@@ -59,7 +60,7 @@ export function Playlists({ recording, at }: PlaylistsProps) {
                 )
               }
               const isSafe = place <= (moment?.view.safe ?? 0)
-              const what = cell.song === null ? 'start of the term' : `song ${cell.song}`
+              const [sign, what] = cellWords(cell)
               return (
                 <td key={place}>
                   <span
@@ -67,9 +68,7 @@ export function Playlists({ recording, at }: PlaylistsProps) {
                     style={{ '--term': termColour(cell.term) }}
                     title={`${what}, term ${cell.term}${isSafe ? ', safe' : ', not safe yet'}`}
                   >
-                    <span class={(cell.song ?? '').length > 2 ? 'song long' : 'song'}>
-                      {cell.song ?? '★'}
-                    </span>
+                    <span class={sign.length > 2 ? 'song long' : 'song'}>{sign}</span>
                     <sub>{cell.term}</sub>
                   </span>
                 </td>
@@ -80,4 +79,10 @@ export function Playlists({ recording, at }: PlaylistsProps) {
       </tbody>
     </table>
   )
+}
+
+/** What stands in the box of an entry, and what it means. Real logs also hold votes, plays and changes of the members. */
+function cellWords({ command, song }: Cell): readonly [string, string] {
+  if (song !== null) return [song, `song ${song}`]
+  return command === NOOP ? ['★', 'start of the term'] : [command.toLowerCase(), command]
 }
