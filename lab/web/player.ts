@@ -179,7 +179,11 @@ export class Player<T extends Types, L extends Lesson<T>> {
     batch(() => {
       this.#branch(actions)
       this.run.value.letPass(at)
-      this.goTo(at)
+      this.seek(at)
+      // Only steps that come after a stop tell the viewer to press play.
+      const { steps, done } = this.run.value
+      const hasStopped = steps.slice(0, done.length).some(({ stops }) => stops)
+      this.playing.value = !hasStopped && this.lesson.paused !== true
     })
   }
 

@@ -50,7 +50,13 @@ test('lab: the menu lists the lessons under their headings, and each has a link 
   await tab.page.locator(byId('lessons')).click()
   const menu = tab.page.getByRole('navigation', { name: 'Lessons' })
   const headings = await menu.getByRole('heading').allTextContents()
-  assert.deepEqual(headings, ['Raft', 'Two-phase commit', 'Both together', 'Free play'])
+  assert.deepEqual(headings, [
+    'Raft',
+    'Two-phase commit',
+    'Both together',
+    'Free play',
+    'Your own cluster',
+  ])
   const link = menu.getByRole('link', { name: /^Leave everybody in doubt ?4 min$/ })
   assert.equal(await link.getAttribute('href'), '#in-doubt')
   await using other = await Tab.open(browser, `${LAB}#in-doubt`)
@@ -83,6 +89,19 @@ test('lab: after a click that makes the goal impossible, the page says so and go
   }
   await tab.page.locator(byId('play')).click()
   await tab.page.locator(byId('learned')).waitFor()
+})
+
+test('lab: after going back, time goes on, and its buttons still fit the projector', async () => {
+  await using tab = await projector()
+  const { page } = tab
+  await page.locator(byId('lecture')).click()
+  await openLesson(page, 'three-coordinators', 'mouse')
+  await does(page, { node: 'c2', hand: 'crash' }, 'mouse')
+  await page.locator(byId('back')).click()
+  await page.locator(byId('other-runs')).waitFor()
+  await assertSeen(page.locator(byId('play')), 'play')
+  await page.locator(byId('wish')).click()
+  await does(page, { until: 1 }, 'mouse')
 })
 
 test('lab: the lecture view shows votes in large type, slows elections down, and says if votes are split', async () => {

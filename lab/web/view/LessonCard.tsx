@@ -92,7 +92,24 @@ export function LessonCard<T extends Types, L extends Lesson<T>>(props: LessonCa
           </Button>
         )}
       </div>
+      <OtherRuns player={player} />
     </section>
+  )
+}
+
+/** The earlier runs, so that the viewer can compare them with this one. */
+function OtherRuns<T extends Types, L extends Lesson<T>>({ player }: { player: Player<T, L> }) {
+  const left = player.left.value
+  if (left.length === 0) return null
+  return (
+    <div class="lesson-foot" data-testid="other-runs">
+      Compare with
+      {left.map((run, place) => (
+        <button key={place} type="button" class="button" onClick={() => player.change(run)}>
+          {left.length === 1 ? 'the other run' : `run ${place + 1}`}
+        </button>
+      ))}
+    </div>
   )
 }
 

@@ -58,7 +58,6 @@ export function Stage<T extends Types, L extends Lesson<T>>({
         </div>
       </div>
       <Caption player={player} />
-      <OtherRuns player={player} />
       <TimeBar player={player} isPointedAt={target === 'play'} marks={marksOf(player)} />
     </section>
   )
@@ -94,22 +93,6 @@ function Caption<T extends Types, L extends Lesson<T>>({ player }: { player: Pla
     <p class={`caption ${line?.weight ?? ''}`} role="status" data-testid="caption">
       {line?.text ?? player.course.hello}
     </p>
-  )
-}
-
-/** The earlier runs, so that the viewer can compare them with this one. */
-function OtherRuns<T extends Types, L extends Lesson<T>>({ player }: { player: Player<T, L> }) {
-  const left = player.left.value
-  if (left.length === 0) return null
-  return (
-    <div class="other-runs" data-testid="other-runs">
-      You went back and did something else. Compare with
-      {left.map((run, place) => (
-        <button key={place} type="button" class="button" onClick={() => player.change(run)}>
-          {left.length === 1 ? 'the other run' : `run ${place + 1}`}
-        </button>
-      ))}
-    </div>
   )
 }
 
