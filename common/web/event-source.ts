@@ -49,20 +49,19 @@ export class EventClient {
   async run(): Promise<never> {
     let failures = 0
     for (;;) {
-      this.#parts.connection({ kind: 'connecting', since: Date.now(), before: this.#heardAt })
+      this.#parts.connection({ kind: 'connecting', before: this.#heardAt })
       const began = Date.now()
       const refusal = await this.#listen()
       failures = refusal.heard && Date.now() - began > 5000 ? 1 : failures + 1
       const wait = backOffMs(failures, refusal.busy ? BUSY_BACK_OFF : BACK_OFF, Math.random)
-      this.#lost(refusal.reason, wait)
+      this.#lost(refusal.reason)
       await new Promise((resolve) => setTimeout(resolve, wait))
       await seen()
     }
   }
 
-  #lost(reason: string, wait: number): void {
-    const [since, before] = [Date.now(), this.#heardAt]
-    this.#parts.connection({ kind: 'lost', since, before, reason, retryAt: since + wait })
+  #lost(reason: string): void {
+    this.#parts.connection({ kind: 'lost', before: this.#heardAt, reason })
   }
 
   async #listen(): Promise<Refusal> {
@@ -80,7 +79,7 @@ export class EventClient {
       if (now - heardAt > HUNG_MS || now - seenAt > HIDDEN_MS) end.abort()
       else if (isLive && now - heardAt > SILENCE_MS) {
         isLive = false
-        this.#lost('it is silent', 0)
+        this.#lost('it is silent')
       }
     }, WATCH_MS)
     let heard = false

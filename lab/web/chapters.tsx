@@ -59,15 +59,6 @@ function chapterOf<T extends Types, L extends Lesson<T>>(
   }
 }
 
-function chaptersOf<T extends Types, L extends Lesson<T>>(
-  part: string,
-  course: Course<T, L>,
-  lessons: readonly L[],
-  disks: Disks<T>,
-): readonly Chapter[] {
-  return lessons.map((lesson) => chapterOf(part, course, lesson, disks))
-}
-
 /** Reads the recording of a real cluster. Rejects with a RecordingError if it cannot be shown. */
 export async function recordedChapter(file: Blob): Promise<Chapter> {
   const recording = await readRecording(file.stream())
@@ -80,9 +71,11 @@ export async function recordedChapter(file: Blob): Promise<Chapter> {
 
 /** All lessons, in the order in which the page offers them. */
 export const chapters: readonly Chapter[] = [
-  ...chaptersOf('Raft', raft, raftLessons, Playlists),
-  ...chaptersOf('Two-phase commit', commit, commitLessons, Shelves),
-  ...chaptersOf('Both together', replicated, replicatedLessons, ShelvesAndBill),
-  ...chaptersOf('Free play', raft, [freePlay.raft], Playlists),
-  ...chaptersOf('Free play', commit, [freePlay.commit], Shelves),
+  ...raftLessons.map((lesson) => chapterOf('Raft', raft, lesson, Playlists)),
+  ...commitLessons.map((lesson) => chapterOf('Two-phase commit', commit, lesson, Shelves)),
+  ...replicatedLessons.map((lesson) =>
+    chapterOf('Both together', replicated, lesson, ShelvesAndBill),
+  ),
+  chapterOf('Free play', raft, freePlay.raft, Playlists),
+  chapterOf('Free play', commit, freePlay.commit, Shelves),
 ]

@@ -9,7 +9,7 @@ import { clusterView } from './model/node-views.ts'
 // Words and numbers change only a few times a second, because people cannot read them faster.
 const REDRAW_MS = 150
 
-export const model = new ClusterModel({ kind: 'connecting', since: Date.now(), before: null })
+export const model = new ClusterModel({ kind: 'connecting', before: null })
 
 /** Grows when there is something new to show. */
 export const version = signal(0)

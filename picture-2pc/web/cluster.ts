@@ -12,11 +12,7 @@ import { Board } from './model/board.ts'
 const board = new Board()
 /** Everything that the events have told. It is set again whenever the page must be drawn again. */
 export const heard = signal<{ readonly board: Board }>({ board })
-export const connection = signal<Connection>({
-  kind: 'connecting',
-  since: Date.now(),
-  before: null,
-})
+export const connection = signal<Connection>({ kind: 'connecting', before: null })
 export const facts = signal<About>({
   node: '',
   startedAt: null,

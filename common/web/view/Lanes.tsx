@@ -66,7 +66,7 @@ interface LanesProps {
   readonly arrows?: readonly Arrow[]
   readonly marks?: readonly Mark[]
   readonly ticks: readonly Tick[]
-  /** The key of the selected item, which is drawn stronger. */
+  /** The key of the selected arrow, which is drawn stronger. */
   readonly chosen?: string
   /** The line below the drawing while no item is selected. */
   readonly below: string
@@ -88,7 +88,7 @@ export function Lanes(props: LanesProps) {
   const [pointed, point] = useState('')
   const plot = new Plot(lanes, width, rem)
   const look = ({ target }: Event) => point(itemAt(target)?.getAttribute('aria-label') ?? '')
-  const words = { bars, arrows, marks }
+  const selected = arrows.find(({ key }) => key === chosen)
   return (
     <div class="lanes" data-testid={props.testId}>
       <ul class="lane-names">
@@ -133,18 +133,9 @@ export function Lanes(props: LanesProps) {
           )}
         </svg>
       </div>
-      <p class="lanes-words">{pointed || wordsOf(words, chosen) || below}</p>
+      <p class="lanes-words">{pointed || selected?.words || below}</p>
     </div>
   )
-}
-
-function wordsOf(
-  { bars, arrows, marks }: { readonly [each: string]: readonly Item[] },
-  chosen: string | undefined,
-): string {
-  if (chosen === undefined) return ''
-  const items = [bars, arrows, marks].flatMap((each) => each ?? [])
-  return items.find(({ key }) => key === chosen)?.words ?? ''
 }
 
 /** Where things are, in pixels. */
@@ -269,21 +260,17 @@ function ArrowShape({ arrow, plot, chosen }: ArrowProps & { readonly chosen: str
   if (ends === null) return null
   const { look, from, to, sentAt, arrivedAt, width } = arrow
   const half = sentAt === null ? 'unsent' : arrivedAt === null ? 'unheard' : ''
-  const { x1, y1, x2, y2 } = ends
   return (
     <g
       class={`arrow ${look} ${half} ${arrow.key === chosen ? 'chosen' : ''}`}
       data-from={from}
       data-to={to}
-      {...pointing(arrow, x1)}
+      {...pointing(arrow, ends.x1)}
     >
-      <line class="arrow-reach" x1={x1} x2={x2} y1={y1} y2={y2} />
+      <line class="arrow-reach" {...ends} />
       <line
         class="arrow-line"
-        x1={x1}
-        x2={x2}
-        y1={y1}
-        y2={y2}
+        {...ends}
         style={width === undefined ? {} : { strokeWidth: width }}
       />
     </g>

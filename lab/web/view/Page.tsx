@@ -134,27 +134,20 @@ export function Page() {
         </button>
         <Lessons present={chapter} />
         <div class="lab-tools">
-          <button
-            type="button"
-            class="button quiet"
-            data-testid="share"
-            onClick={() => void share()}
-          >
-            <Icon name="link" />
+          <Button kind="quiet" icon="link" testId="share" onClick={() => void share()}>
             Share
-          </button>
-          <button
-            type="button"
-            class="button quiet"
-            aria-pressed={isLecture.value}
-            data-testid="lecture"
+          </Button>
+          <Button
+            kind="quiet"
+            icon="screen"
+            pressed={isLecture.value}
+            testId="lecture"
             onClick={() => {
               isLecture.value = !isLecture.value
             }}
           >
-            <Icon name="screen" />
             Lecture view
-          </button>
+          </Button>
           <Button
             kind="quiet"
             icon="question"

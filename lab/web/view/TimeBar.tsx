@@ -63,10 +63,7 @@ export function TimeBar<T extends Types, L extends Lesson<T>>(props: TimeBarProp
           min={begin}
           max={Math.max(end, begin + 1)}
           value={at}
-          onInput={({ currentTarget }) => {
-            player.playing.value = false
-            player.seek(Number(currentTarget.value))
-          }}
+          onInput={({ currentTarget }) => player.goTo(Number(currentTarget.value))}
         />
       </div>
       <output class="clock">{((at - begin) / 1000).toFixed(1)} s</output>

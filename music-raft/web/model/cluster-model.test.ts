@@ -149,12 +149,12 @@ test('silence alone makes a state stale', () => {
 
 test('without a connection nothing is claimed: neither leader nor commits', () => {
   const { model, now } = cluster()
-  model.connected({ kind: 'lost', since: now(), before: now(), reason: 'gone', retryAt: 0 })
+  model.connected({ kind: 'lost', before: now(), reason: 'gone' })
   const { leadership, votersHeard, commitIndex, live } = clusterView(model, now())
   assert.deepEqual(leadership, { kind: 'unknown', id: 1, term: 3 })
   assert.deepEqual([votersHeard, commitIndex, live], [0, null, false])
   assert.deepEqual([...model.blind], [{ from: BEGIN, until: null }])
-  model.connected({ kind: 'lost', since: now() + 9, before: now(), reason: 'gone', retryAt: 0 })
+  model.connected({ kind: 'lost', before: now(), reason: 'gone' })
   model.connected({ kind: 'live', since: now() + 700 })
   assert.deepEqual([...model.blind], [{ from: BEGIN, until: BEGIN + 700 }])
 })
@@ -258,8 +258,7 @@ test('memory is bounded, whatever comes', () => {
       }),
       tellers[1].tell('roleChanged', { role, term: round, leaderId: null, reason: 'lost' }),
     )
-    if (round % 100 === 0)
-      model.connected({ kind: 'lost', since: 1, before: 1, reason: '', retryAt: 0 })
+    if (round % 100 === 0) model.connected({ kind: 'lost', before: 1, reason: '' })
     if (round % 100 === 50) model.connected({ kind: 'live', since: 1 })
   }
   const { messages, happenings, roles, rates } = model

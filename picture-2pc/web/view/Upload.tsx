@@ -89,7 +89,7 @@ function CoordinatorIsSilent({ since }: { readonly since: number }) {
       <p>{lockedWords(heard.value.board)}</p>
       {control && (
         <p>
-          Start it: <code>npm run nodes -- start {node}</code>
+          If it has ended, start it: <code>npm run nodes -- start {node}</code>
         </p>
       )}
     </Notice>
