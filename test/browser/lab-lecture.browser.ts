@@ -25,6 +25,9 @@ async function assertSeen(target: Locator, what: string): Promise<void> {
     box !== null && box.y >= 0 && box.y + box.height <= 720,
     `${what} ${JSON.stringify(box)}`,
   )
+  const card = await target.page().locator('.card', { has: target }).boundingBox()
+  assert.ok(card !== null && box.y + box.height <= card.y + card.height, `${what} is cut off`)
+  assert.ok(box.x + box.width <= card.x + card.width, `${what} is wider than its card`)
 }
 
 const clock = async (page: Page) => Number.parseFloat(await page.locator('.clock').innerText())
@@ -97,6 +100,7 @@ test('lab: after going back, time goes on, and its buttons still fit the project
   await page.locator(byId('lecture')).click()
   await openLesson(page, 'three-coordinators', 'mouse')
   await does(page, { node: 'c2', hand: 'crash' }, 'mouse')
+  await assertSeen(page.locator(byId('back')), 'back')
   await page.locator(byId('back')).click()
   await page.locator(byId('other-runs')).waitFor()
   await assertSeen(page.locator(byId('play')), 'play')

@@ -51,7 +51,7 @@ export function LessonCard<T extends Types, L extends Lesson<T>>(props: LessonCa
         </Notice>
       )}
       {lesson.rules !== undefined && <Rules player={player} rules={lesson.rules} />}
-      {step !== undefined && (
+      {step !== undefined && !isLost && (
         <p class="step">
           <i>
             <span class="visually-hidden">Step </span>
