@@ -141,9 +141,14 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
   const definitions = served.map(({ service }) => service.definition)
   boundArrivals(server, definitions)
   logRefusedCallers(server, log)
+  let isServing = false
   return {
     port: bound,
-    setServing: (serving) => health.setStatus('', serving ? 'SERVING' : 'NOT_SERVING'),
+    setServing: (serving) => {
+      // Whoever watches the health gets a message each time it is set.
+      if (serving !== isServing) health.setStatus('', serving ? 'SERVING' : 'NOT_SERVING')
+      isServing = serving
+    },
     close: (graceMs) =>
       new Promise((resolve) => {
         const cut = setTimeout(() => {

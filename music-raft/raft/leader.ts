@@ -139,14 +139,25 @@ export function tickLeader(state: State, leader: LeaderRole): void {
   else sendCommitNotices(state, leader)
 }
 
+/** The ticks before the next heartbeat, if the leader waits for nothing else that time could end. Otherwise 0. */
+export function calmLeaderTicks(state: State, leader: LeaderRole): number {
+  if (leader.commitNoticeDue || leader.transfer !== null) return 0
+  if (state.ledger.pendingSince !== null) return 0
+  for (const { feed, inflight, leavingSince } of leader.progress.values()) {
+    if (feed.kind === 'snapshot' || inflight.count > 0 || leavingSince !== null) return 0
+  }
+  const ticks = leader.heartbeatTick + state.options.heartbeatTicks - state.tick - 1
+  return ticks > 0 && hearsQuorum(state, leader, ticks) ? ticks : 0
+}
+
 /**
  * Whether the leader has heard a majority (§6.2) within the longest election timeout. With the shortest one, 1.5 s, a
- * single lost heartbeat would end its leadership.
+ * single lost heartbeat would end its leadership. With `ticksAhead`: whether that still holds so many ticks from now.
  */
-function hearsQuorum(state: State, leader: LeaderRole): boolean {
+function hearsQuorum(state: State, leader: LeaderRole, ticksAhead = 0): boolean {
   const voters = voterIds(state.configurations.current)
-  const { electionTimeoutMaxTicks } = state.options
-  const heard = voters.filter((id) => isHeard(state, leader, id, electionTimeoutMaxTicks))
+  const within = state.options.electionTimeoutMaxTicks - ticksAhead
+  const heard = voters.filter((id) => isHeard(state, leader, id, within))
   return heard.length >= quorum(voters.length)
 }
 

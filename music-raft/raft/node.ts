@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { handleCompact, type SnapshotPoint, snapshotPoint } from './compaction.ts'
 import { countOwnVote, electionTimeout, retire } from './election.ts'
 import { before, checkInvariants } from './invariants.ts'
-import { flushLeader, handlePropose, tickLeader } from './leader.ts'
+import { calmLeaderTicks, flushLeader, handlePropose, tickLeader } from './leader.ts'
 import { handleChange } from './membership.ts'
 import { type Entry, type NodeId, unreachable } from './messages.ts'
 import { checkedOptions, type Options, type RequiredOptions, type Restart } from './options.ts'
@@ -61,7 +61,8 @@ export class RaftNode {
   /** So many ticks would change nothing here, if nothing else happens. */
   get calmTicks(): number {
     const { role, reads, electionDeadline, tick: now } = this.#state
-    if (role.kind === 'leader' || reads.size > 0) return 0
+    if (reads.size > 0) return 0
+    if (role.kind === 'leader') return calmLeaderTicks(this.#state, role)
     return Math.max(0, electionDeadline - now - 1)
   }
 

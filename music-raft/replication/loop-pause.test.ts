@@ -8,6 +8,8 @@ const TICK_MS = 10
 
 /** Time passes only in `pass`. Then each timer that is due runs, as in Node.js after a pause. */
 class TestClock implements Clock {
+  /** How many timers have run. */
+  wakes = 0
   #now = 0
   #timers: { readonly at: number; readonly run: () => void }[] = []
   #turn: (() => void)[] = []
@@ -36,6 +38,7 @@ class TestClock implements Clock {
     this.#now += ms
     const due = this.#timers.filter(({ at }) => at <= this.#now)
     this.#timers = this.#timers.filter(({ at }) => at > this.#now)
+    this.wakes += due.length
     for (const { run } of due) run()
     arriving()
     while (this.#turn.length > 0) for (const run of this.#turn.splice(0)) run()
@@ -74,9 +77,12 @@ test('a follower that was paused hears the heartbeat that waited, and begins no 
   assert.equal(events.filter(({ kind }) => kind === 'electionTimeout').length > 0, true, 'silence')
 })
 
-test('on a busy machine, where timers come late, the heartbeats of a leader still leave in time', async () => {
+const timing = { heartbeatTicks: 10, electionTimeoutMinTicks: 15, electionTimeoutMaxTicks: 30 }
+
+/** A loop that stands for election. Node 2 agrees to all that it asks while `follower.answers`, and node 3 is down. */
+function leaderToBe() {
   const clock = new TestClock()
-  const timing = { heartbeatTicks: 10, electionTimeoutMinTicks: 15, electionTimeoutMaxTicks: 30 }
+  const follower = { answers: true }
   const heartbeats: number[] = []
   const { loop } = openLoop({
     core: newCore(0, timing),
@@ -86,7 +92,7 @@ test('on a busy machine, where timers come late, the heartbeats of a leader stil
     peers: {
       send: (message) => {
         const { type, term, sequence } = message
-        if (message.to !== 2) return
+        if (message.to !== 2 || !follower.answers) return
         const back = { from: 2, to: 1, term, sequence }
         if (type === 'RequestVote') {
           const { preVote } = message
@@ -106,10 +112,36 @@ test('on a busy machine, where timers come late, the heartbeats of a leader stil
   })
   loop.start()
   loop.submit({ kind: 'campaign' })
-  for (let turn = 0; turn < 200; turn += 1) {
-    clock.pass(4 * TICK_MS)
-    await nextTurn() // the disk has written
+  const pass = async (turns: number, ms: number) => {
+    for (let turn = 0; turn < turns; turn += 1) {
+      clock.pass(ms)
+      await nextTurn() // the disk has written
+    }
   }
+  return { clock, loop, follower, heartbeats, pass }
+}
+
+test('an idle leader wakes only for its heartbeats, and still notices in time that it is alone', async () => {
+  const { clock, loop, follower, heartbeats, pass } = leaderToBe()
+  await pass(50, TICK_MS)
+  heartbeats.length = 0
+  clock.wakes = 0
+  await pass(10 * timing.heartbeatTicks, TICK_MS)
+  assert.deepEqual([heartbeats.length, clock.wakes], [10, 10])
+
+  while (heartbeats.at(-1) !== clock.now()) await pass(1, TICK_MS)
+  follower.answers = false
+  await pass(4, TICK_MS)
+  assert.equal(loop.status.peers.find(({ id }) => id === 2)?.silentTicks, 4)
+  await pass(timing.electionTimeoutMaxTicks - 5, TICK_MS)
+  assert.equal(loop.status.role, 'leader')
+  await pass(1, TICK_MS)
+  assert.equal(loop.status.role, 'follower')
+})
+
+test('on a busy machine, where timers come late, the heartbeats of a leader still leave in time', async () => {
+  const { loop, heartbeats, pass } = leaderToBe()
+  await pass(200, 4 * TICK_MS)
   assert.equal(loop.status.role, 'leader')
   const gaps = heartbeats.map((at, place) => at - (heartbeats[place - 1] ?? at))
   const longest = Math.max(...gaps) / TICK_MS

@@ -125,6 +125,7 @@ export class Loop<Outcome> {
   }
 
   get status(): Status {
+    this.#passCalmTime() // the status says how long ago the others were heard
     return this.#core.status()
   }
 
@@ -175,7 +176,7 @@ export class Loop<Outcome> {
   /** While the core only waits for a time, the loop sleeps until then. */
   #planTick(): void {
     const isBusy = this.#saving !== null || this.#requests.size > 0 || this.#isRestoring
-    const ticks = isBusy ? 1 : Math.max(1, this.#sleepTicks)
+    const ticks = isBusy ? 1 : this.#sleepTicks + 1
     const at = this.#clock.now() + ticks * this.#tickMs
     if (this.#isStopped || this.#ticked === null || this.#tickAt <= at) return
     this.#cancelTick()
@@ -189,7 +190,8 @@ export class Loop<Outcome> {
 
   /** So many ticks would change nothing now. */
   get #sleepTicks(): number {
-    return Math.max(0, this.#core.calmTicks - LAST_TICKS)
+    const { calmTicks } = this.#core
+    return this.#leadsTerm === null ? Math.max(0, calmTicks - LAST_TICKS) : calmTicks
   }
 
   /** The core learns how much time has passed, as far as that changes nothing. */
@@ -218,6 +220,7 @@ export class Loop<Outcome> {
     this.#requests.expire(now)
     this.#turn()
     if (!this.#isRestoring) this.#compactor.consider(now)
+    for (const observer of this.#observers) observer.ticked?.()
   }
 
   #turn(): void {

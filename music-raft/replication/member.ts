@@ -101,7 +101,6 @@ export const CLUSTER = 'CLUSTER'
 /** The commands that no client has sent. */
 const OWN_COMMANDS: ReadonlySet<string> = new Set([NOOP, CONFIG, CLUSTER])
 
-const READINESS_MS = 200
 /** A leader that stops waits this long for the next leader, which is usually elected in a few milliseconds. */
 const NEXT_LEADER_MS = 1000
 /** A leader with a full disk tries to hand over leadership this often. */
@@ -145,7 +144,6 @@ export class ClusterMember<Outcome> implements Observer {
   #leads = false
   #isNaming = false
   #tellReady: (ready: boolean) => void = () => undefined
-  #stopChecks: () => void = () => undefined
   #isDraining = false
   #givesWayFrom = 0
   /** Entries up to here may be older than the settings. While a new disk is being filled, all may be. */
@@ -355,8 +353,6 @@ export class ClusterMember<Outcome> implements Observer {
 
   async stop(): Promise<void> {
     this.#beginning.abort()
-    this.#guard.stop()
-    this.#stopChecks()
     await this.#loop?.stop()
     await this.#disks?.save()
     this.#requests.rejectAll(new CodedError('STOPPING'))
@@ -397,6 +393,13 @@ export class ClusterMember<Outcome> implements Observer {
       return { kind: 'propose', requestId, command: CLUSTER, data }
     }
     this.request(name).then(over, over)
+  }
+
+  ticked(): void {
+    this.#nameCluster()
+    this.#readiness.prove()
+    this.#tellReady(this.notReadyBecause === '')
+    this.#guard.check()
   }
 
   received(message: Message): void {
@@ -473,12 +476,6 @@ export class ClusterMember<Outcome> implements Observer {
     this.#loop = loop
     this.membership.isOpen = true
     loop.start()
-    this.#guard.start()
-    this.#stopChecks = clock.every(READINESS_MS, () => {
-      this.#nameCluster()
-      this.#readiness.prove()
-      this.#tellReady(this.notReadyBecause === '')
-    })
     const { currentTerm, lastIndex, recovering } = status
     this.#log.info(
       `Node ${settings.id} begins in term ${currentTerm} with a log up to ${lastIndex}${recovering ? ', having lost its disk: it votes when it has caught up' : ''}`,

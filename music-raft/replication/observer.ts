@@ -10,4 +10,6 @@ export interface Observer {
   received?(message: Message): void
   /** The state machine has applied this entry. */
   applied?(entry: Entry): void
+  /** Time has passed: one tick while the member has work, and less than an election timeout while it has none. */
+  ticked?(): void
 }

@@ -23,7 +23,7 @@ test('a full disk is seen, leadership given away, and all is well again by itsel
     },
     assert.ifError,
   )
-  guard.start()
+  const ticks = setInterval(() => guard.check(), 50)
   try {
     room = false
     await eventually('it is full', () => guard.isFull)
@@ -31,7 +31,7 @@ test('a full disk is seen, leadership given away, and all is well again by itsel
     room = true
     await eventually('it has room', () => !guard.isFull)
   } finally {
-    guard.stop()
+    clearInterval(ticks)
   }
   assert.match(lines[0] ?? '', /ERROR the disk is full: no writes are taken/)
   assert.match(lines[1] ?? '', /INFO {2}the disk has room again/)

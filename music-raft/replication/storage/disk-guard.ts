@@ -27,7 +27,7 @@ export class DiskGuard {
    */
   #entering = 0
   readonly #clock: Clock
-  #stop: () => void = () => undefined
+  #checkAt = Number.NEGATIVE_INFINITY
 
   /** `giveWay` is called again and again while the disk is full. */
   constructor(
@@ -48,8 +48,11 @@ export class DiskGuard {
     return this.#full
   }
 
-  start(): void {
-    this.#stop = this.#clock.every(CHECK_MS, () => void this.#look())
+  /** Looks at the disk, unless it has just done so. */
+  check(): void {
+    if (this.#clock.now() < this.#checkAt) return
+    this.#checkAt = this.#clock.now() + CHECK_MS
+    void this.#look()
   }
 
   /**
@@ -61,10 +64,6 @@ export class DiskGuard {
     // Nearly always a whole empty segment is ready.
     const isAmple = this.#storage.hasReserve(Number.POSITIVE_INFINITY)
     return isAmple && !this.#full ? run() : this.#admitIfRoom(bytes + RECORD_BYTES, run)
-  }
-
-  stop(): void {
-    this.#stop()
   }
 
   async #admitIfRoom<T>(bytes: number, run: () => Promise<T>): Promise<T> {
