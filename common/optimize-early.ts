@@ -1,14 +1,19 @@
+// Sets V8 for a process that serves: it saves memory while little happens, and time once there is much to do.
+import modules from 'node:module'
+import { PerformanceObserver } from 'node:perf_hooks'
 import { setFlagsFromString } from 'node:v8'
 
+/** V8 would enlarge its heap while the modules are loaded, and keep that memory for minutes. */
+const SMALL_HEAP = ['--semi-space-growth-factor=1', '--optimize-for-size']
+const USUAL_HEAP = ['--semi-space-growth-factor=2', '--no-optimize-for-size']
+
 /**
- * Makes V8 compile functions well after fewer calls. Import it for its effect, in a process that serves.
- *
- * Without it a new node needs twice the CPU time for each call, and five nodes that share a few hundred calls
- * a second stay like that for a minute. Measured in December 2026 with Node 24.21, one node and 90,000 writes,
- * 256 at a time: the first 25,000 writes took a tenth less CPU time with these flags, and the later ones a
- * seventh less. The names of the flags differ between versions of V8, so each version of Node has its own.
+ * With these flags, V8 compiles functions well after fewer calls. Without them a new node needs twice the CPU time for
+ * each call, and five nodes that share a few hundred calls a second stay like that for a minute. An idle process is
+ * better off without them: it would spend more on compiling the way of its heartbeats than it ever gets back.
+ * The names of the flags differ between versions of V8, so each version of Node has its own.
  */
-const FLAGS: Readonly<Record<string, readonly string[]>> = {
+const COMPILE_EARLY: Readonly<Record<string, readonly string[]>> = {
   20: ['--interrupt-budget=8000'],
   24: [
     '--invocation-count-for-maglev=50',
@@ -17,5 +22,24 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
+/** A process is busy when V8 collects garbage so often within this time. No timer has to wake it to find that out. */
+const BUSY = { collections: 8, withinMs: 5000 }
+
 const [major = ''] = process.versions.node.split('.')
-for (const flag of FLAGS[major] ?? []) setFlagsFromString(flag)
+const compileEarly = COMPILE_EARLY[major]
+if (compileEarly !== undefined) for (const flag of SMALL_HEAP) setFlagsFromString(flag)
+
+/** To be called when the process has started, because the work of a start says nothing about its clients. */
+export function optimizeOnceBusy(): void {
+  // Node.js would keep a copy of all that it has read from its compile cache. Node 20 has no such cache.
+  ;(modules as { flushCompileCache?(): void }).flushCompileCache?.()
+  if (compileEarly === undefined) return
+  let recent: number[] = []
+  new PerformanceObserver((collections, observer) => {
+    recent.push(...collections.getEntries().map(({ startTime }) => startTime))
+    recent = recent.filter((at) => performance.now() - at < BUSY.withinMs)
+    if (recent.length < BUSY.collections) return
+    observer.disconnect()
+    for (const flag of [...USUAL_HEAP, ...compileEarly]) setFlagsFromString(flag)
+  }).observe({ type: 'gc' })
+}

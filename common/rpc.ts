@@ -88,6 +88,9 @@ export function loadMessage<Q extends object, R extends object>(
   return definition as unknown as MessageCodec<Q, R>
 }
 
+/** It reads each file only once. */
+const fastMessages = new protobuf.Root()
+
 /**
  * Like `loadMessage`, but faster, because it makes no copy of a message. Use it for messages that every write needs. A
  * field that was not sent has its default value on the prototype, so `{ ...message }` leaves it out. Enums are numbers.
@@ -96,7 +99,7 @@ export function loadFastMessage<Q extends object, R extends object>(
   file: string,
   name: string,
 ): { serialize(message: Q): Buffer; deserialize(bytes: Uint8Array): R } {
-  const type = protobuf.loadSync(join(protoFolder(), file)).lookupType(name)
+  const type = fastMessages.loadSync(join(protoFolder(), file)).lookupType(name)
   return {
     serialize: (message) => encode(type, message),
     deserialize: (bytes) => type.decode(asBuffer(bytes)) as unknown as R,

@@ -1,17 +1,14 @@
 import { once } from 'node:events'
-import {
-  createServer,
-  type RequestListener,
-  type Server,
-  type ServerOptions,
-  type ServerResponse,
-} from 'node:http'
+import type { RequestListener, Server, ServerOptions, ServerResponse } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { listen } from '../listen-error.ts'
 import type { Logger } from '../logger.ts'
 import { ownCertificates } from '../tls/own.ts'
 import { logRefusals } from '../tls/refusals.ts'
+
+// An import would also load the WebSocket client of Node.js, which takes 3 MiB.
+const { createServer } = process.getBuiltinModule('node:http')
 
 export interface HttpServerOptions {
   readonly host: string

@@ -1,8 +1,10 @@
-import '../../common/optimize-early.ts'
-import { configured, live } from '../../common/lifecycle.ts'
+import { configured, type Fatal, live } from '../../common/lifecycle.ts'
 import { createLogger } from '../../common/logger.ts'
+import { optimizeOnceBusy } from '../../common/optimize-early.ts'
 import { readRaftConfig } from './config.ts'
-import { openRaftNode } from './node.ts'
+
+// Most modules are loaded only now, when optimize-early.ts has set its flags.
+const { openRaftNode } = await import('./node.ts')
 
 const config = configured(process, () => readRaftConfig(process.env))
 const { log, flush } = createLogger({
@@ -11,4 +13,5 @@ const { log, flush } = createLogger({
   format: config.LOG_FORMAT,
 })
 
-await live({ process, log, config, flush, start: (fatal) => openRaftNode(config, log, fatal) })
+const start = (fatal: Fatal) => openRaftNode(config, log, fatal).finally(optimizeOnceBusy)
+await live({ process, log, config, flush, start })

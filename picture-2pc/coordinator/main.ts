@@ -1,9 +1,11 @@
-import '../../common/optimize-early.ts'
 import '../shell/few-messages-ahead.ts'
-import { configured, live } from '../../common/lifecycle.ts'
+import { configured, type Fatal, live } from '../../common/lifecycle.ts'
 import { createLogger } from '../../common/logger.ts'
+import { optimizeOnceBusy } from '../../common/optimize-early.ts'
 import { readCoordinatorConfig } from './config.ts'
-import { openCoordinator } from './node.ts'
+
+// Most modules are loaded only now, when optimize-early.ts has set its flags.
+const { openCoordinator } = await import('./node.ts')
 
 const config = configured(process, () => readCoordinatorConfig(process.env))
 const { log, flush } = createLogger({
@@ -12,4 +14,5 @@ const { log, flush } = createLogger({
   format: config.LOG_FORMAT,
 })
 
-await live({ process, log, config, flush, start: (fatal) => openCoordinator(config, log, fatal) })
+const start = (fatal: Fatal) => openCoordinator(config, log, fatal).finally(optimizeOnceBusy)
+await live({ process, log, config, flush, start })
