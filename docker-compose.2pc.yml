@@ -15,6 +15,8 @@ x-picture-node: &node
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
   restart: unless-stopped
+  # The check is that of the image. Docker takes more CPU time to start it than an idle node takes in ten seconds.
+  healthcheck: {interval: 30s, retries: 2}
   stop_grace_period: 15s
   logging:
     driver: json-file

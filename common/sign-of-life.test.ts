@@ -21,12 +21,12 @@ test('the health check of the image notices a process whose event loop or disk i
   const file = join(folder, 'alive')
   const isWell = () => spawnSync('sh', ['-c', check], { env: { ALIVE_FILE: file } }).status === 0
   const growOld = () => {
-    const longAgo = Date.now() / 1000 - 11
+    const longAgo = Date.now() / 1000 - 16
     utimesSync(file, longAgo, longAgo)
   }
   assert.equal(isWell(), false, 'it has not started')
   let works = () => Promise.resolve(true)
-  void showLife(file, () => works())
+  void showLife(file, () => works(), 1000)
   await setTimeout(100)
   assert.equal(isWell(), true)
 

@@ -1,17 +1,21 @@
 import { writeFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
 
-const EVERY_MS = 1000
+const EVERY_MS = 5000
 
 /**
- * Writes an empty file every second while `works` resolves with true, and never again after the event loop, the disk or
+ * Writes an empty file every five seconds while `works` resolves with true, and never again after the event loop, the disk or
  * the loop of the protocol has got stuck. The health check of the image only looks at the age of the file. It starts no
  * Node.js, needs no port and no certificate, and does not wait behind the connections of others. Rejects if the file
  * cannot be written.
  */
-export async function showLife(file: string, works: () => Promise<boolean>): Promise<never> {
+export async function showLife(
+  file: string,
+  works: () => Promise<boolean>,
+  everyMs: number = EVERY_MS,
+): Promise<never> {
   for (;;) {
     if (await works().catch(() => false)) writeFileSync(file, '')
-    await setTimeout(EVERY_MS, undefined, { ref: false })
+    await setTimeout(everyMs, undefined, { ref: false })
   }
 }
