@@ -18,7 +18,7 @@ npm run bench -- 2pc [--vs postgres|record] [--quick] [--out FILE.json]
   --rounds N   how often each is repeated
   --out FILE   writes the result. docs/PERFORMANCE.md shows docs/results/raft-node24.json and docs/results/2pc-node24.json, and
                is made anew with them
-npm run bench -- idle     measures what both clusters need while nobody uses them
+npm run bench -- idle     starts both clusters with Docker, and measures what they need while nobody uses them
 npm run bench -- timeline measures where the time of one delete goes
 npm run bench -- report   makes the tables of docs/PERFORMANCE.md anew from these files`
 
