@@ -69,6 +69,8 @@ if (tests.length === 0) {
 process.exitCode = await runNode(
   '--enable-source-maps',
   '--test',
+  // A test that hangs must end the run with its name.
+  `--test-timeout=${(wanted === 'long' || containers === 'swarm' ? 30 : 10) * 60_000}`,
   // Most tests wait for processes and timers, so more files run at a time than there are cores. Tests with containers
   // use the same ports, so they run one after the other.
   `--test-concurrency=${containers === undefined ? 3 : 1}`,
