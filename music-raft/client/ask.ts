@@ -90,13 +90,16 @@ export async function ask<D, M extends MethodName<D>>(
     // The attempt may arrive just before its deadline.
     if (triedAgo) metadata['x-first-tried-ms'] = String(Math.ceil(triedAgo + deadlineMs))
     const result = await attempt(cluster.at(index), { ...question, metadata }, deadlineMs, signal)
-    if (triedAgo !== undefined) triedAgo = (question.triedAgo ?? 0) + performance.now() - began
     if (result.failure === null) {
       cluster.learn(index, result.leader)
       return result
     }
     const { failure } = result
     if (question.changes && failure.verdict === 'unsure') unsure = failure
+    // A request stays new as long as no attempt can have taken effect.
+    if (triedAgo !== undefined && (unsure !== null || triedAgo > 0)) {
+      triedAgo = (question.triedAgo ?? 0) + performance.now() - began
+    }
     if (failure.verdict === 'refused') throw failed(question, failure, unsure)
     if (telling === null || worth(failure) >= worth(telling)) telling = failure
     const pause = route.next(result.leader)
