@@ -181,7 +181,7 @@ export const commonShape = {
   TLS_CERT: file(),
   TLS_KEY: file(),
   TLS_CA: file(),
-  /** A file that is written every second while the process works, for the health check of the image. */
+  /** A file that is written every five seconds while the process works, for the health check of the image. */
   ALIVE_FILE: file(),
   /** Whether the pages have buttons that break this node. Only for nodes whose ports no other machine can reach. */
   FAULTS: oneOf(['true', 'false'], 'false'),

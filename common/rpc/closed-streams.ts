@@ -8,6 +8,7 @@ const subscribed = new Set<'server' | 'client'>()
  *
  * V8 keeps a closed stream in memory until it collects the whole heap, and with the stream everything that its
  * listeners refer to. With grpc-js that is about 9 KB for each call, which small collections copy meanwhile.
+ * On Node 20, the Map in which a session keeps its streams holds them. On Node 24 something else does too.
  * Measured in December 2026 with Node 24.21, one node and 90,000 writes, 256 at a time: a write takes a tenth
  * less CPU time with this. Node 20 does not report its streams, so this has no effect there.
  */

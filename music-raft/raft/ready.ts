@@ -236,7 +236,7 @@ export type VoteReason =
   | 'recovering'
 
 /**
- * What the shell must do after one or more inputs, in the order of the fields. Only `events` come first. It does
+ * What the shell must do after one or more inputs: first `events`, then the other fields in order. It does
  * one Ready after the other. It need not wait for a save before it takes the next Ready: only `send` and
  * `releaseTo` wait, for the save in the same Ready and for all earlier ones. After `saved` and `applied` there may
  * be more to do. The shell goes on until `ready()` is null.

@@ -54,7 +54,7 @@ export class Router {
   }
 
   /**
-   * Resolves with the encoded answer for the client. A write that certainly took no effect is sent to the next
+   * Resolves with the encoded answer for the client. A write that a node refuses because it does not lead is sent to the next
    * leader. So is a write that may have taken effect, if it names its client and request. Rejects with Refused
    * or CodedError.
    */

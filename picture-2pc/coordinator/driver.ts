@@ -153,7 +153,10 @@ export class Driver {
     if (this.#calls.isFull) throw new CodedError('OVERLOADED')
   }
 
-  /** Runs one transaction. Resolves when its client can be told the outcome. Rejects if it was not begun. */
+  /**
+   * Runs one transaction. Resolves when its client can be told the outcome. Rejects if it was not begun, or if the
+   * outcome cannot be told yet. In the second case it may be committed.
+   */
   async transact(
     transactionId: TransactionId,
     filename: string,

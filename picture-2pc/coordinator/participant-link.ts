@@ -42,7 +42,7 @@ type Exchange = StreamCalls<
 
 /**
  * Sends the requests of two-phase commit to one participant. It uses one stream, an Exchange, and opens a new one when
- * that ends. While there is no stream, each request fails at once.
+ * that ends. While there is no stream, each request fails at once. participant/exchange.ts answers them.
  */
 export class ParticipantLink {
   readonly #client: PictureClient

@@ -91,6 +91,7 @@ const REDELIVERIES_PER_TICK = 256
  *
  * A transaction is committed from the moment its `commit` record is on the disk. An abort is not recorded: a
  * transaction without a record is aborted. This is called presumed abort (Mohan, Lindsay, Obermarck 1986).
+ * A client hears of a commit only when a participant has acknowledged it, because this disk might be a copy.
  *
  * | on disk at restart  | what happens                                                     |
  * |---------------------|------------------------------------------------------------------|
@@ -339,7 +340,7 @@ export class Coordinator {
 
   /**
    * Asks a participant for its vote, once, if it listens. If it has restarted since the transaction began, it has no vote:
-   * it may have promised another participant before that it will vote no, and its yes may be on a disk that was replaced.
+   * before its restart it may have promised another participant to vote no, and its yes may be on a disk that was replaced.
    */
   #requestVote(
     transaction: Extract<Transaction, { state: 'preparing' }>,

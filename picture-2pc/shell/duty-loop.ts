@@ -41,7 +41,7 @@ const SAVE_AFTER_MS = 1000
 
 /**
  * The main loop of a process. In each turn it gives the inputs to the core, writes the records to the disk, and
- * only then sends messages and answers. So a node never makes a promise that it could forget in a crash. Records that
+ * only then sends messages and answers. So no crash makes a node forget a yes or a commit that it has sent. Records that
  * promise nothing, such as an abort, may be written later. Inputs that arrive during a write wait for the next turn. They
  * share one write, which saves time (group commit).
  */

@@ -29,7 +29,7 @@ export function likePicture(parts: HttpParts) {
   }))
 }
 
-/** Runs a transaction on all participants. `added` returns what else the answer contains. */
+/** Runs a transaction on all participants, as for `DELETE /delete-2pc/NAME`. `added` returns what else the answer contains. */
 export function runTransaction(
   parts: HttpParts,
   kind: 'delete' | 'like',
