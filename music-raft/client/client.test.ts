@@ -60,6 +60,18 @@ async function failure(call: Promise<unknown>): Promise<CallFailed> {
   return assert.fail('the call succeeded')
 }
 
+test('a request is a repetition only after an attempt that may have taken effect', async () => {
+  const [first] = cluster.endpoints
+  assert.ok(first !== undefined)
+  const dead = { ...first, address: `127.0.0.1:${await freePort()}` }
+  cluster.behave = ({ node }) => (node === 1 ? { after: status.UNAVAILABLE } : 'serve')
+  await (await open(20_000, [dead, ...cluster.endpoints])).addTrack(track, fresh())
+  assert.deepEqual(
+    cluster.seen.map(({ isRepetition }) => isRepetition),
+    [false, true],
+  )
+})
+
 test('an attempt that was applied and not answered is repeated with the same identity', async () => {
   cluster.behave = ({ node }) => (node === 1 ? { after: status.UNAVAILABLE } : 'serve')
   const { answer, leader, term } = await (await open()).addTrack(track, identity)

@@ -10,6 +10,7 @@ export interface Seen {
   readonly request: Record<string, unknown>
   readonly clientId: string
   readonly requestId: string
+  readonly isRepetition: boolean
   readonly caller: string
   readonly adminToken: string
 }
@@ -94,6 +95,7 @@ export class FakeCluster {
       request,
       clientId: sent('x-client-id'),
       requestId: sent('x-request-id'),
+      isRepetition: sent('x-first-tried-ms') !== '',
       caller: sent('x-node'),
       adminToken: sent('x-admin-token'),
     }
