@@ -1,5 +1,4 @@
 // Sets V8 for a process that serves: it saves memory while little happens, and time once there is much to do.
-import modules from 'node:module'
 import { PerformanceObserver } from 'node:perf_hooks'
 import { setFlagsFromString } from 'node:v8'
 
@@ -31,8 +30,6 @@ if (compileEarly !== undefined) for (const flag of SMALL_HEAP) setFlagsFromStrin
 
 /** To be called when the process has started, because the work of a start says nothing about its clients. */
 export function optimizeOnceBusy(): void {
-  // Node.js would keep a copy of all that it has read from its compile cache. Node 20 has no such cache.
-  ;(modules as { flushCompileCache?(): void }).flushCompileCache?.()
   if (compileEarly === undefined) return
   let recent: number[] = []
   new PerformanceObserver((collections, observer) => {
