@@ -2,7 +2,7 @@
 // is complete, because running clusters still read files of the old one.
 import { execFileSync } from 'node:child_process'
 import { existsSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { compile } from './compile.mjs'
 import { end, root, whyNotBuild } from './ready.mjs'
 
@@ -44,6 +44,8 @@ function remove(folder) {
   try {
     rmSync(folder, { recursive: true, force: true })
   } catch {
-    console.error(`The old build belongs to another user. To remove it: sudo rm -r ${folder}`)
+    console.error(
+      `The old build belongs to another user. To remove it, run this in ${root}: sudo rm -r ${basename(folder)}`,
+    )
   }
 }

@@ -89,7 +89,8 @@ function CoordinatorIsSilent({ since }: { readonly since: number }) {
       <p>{lockedWords(heard.value.board)}</p>
       {control && (
         <p>
-          If it has ended, start it: <code>npm run nodes -- start {node}</code>
+          If it has ended, start it: <code>npm run nodes -- start {node}</code>, or without a clone{' '}
+          <code>votelab nodes start {node}</code>
         </p>
       )}
     </Notice>
