@@ -6,11 +6,12 @@ import { eventually } from '../child.ts'
 
 const run = promisify(execFile)
 const ROOT = join(import.meta.dirname, '../../..')
-const OUTPUT = { cwd: ROOT, maxBuffer: 64 * 1024 * 1024 }
+/** A command that hangs is ended, and its error shows what it has printed. The longest one is a first build. */
+const OPTIONS = { cwd: ROOT, maxBuffer: 64 * 1024 * 1024, timeout: 7 * 60_000 }
 
 /** Runs a program at the root of the project. Resolves with its standard output, trimmed. */
 export async function command(program: string, ...words: readonly string[]): Promise<string> {
-  return (await run(program, words, OUTPUT)).stdout.trim()
+  return (await run(program, words, OPTIONS)).stdout.trim()
 }
 
 /** Runs `docker` with these words. */
@@ -108,7 +109,7 @@ export class Compose {
     const [program = '', ...first] = this.#program
     const file = this.#file === '' ? [] : ['-f', this.#file]
     const all = [...first, '-p', this.project, ...file, ...words]
-    const options = { ...OUTPUT, cwd: this.#folder, env: { ...process.env, ...env } }
+    const options = { ...OPTIONS, cwd: this.#folder, env: { ...process.env, ...env } }
     return (await whenPortsAreFree(() => run(program, all, options))).stdout
   }
 
