@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { machineClock } from '../../common/clock.ts'
 import { CodedError } from '../../common/errors.ts'
 import type { Logger } from '../../common/logger.ts'
-import type { Coordinator } from '../protocol/coordinator.ts'
+import { type Coordinator, PATIENCE } from '../protocol/coordinator.ts'
 import type {
   CoordinatorEvent,
   CoordinatorInput,
@@ -169,6 +170,21 @@ export class Driver {
     )
     if ('outcome' in reply) return reply.outcome
     throw new CodedError('INTERNAL', 'the core gave an answer instead of an outcome')
+  }
+
+  /**
+   * The outcome of a commit, for a client that repeats its request. Null: all participants have acknowledged it. Like
+   * the first request, this waits for one acknowledgement, and rejects if none comes.
+   */
+  async confirmed(transactionId: TransactionId): Promise<Outcome | null> {
+    const until = performance.now() + PATIENCE * this.#parts.ackTimeout
+    do {
+      const outcome = await this.read((core) => core.outcome(transactionId))
+      if (outcome === null || outcome.details.includes('ACK')) return outcome
+      if (this.fenced) throw new CodedError('COORDINATOR_FENCED')
+      await sleep(TICK_MS)
+    } while (!this.#stopping && performance.now() < until)
+    throw new CodedError('OUTCOME_UNKNOWN', WHY['OUTCOME_UNKNOWN'])
   }
 
   /** Answers the question of a participant in doubt. */

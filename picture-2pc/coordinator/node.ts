@@ -81,7 +81,7 @@ export async function openCoordinator(
   const recorder = await Recorder.open({ directory: data.path, node, config, log })
   const { core, history } = recover(config, opened, recorder)
   const keys = new RequestKeys([...(opened.snapshot?.requests ?? []), ...opened.records], (id) =>
-    driver.read((at) => at.outcome(id)),
+    driver.confirmed(id),
   )
   const { journal } = opened
   const watching = new Watching({

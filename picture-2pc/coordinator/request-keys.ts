@@ -9,7 +9,7 @@ type CommitRecord = Extract<CoordinatorRecord, { type: 'commit' }>
 /** The first request with a key, and its outcome. */
 interface First {
   readonly fingerprint: string
-  readonly outcome: Promise<Outcome>
+  outcome(): Promise<Outcome>
 }
 
 /**
@@ -23,7 +23,7 @@ export class RequestKeys {
   readonly #aborts = new Map<string, First>()
   readonly #current: (transactionId: string) => Promise<Outcome | null>
 
-  /** `current` returns the outcome of a commit that some participant has not acknowledged yet. Otherwise null. */
+  /** `current` (`confirmed` in driver.ts) returns the outcome of a commit that some participant has not acknowledged yet, or null. */
   constructor(
     records: Iterable<CoordinatorRecord>,
     current: (transactionId: string) => Promise<Outcome | null>,
@@ -56,12 +56,13 @@ export class RequestKeys {
     const known = this.#find(key)
     if (known !== null) {
       if (known.fingerprint !== fingerprint) throw new CodedError('KEY_REUSED')
-      return known.outcome
+      return known.outcome()
     }
-    const first = { fingerprint, outcome: begin({ key, fingerprint }) }
+    const begun = begin({ key, fingerprint })
+    const first = { fingerprint, outcome: () => begun }
     this.#underWay.set(key, first)
     try {
-      const outcome = await first.outcome
+      const outcome = await begun
       if (outcome.decision === 'abort') remember(this.#aborts, key, first)
       return outcome
     } finally {
@@ -75,7 +76,7 @@ export class RequestKeys {
     const commit = this.#commits.get(key)
     if (commit === undefined || commit.requestKey === null) return null
     const { fingerprint } = commit.requestKey
-    return { fingerprint, outcome: this.#outcomeOf(commit) }
+    return { fingerprint, outcome: () => this.#outcomeOf(commit) }
   }
 
   /** The record does not say who has acknowledged the commit. The core knows it, until all have. */

@@ -80,7 +80,7 @@ const ABORT_ATTEMPTS = 6
 const NOT_GREETED: ReadonlySet<string> = new Set(['COORDINATOR_FENCED', 'NODE_RESTARTED'])
 
 /** A client waits for the first acknowledgement of a commit for this many ack timeouts. */
-const PATIENCE = 10
+export const PATIENCE = 10
 
 /** Decisions sent again in one tick. A participant that was away for long must not get all of them at once. */
 const REDELIVERIES_PER_TICK = 256
@@ -91,7 +91,8 @@ const REDELIVERIES_PER_TICK = 256
  *
  * A transaction is committed from the moment its `commit` record is on the disk. An abort is not recorded: a
  * transaction without a record is aborted. This is called presumed abort (Mohan, Lindsay, Obermarck 1986).
- * A client hears of a commit only when a participant has acknowledged it, because this disk might be a copy.
+ * A client gets its answer when all participants have acknowledged the decision, or after a timeout. But it never hears
+ * of a commit that only this disk knows: if somebody has copied the disk, a coordinator on the copy could still abort.
  *
  * | on disk at restart  | what happens                                                     |
  * |---------------------|------------------------------------------------------------------|
@@ -192,7 +193,7 @@ export class Coordinator {
     return this.#open
   }
 
-  /** What a client would be told now about a transaction. Null: it is not decided yet, or already forgotten. */
+  /** The decision about a transaction, and who has acknowledged it. Null: it is not decided yet, or already forgotten. */
   outcome(transactionId: TransactionId): Outcome | null {
     const transaction = this.#transactions.get(transactionId)
     return transaction === undefined || transaction.state === 'preparing'
