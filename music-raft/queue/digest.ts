@@ -31,6 +31,7 @@ type Asked<K extends Operation['kind']> = Omit<
   'kind' | 'maxTracks' | 'maxHistory'
 >
 
+/** Older builds must get the same hash. So a field that is added here must not count while it is empty. */
 const TRACK = fieldsOf<NewTrack>({ id: true, title: true, artist: true, duration: true })
 const FIELDS = {
   ADD: TRACK satisfies readonly (keyof Asked<'ADD'>)[],

@@ -64,8 +64,9 @@ interface OwedApply {
 
 /**
  * The one loop of a member, which is one server of the cluster. It tells the core (`music-raft/raft`) what happened,
- * and then does what the core asks for, in the order of `Ready`: send what need not wait for the disk, save, send the
- * rest, apply, answer. Every other part talks to the core by `submit`, which never waits.
+ * and then does what the core asks for in a `Ready`. It sends what need not wait for the disk, saves, and only then
+ * sends the rest. It applies committed entries and answers without waiting for that save, because they are on the disk
+ * already. Every other part talks to the core by `submit`, which never waits.
  */
 export class Loop<Outcome> {
   readonly #core: RaftNode

@@ -3,7 +3,7 @@ import { CodedError } from '../../common/errors.ts'
 import type { Entry, LogIndex, NodeId, Term } from '../raft/messages.ts'
 import type { Answer, Input, Refusal, RequestId } from '../raft/ready.ts'
 
-/** The core did not take the request, or its entry was replaced in the log. It took no effect. */
+/** The core did not take the request, or another entry was committed in its place. It took no effect. */
 export class Refused extends Error {
   override readonly name = 'Refused'
   readonly reason: Refusal | 'replaced' | 'starting'

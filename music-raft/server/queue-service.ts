@@ -158,8 +158,9 @@ function submit(
 }
 
 /**
- * The index from which a repeated request counts as tried. The queue may have forgotten it `maxSessions` entries later. A
- * queue that has room for more clients has forgotten nobody, however old the request is, and each entry adds one at most.
+ * The index from which a repeated request counts as tried. `maxSessions` entries later, the queue may have forgotten it.
+ * While the queue has room for more clients, it has forgotten nobody. Then even an old request counts as recent: as if
+ * each client that the queue remembers had come with one of the last entries.
  */
 function forgettableFrom(
   { applied, limits, replica }: QueueServiceParts,

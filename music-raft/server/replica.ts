@@ -52,7 +52,7 @@ export class Replica implements StateMachine<Outcome | null> {
   /** null: the entry is not for the queue. Throws ConfigError if only a newer build knows this kind of entry. */
   apply({ command, data, index }: Entry): Outcome | null {
     if (versionOf(command) > LOG_VERSION) throw newerBuild(`log entries of the kind ${command}`)
-    // Leaders of commit d9225b2 also took bytes that are no command. They change nothing, on all members alike.
+    // Leaders of the first release also took bytes that are no command. They change nothing, on all members alike.
     const asked = isWord(command) ? decodeCommand(data, index) : null
     const outcome = asked === null ? null : this.#machine.apply(asked)
     if (command === CHECK) this.#compare(data)

@@ -9,7 +9,7 @@ export interface ParticipantSnapshot {
   readonly pictures: readonly (readonly [string, Picture])[]
   readonly prepared: readonly Prepared[]
   readonly committed: readonly (readonly [TransactionId, Origin | null])[]
-  /** `committed` is missing if commit d9225b2 wrote this. It did not tell the two places apart. */
+  /** `committed` is missing if the first release wrote this. It did not tell the two places apart. */
   readonly coordinators: readonly (readonly [NodeName, KnownPlace & Partial<Followed>])[]
   readonly byHand: readonly (readonly [TransactionId, Decision])[]
   readonly lacksPictures: boolean

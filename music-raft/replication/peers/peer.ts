@@ -127,8 +127,8 @@ export class Peer {
   }
 
   /**
-   * Forwards a client's write to this peer, the leader. Rejects with Refused if the leader certainly did not get it,
-   * else with CodedError OUTCOME_UNKNOWN.
+   * Forwards a client's write to this peer, the leader, where `answerForwarded` in server/answers.ts does it. Rejects
+   * with Refused if the leader certainly did not get it, else with CodedError OUTCOME_UNKNOWN.
    */
   async forward(write: Omit<ForwardedWrite, 'callId'>, deadlineMs: number): Promise<Answered> {
     const until = performance.now() + deadlineMs

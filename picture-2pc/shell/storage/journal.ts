@@ -8,8 +8,8 @@ import { parsed, readCheckpoint, type Takers, writeCheckpoint } from './checkpoi
 
 const SEGMENT_BYTES = 1024 * 1024
 /**
- * A write of up to this size blocks the process, because that is faster. The record of one transaction is not
- * larger. During a larger write the process handles other messages.
+ * A write of up to this size blocks the process, because that is faster. The record of a usual transaction is
+ * not larger. During a larger write the process handles other messages.
  */
 const BLOCKING_LIMIT_BYTES = 768
 /**
