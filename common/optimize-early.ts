@@ -1,7 +1,6 @@
 // Sets V8 for a process that serves: it saves memory while little happens, and time once there is much to do.
 import { PerformanceObserver } from 'node:perf_hooks'
 import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 
 /** V8 would enlarge its heap while the modules are loaded, and keep that memory for minutes. */
 const SMALL_HEAP = ['--semi-space-growth-factor=1', '--optimize-for-size']
@@ -28,17 +27,14 @@ const BUSY = { collections: 8, withinMs: 5000 }
 const [major = ''] = process.versions.node.split('.')
 const compileEarly = COMPILE_EARLY[major]
 if (compileEarly !== undefined) {
-  for (const flag of SMALL_HEAP) setFlagsFromString(flag)
-  process.once('exit', makeRoom)
+  setFlags(SMALL_HEAP)
+  // At its exit, Node.js waits for the threads in which V8 compiles. If the heap may not grow, such a thread waits for
+  // a garbage collection that never comes, and the process hangs (nodejs/node#54918).
+  process.once('exit', () => setFlags(USUAL_HEAP))
 }
 
-/**
- * At its exit, Node.js waits for the threads in which V8 compiles. If the heap is full, such a thread waits for a
- * garbage collection that never comes, and the process hangs (nodejs/node#54918). A small heap is often full.
- */
-function makeRoom(): void {
-  for (const flag of [...USUAL_HEAP, '--expose-gc']) setFlagsFromString(flag)
-  runInNewContext('gc()')
+function setFlags(flags: readonly string[]): void {
+  for (const flag of flags) setFlagsFromString(flag)
 }
 
 /** To be called when the process has started, because the work of a start says nothing about its clients. */
@@ -50,6 +46,6 @@ export function optimizeOnceBusy(): void {
     recent = recent.filter((at) => performance.now() - at < BUSY.withinMs)
     if (recent.length < BUSY.collections) return
     observer.disconnect()
-    for (const flag of [...USUAL_HEAP, ...compileEarly]) setFlagsFromString(flag)
+    setFlags([...USUAL_HEAP, ...compileEarly])
   }).observe({ type: 'gc' })
 }
