@@ -36,7 +36,7 @@ export function runTransaction(
   added: (outcome: Outcome) => Readonly<Record<string, unknown>>,
 ) {
   return async (request: Request, response: Response) => {
-    refuseNode(request.query)
+    refuseNode(Object.keys(request.query))
     const filename = pictureName(request.params['file'])
     const fingerprint = `${kind} ${filename}`
     const outcome = await parts.keys.once(idempotencyKey(request), fingerprint, (requestKey) =>
@@ -47,9 +47,9 @@ export function runTransaction(
 }
 
 /** Refuses a request that names a node but would change all of them. */
-function refuseNode(given: object): void {
-  refuseNearMisses(Object.keys(given), 'node')
-  if (!Object.hasOwn(given, 'node')) return
+function refuseNode(parameters: readonly string[]): void {
+  refuseNearMisses(parameters, 'node')
+  if (!parameters.includes('node')) return
   throw new CodedError(
     'INVALID_ARGUMENT',
     'this changes all nodes, so it takes no node; for one alone there are POST /upload?node=NODE and DELETE /delete/NAME?node=NODE',
@@ -90,7 +90,11 @@ async function uploadToAll(parts: HttpParts, file: FileRequest): Promise<void> {
     stageEverywhere(clients, { transactionId: id, coordinatorId: parts.node }),
   )
   try {
-    refuseNode(file.request.body ?? {}) // a field of the form
+    // Forms have fields of their own, such as `note`. Those are no typing errors, unless they name a participant.
+    const fields = Object.entries<string>(file.request.body ?? {}).filter(
+      ([name, value]) => name === 'node' || participants.names.includes(value),
+    )
+    refuseNode(fields.map(([name]) => name))
     // A participant whose disk is too slow for this would be too slow for the vote as well.
     await fan.finish(voteTimeoutMs)
     const bytes = { size, sha256, uploadTime: Date.now() }
