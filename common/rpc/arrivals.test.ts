@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { type ClientHttp2Session, connect } from 'node:http2'
+import { type ClientHttp2Session, connect, type Http2Stream } from 'node:http2'
 import { type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
@@ -29,12 +29,15 @@ const LARGE = 3 * 1024 * 1024
 /** A server that answers with the length of what it got, and a connection to it. */
 async function start(t: TestContext, limits: Partial<ArrivalLimits>) {
   const server = new grpc.Server()
+  const taken: number[] = []
   const lengthOf = (bytes: number) => Buffer.from(String(bytes))
   server.addService(definition, {
     Echo: ({ request }: { request: Buffer }, answer: grpc.sendUnaryData<Buffer>) =>
       answer(null, request),
-    Take: ({ request }: { request: Buffer }, answer: grpc.sendUnaryData<Buffer>) =>
-      answer(null, lengthOf(request.length)),
+    Take: ({ request }: { request: Buffer }, answer: grpc.sendUnaryData<Buffer>) => {
+      taken.push(request.length)
+      answer(null, lengthOf(request.length))
+    },
     TakeAll: (
       call: grpc.ServerReadableStream<Buffer, Buffer>,
       answer: grpc.sendUnaryData<Buffer>,
@@ -53,6 +56,10 @@ async function start(t: TestContext, limits: Partial<ArrivalLimits>) {
     )
   })
   boundArrivals(server, [definition], new Arrivals(limits))
+  const streams: Http2Stream[] = []
+  for (const http2 of server['http2Servers'].keys()) {
+    http2.on('stream', (stream: Http2Stream) => streams.push(stream))
+  }
   const session = connect(`http://${address}`)
   const client = new grpc.Client(address, grpc.credentials.createInsecure())
   t.after(() => {
@@ -67,7 +74,7 @@ async function start(t: TestContext, limits: Partial<ArrivalLimits>) {
         error === null ? resolve(Number(answer)) : reject(error),
       )
     })
-  return { session, client, take }
+  return { session, client, take, taken, streams }
 }
 
 /** Begins a call and sends only this much of its message. `code` is null until the server ends the call. */
@@ -162,6 +169,22 @@ test(
     }
   },
 )
+
+test('what arrives while a request waits counts too, and its refusal frees it', SOON, async (t) => {
+  // Each has shown less than 70 KB when it is told to wait, and then takes in at least 64 KB more.
+  const { session, streams } = await start(t, { large: 0, bytes: 20 * 90_000, silentMs: 500 })
+  const calls = Array.from({ length: 20 }, () => begin(session, 300_000))
+  await eventually('the oldest is refused', () => calls[0]?.code === 'OVERLOADED', 10_000)
+  await eventually('its stream is gone', () => streams[0]?.destroyed === true, 10_000)
+})
+
+test('a whole message whose request was refused takes no effect afterwards', SOON, async (t) => {
+  const { session, take, taken } = await start(t, { arriveMs: 200 })
+  const stream = whole(session, definition.Take.path, Buffer.alloc(7)).resume()
+  assert.equal((await once(stream, 'response'))[0]['x-error-code'], 'REQUEST_TIMEOUT')
+  await take(10)
+  assert.deepEqual(taken, [10])
+})
 
 test('compressed calls all arrive, however many come at once', SOON, async (t) => {
   const { session } = await start(t, {})

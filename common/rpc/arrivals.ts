@@ -48,11 +48,11 @@ const HEALTH_METHOD: Method = { requestStream: false, responseStream: true }
 export class Arrivals {
   readonly #limits: ArrivalLimits
   /** The oldest first. */
-  readonly #unfinished = new Set<Arrival>()
+  #unfinished = new Set<Arrival>()
   readonly #large = new Set<Arrival>()
   readonly #waiting = new Set<Arrival>()
   /** Calls that have arrived, until their one answer is read. */
-  readonly #answering = new Set<Arrival>()
+  #answering = new Set<Arrival>()
   #bytes = 0
   #sweeping: NodeJS.Timeout | null = null
 
@@ -130,15 +130,23 @@ export class Arrivals {
 
   /** The newest one that waits comes next. Those that never finish are the oldest. */
   #leave(arrival: Arrival): void {
+    this.#countUnread(arrival, 0)
     this.#waiting.delete(arrival)
     if (!this.#large.delete(arrival)) return
     const next = [...this.#waiting].findLast((waiting) => this.#hasPlace(waiting))
     if (next === undefined) return
     this.#waiting.delete(next)
+    this.#countUnread(next, 0)
     this.#large.add(next)
     next.since = performance.now()
     next.heardAt = next.since
     next.stream.resume()
+  }
+
+  /** A stream that waits still takes in some data, up to twice the window of HTTP/2, and tells nobody. */
+  #countUnread(arrival: Arrival, bytes: number): void {
+    this.#bytes += bytes - arrival.unread
+    arrival.unread = bytes
   }
 
   #bound(): void {
@@ -149,6 +157,11 @@ export class Arrivals {
   }
 
   #sweep(): void {
+    // An old Set keeps what has left it in memory: see closed-streams.ts.
+    this.#unfinished = new Set(this.#unfinished)
+    this.#answering = new Set(this.#answering)
+    for (const arrival of this.#waiting) this.#countUnread(arrival, arrival.stream.readableLength)
+    this.#bound()
     const { arriveMs, silentMs } = this.#limits
     const now = performance.now()
     for (const arrival of this.#unfinished) {
@@ -190,6 +203,8 @@ export class Arrivals {
       stream.respond(headers, { endStream: true })
     }
     stream.close(hasBegun ? constants.NGHTTP2_CANCEL : constants.NGHTTP2_NO_ERROR)
+    // grpc-js would take this for the end of the request, and serve it. The rest of the stream would wait to be read.
+    stream.removeAllListeners('data').removeAllListeners('end').resume()
   }
 }
 
@@ -198,6 +213,8 @@ class Arrival {
   readonly stream: ServerHttp2Stream
   readonly session: Http2Session | undefined
   bytes = 0
+  /** What has arrived besides `bytes`, while it waits. */
+  unread = 0
   since = 0
   heardAt = 0
   /** What its connection had read when it was last heard. */
