@@ -31,6 +31,7 @@ export async function benchIdle(seconds: number): Promise<void> {
     progress('')
     const means = CONTAINERS.map((name) => {
       const own = samples.filter((sample) => sample.name === name)
+      if (own.length === 0) throw new Error(`docker stats has printed no figures for ${name}`)
       return sum(name, own, 1 / own.length)
     })
     for (const { name, percent, mebibytes } of [...means, sum('all', means, 1)]) {
@@ -44,11 +45,12 @@ export async function benchIdle(seconds: number): Promise<void> {
 
 /** Every line that `docker stats` prints in this time. */
 async function watch(seconds: number): Promise<readonly Need[]> {
-  const words = ['stats', '--format', ' {{.Name}} {{.CPUPerc}} {{.MemUsage}}', ...CONTAINERS]
+  // Docker puts codes for the terminal before some lines, so the name needs a mark.
+  const words = ['stats', '--format', '<{{.Name}}> {{.CPUPerc}} {{.MemUsage}}', ...CONTAINERS]
   const stats = spawn('docker', words, { timeout: seconds * 1000, killSignal: 'SIGKILL' })
   const samples: Need[] = []
   for await (const line of createInterface({ input: stats.stdout })) {
-    const [, name, percent, mebibytes] = / (\S+) ([\d.]+)% ([\d.]+)MiB/.exec(line) ?? []
+    const [, name, percent, mebibytes] = /<(\S+)> ([\d.]+)% ([\d.]+)MiB/.exec(line) ?? []
     if (name === undefined) continue
     samples.push({ name, percent: Number(percent), mebibytes: Number(mebibytes) })
   }
