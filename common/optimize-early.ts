@@ -21,6 +21,9 @@ const COMPILE_EARLY: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
+/** After a burst of calls, V8 would keep all later ones until it collects the whole heap (rpc/closed-streams.ts). */
+const CALLS_STAY_YOUNG = '--no-allocation-site-pretenuring'
+
 /** A process is busy when V8 collects garbage so often within this time. No timer has to wake it to find that out. */
 const BUSY = { collections: 8, withinMs: 5000 }
 
@@ -46,6 +49,6 @@ export function optimizeOnceBusy(): void {
     recent = recent.filter((at) => performance.now() - at < BUSY.withinMs)
     if (recent.length < BUSY.collections) return
     observer.disconnect()
-    setFlags([...USUAL_HEAP, ...compileEarly])
+    setFlags([...USUAL_HEAP, ...compileEarly, CALLS_STAY_YOUNG])
   }).observe({ type: 'gc' })
 }

@@ -38,8 +38,8 @@ export class Requests<Outcome> {
   readonly #timeoutMs: number
   readonly #most: number
   readonly #clock: Clock
-  readonly #byId = new Map<RequestId, Waiting<Outcome>>()
-  readonly #byIndex = new Map<LogIndex, Waiting<Outcome>>()
+  #byId = new Map<RequestId, Waiting<Outcome>>()
+  #byIndex = new Map<LogIndex, Waiting<Outcome>>()
   #nextId: RequestId = 1
 
   /** `most`: so many requests of clients may be under way; more are refused. */
@@ -117,6 +117,9 @@ export class Requests<Outcome> {
 
   /** Ends requests whose time is up. The oldest come first, because all have the same time. */
   expire(now: number): void {
+    // An old Map keeps what has left it in memory: see common/rpc/closed-streams.ts.
+    this.#byId = new Map(this.#byId)
+    this.#byIndex = new Map(this.#byIndex)
     for (const [id, waiting] of this.#byId) {
       if (waiting.deadline > now) return
       this.#byId.delete(id)
