@@ -46,6 +46,8 @@ export type Preparation<S> = (
 
 const FIRST_CALLS = 100
 const FEWEST_DELETES = 50
+/** In a shorter run, most files of the deleted pictures would be removed only after the measurement. */
+const FEWEST_DELETES_EACH = 12
 
 /** Measures systems side by side: their first calls after a start, and then, when they are warm, every task in rounds. */
 export class Comparison<S extends System> {
@@ -91,7 +93,8 @@ export class Comparison<S extends System> {
         const figures = await this.#inTurn(round % 2 === 0, (at) => {
           const pace = this.#paces.get(keyOf(at, task)) ?? 0
           // Only pictures that were stored before can be deleted, so their number must be known.
-          const calls = Math.max(FEWEST_DELETES, Math.round(pace * seconds))
+          const fewest = Math.max(FEWEST_DELETES, FEWEST_DELETES_EACH * task.atATime)
+          const calls = Math.max(fewest, Math.round(pace * seconds))
           const timed = { warmMs: 200, ms: seconds * 1000 }
           return this.#run(at, task, task.operation === 'delete' ? { calls } : timed)
         })

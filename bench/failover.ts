@@ -38,6 +38,7 @@ export async function failover(system: RaftSystem, client: LoadClient): Promise<
   })
   const took = performance.now() - began
   system.launch(leader)
+  await system.leader() // its start must not disturb the next measurement
   return took
 }
 

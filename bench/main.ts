@@ -50,8 +50,9 @@ function read(words: readonly string[], { peer }: Half) {
   if (vs !== undefined && vs !== peer && vs !== 'record') {
     throw new Error(`--vs takes ${peer} or record, not ${vs}`)
   }
-  const seconds = Number(values.seconds ?? (quick ? 1 : 4))
-  const rounds = Number(values.rounds ?? (quick ? 3 : 9))
+  // The speed of a machine changes within seconds, so many short rounds say more than a few long ones.
+  const seconds = Number(values.seconds ?? (quick ? 0.4 : 4))
+  const rounds = Number(values.rounds ?? (quick ? 7 : 9))
   if (!(seconds > 0)) throw new Error(`--seconds takes a number above 0, not ${values.seconds}`)
   if (!(Number.isSafeInteger(rounds) && rounds > 0)) {
     throw new Error(`--rounds takes a whole number above 0, not ${values.rounds}`)

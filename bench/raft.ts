@@ -19,7 +19,7 @@ const TASKS: readonly Task[] = [
   { ...ONE_WRITE, atATime: 64, warmUp: 15_000 },
   { ...ONE_WRITE, atATime: 256, warmUp: 5000 },
   { ...ONE_WRITE, atATime: 1024, warmUp: 5000 },
-  { ...ONE_WRITE, what: 'writes to all nodes', atATime: 256, everywhere: true, warmUp: 5000 },
+  { ...ONE_WRITE, what: 'writes to all nodes', atATime: 256, everywhere: true, warmUp: 12_000 },
   { what: 'reads at the leader', operation: 'read', atATime: 256, warmUp: 5000 },
   { what: 'reads at all nodes', operation: 'read', atATime: 256, everywhere: true, warmUp: 5000 },
 ]
@@ -71,10 +71,10 @@ export async function benchRaft(versus: string | undefined, effort: Effort): Pro
   }
 }
 
-async function failovers(systems: readonly RaftSystem[], { rounds }: Effort): Promise<Fact> {
+async function failovers(systems: readonly RaftSystem[], { seconds }: Effort): Promise<Fact> {
   const times = new Map(systems.map((system): [RaftSystem, number[]] => [system, []]))
   const clients = systems.map(({ client, addresses }) => connect(client, addresses))
-  for (let round = 0; round < rounds + 2; round += 1) {
+  for (let round = 0; round < 3 + 2 * seconds; round += 1) {
     progress('kill -9 of the leader')
     for (const [at, system] of systems.entries()) {
       times.get(system)?.push(await failover(system, nodeAt(clients, at)))
