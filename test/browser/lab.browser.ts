@@ -141,3 +141,16 @@ test('lab: the page works under the content security policy of the processes tha
   for (const play of PLAYS.slice(0, 1)) await playLesson(tab.page, play, 'mouse')
   await tab.assertSound()
 })
+
+test('lab: time runs in a lesson that is opened by its link', async () => {
+  await using tab = await openLab(browser)
+  // Like Chromium, this dates the first frame to before the script of the page, but always.
+  await tab.page.addInitScript(`{
+    const request = requestAnimationFrame
+    window.requestAnimationFrame = (draw) => request((now) => draw(now - 500))
+  }`)
+  await tab.page.goto(`${LAB}#elect`)
+  await tab.page.reload()
+  await tab.page.locator(byId('node-n4')).click()
+  await tab.page.locator(byId('learned')).waitFor()
+})

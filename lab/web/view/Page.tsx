@@ -80,7 +80,8 @@ async function share(): Promise<void> {
 export function beginTime(): void {
   let last = performance.now()
   const frame = (now: number) => {
-    shown.peek()?.opened.player.frame(now - last, isLecture.peek())
+    // The first frame may have begun before this script ran.
+    shown.peek()?.opened.player.frame(Math.max(0, now - last), isLecture.peek())
     last = now
     requestAnimationFrame(frame)
   }
