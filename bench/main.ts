@@ -13,7 +13,7 @@ const USAGE = `npm run bench -- raft [--vs etcd|record] [--quick] [--out FILE.js
 npm run bench -- 2pc [--vs postgres|record] [--quick] [--out FILE.json]
   measures one half of this project, alone or in turn with another system
   --vs record  compares it with itself while it records what happens
-  --quick      two minutes in place of ten
+  --quick      two or three minutes in place of twelve
   --seconds N  of each measurement
   --rounds N   how often each is repeated
   --out FILE   writes the result. docs/PERFORMANCE.md shows docs/results/raft-node24.json and docs/results/2pc-node24.json, and
