@@ -4,8 +4,10 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { compile } from './compile.mjs'
+import { isFresh } from './fresh.mjs'
 import { end, root, whyNotBuild } from './ready.mjs'
 
+if (process.argv.includes('--unless-fresh') && isFresh()) process.exit()
 const obstacle = whyNotBuild()
 if (obstacle !== null) end(obstacle)
 await import('./generate-types.mjs') // these are sources, so they must be older than the build
