@@ -1,6 +1,7 @@
-import { FIRST, type Operation } from './load/client.ts'
+import { FIRST, nodeAt, type Operation } from './load/client.ts'
 import type { Length } from './load/closed-loop.ts'
-import { type Figures, Load } from './load/load.ts'
+import { Load, type Run } from './load/load.ts'
+import { FEWEST_ROUNDS, type Row, rowOf } from './rows.ts'
 import type { System } from './systems/system.ts'
 
 /** The same work for every system. */
@@ -11,29 +12,19 @@ export interface Task {
   readonly atATime: number
   /** Whether all nodes are called in turn, and not only the leader. */
   readonly everywhere?: true
-  /** So many calls do not count, because V8 has not compiled the code yet. */
+  /** So many calls are made in each pass of the warm-up. */
   readonly warmUp: number
-}
-
-/** The median, the least and the most of several rounds. */
-export interface Spread {
-  readonly median: number
-  readonly least: number
-  readonly most: number
-}
-
-export interface Row {
-  readonly what: string
-  /** The median of each figure, by the name of the system. */
-  readonly figures: Readonly<Record<string, Readonly<Record<keyof Figures, number>>>>
-  /** Our calls a second, divided by those of the other system in the same round. Null: there is no other. */
-  readonly ratio: Spread | null
 }
 
 /** How long to measure. */
 export interface Effort {
+  /** Of each task on each system, in one round. */
   readonly seconds: number
   readonly rounds: number
+  /** So many seconds after the start of this process no further round begins, unless there are too few. */
+  readonly until: number
+  /** How often a leader is killed. 0: the table has no such line. */
+  readonly failovers: number
 }
 
 /** What a half adds to the load: which nodes are called, and what must be there before. */
@@ -45,9 +36,11 @@ export type Preparation<S> = (
 ) => Promise<readonly number[]>
 
 const FIRST_CALLS = 100
-const FEWEST_DELETES = 50
-/** In a shorter run, most files of the deleted pictures would be removed only after the measurement. */
-const FEWEST_DELETES_EACH = 12
+const WARMING_PASSES = 4
+/** The callers work so long before their calls count, and the system that ran before comes to rest. */
+const LEAD_IN_MS = 50
+/** With fewer calls for each caller, a run would consist of its beginning and its end. */
+const FEWEST_CALLS_EACH = 3
 
 /** Measures systems side by side: their first calls after a start, and then, when they are warm, every task in rounds. */
 export class Comparison<S extends System> {
@@ -67,17 +60,22 @@ export class Comparison<S extends System> {
 
   /** To be called before anything else. */
   async cold(task: Task, name: string): Promise<Row> {
-    const length = { calls: FIRST_CALLS }
-    const round = await this.#inTurn(false, (at) => this.#run(at, task, length, FIRST))
-    return rowOf(`the first ${FIRST_CALLS} ${name} after a start, 1 at a time`, this.#systems, [
-      round,
-    ])
+    const round = await inTurn(await this.#ready(task, () => ({ calls: FIRST_CALLS }), FIRST))
+    const what = `the first ${FIRST_CALLS} ${name} after a start, 1 at a time`
+    return rowOf(what, this.#systems, [round])
   }
 
+  /**
+   * Nothing counts here, so the systems work at the same time. The tasks alternate, because V8 throws compiled code
+   * away when it meets another kind of call. The last ones come first, because their calls take less time.
+   */
   async warm(tasks: readonly Task[]): Promise<void> {
-    for (const task of tasks) {
-      progress(`warming up: ${titleOf(task)}`)
-      await this.#inTurn(false, (at) => this.#run(at, task, { calls: task.warmUp }))
+    for (let pass = 1; pass <= WARMING_PASSES; pass += 1) {
+      for (const task of tasks.toReversed()) {
+        progress(`warming up, ${pass} of ${WARMING_PASSES}: ${titleOf(task)}`)
+        const runs = await this.#ready(task, () => ({ calls: task.warmUp }))
+        await Promise.all(runs.map((run) => run()))
+      }
     }
   }
 
@@ -85,47 +83,67 @@ export class Comparison<S extends System> {
    * Each task runs on one system right after the other, so that a busy machine slows both. Every second round has the
    * opposite order, so that no system is always the first.
    */
-  async measure(tasks: readonly Task[], { seconds, rounds }: Effort): Promise<readonly Row[]> {
-    const found = tasks.map((): Figures[][] => [])
-    for (let round = 1; round <= rounds; round += 1) {
+  async measure(tasks: readonly Task[], effort: Effort): Promise<{ rows: Row[]; rounds: number }> {
+    const found = tasks.map((): Run[][] => [])
+    let rounds = 0
+    while (wantsMore(effort, rounds, process.uptime())) {
+      rounds += 1
       for (const [place, task] of tasks.entries()) {
-        progress(`round ${round} of ${rounds}: ${titleOf(task)}`)
-        const figures = await this.#inTurn(round % 2 === 0, (at) => {
-          const pace = this.#paces.get(keyOf(at, task)) ?? 0
-          // Only pictures that were stored before can be deleted, so their number must be known.
-          const fewest = Math.max(FEWEST_DELETES, FEWEST_DELETES_EACH * task.atATime)
-          const calls = Math.max(fewest, Math.round(pace * seconds))
-          const timed = { warmMs: 200, ms: seconds * 1000 }
-          return this.#run(at, task, task.operation === 'delete' ? { calls } : timed)
-        })
-        found[place]?.push(figures)
+        progress(`round ${rounds}: ${titleOf(task)}`)
+        const runs = await this.#ready(task, (at) =>
+          lengthOf(task, this.#paces.get(keyOf(at, task)) ?? 1, effort.seconds),
+        )
+        found[place]?.push(await inTurn(runs, rounds % 2 === 0))
       }
     }
     progress('')
-    return tasks.map((task, place) => rowOf(titleOf(task), this.#systems, found[place] ?? []))
-  }
-
-  async #run(at: number, task: Task, length: Length, name?: string): Promise<Figures> {
-    const [system, load] = [this.#systems[at], this.#loads[at]]
-    if (system === undefined || load === undefined) throw new Error(`no system ${at}`)
-    this.#runs += 1
-    const label = name ?? `run${this.#runs}`
-    const nodes = await this.#prepare(system, task, label, length)
-    const figures = await load.run({ ...task, nodes, length, label })
-    this.#paces.set(keyOf(at, task), figures.perSecond)
-    return figures
+    const rows = tasks.map((task, place) => rowOf(titleOf(task), this.#systems, found[place] ?? []))
+    return { rows, rounds }
   }
 
   async stop(): Promise<void> {
     await Promise.all(this.#loads.map((load) => load.stop()))
   }
 
-  async #inTurn<T>(reversed: boolean, work: (at: number) => Promise<T>): Promise<T[]> {
-    const results: T[] = []
-    const places = [...this.#systems.keys()]
-    for (const at of reversed ? places.reverse() : places) results[at] = await work(at)
-    return results
+  /** Prepares a run of each system. All are prepared first, so that nothing lies between them. */
+  #ready(task: Task, lengthAt: (at: number) => Length, name?: string): Promise<Ready[]> {
+    this.#runs += 1
+    const label = name ?? `run${this.#runs}`
+    return Promise.all(
+      this.#systems.map(async (system, at) => {
+        const length = lengthAt(at)
+        const nodes = await this.#prepare(system, task, label, length)
+        return async () => {
+          const run = await nodeAt(this.#loads, at).run({ ...task, nodes, length, label })
+          this.#paces.set(keyOf(at, task), run.perSecond)
+          return run
+        }
+      }),
+    )
   }
+}
+
+type Ready = () => Promise<Run>
+
+/** Whether another round begins, when so many are `done` and so many seconds have `passed`. */
+export function wantsMore({ rounds, until }: Effort, done: number, passed: number): boolean {
+  return done < rounds && (done < FEWEST_ROUNDS || passed < until)
+}
+
+/** `pace`: the calls a second that the system answered the last time. */
+export function lengthOf({ operation, atATime }: Task, pace: number, seconds: number): Length {
+  const calls = Math.max(FEWEST_CALLS_EACH * atATime, pace * seconds)
+  // Only pictures that were stored before can be deleted, so their number must be known.
+  if (operation === 'delete') return { calls: Math.round(calls) }
+  return { warmMs: LEAD_IN_MS, ms: (1000 * calls) / pace }
+}
+
+/** The results have the places of the runs, whatever their order was. */
+async function inTurn(runs: readonly Ready[], reversed = false): Promise<Run[]> {
+  const results: Run[] = []
+  const all = [...runs.entries()]
+  for (const [at, run] of reversed ? all.reverse() : all) results[at] = await run()
+  return results
 }
 
 function keyOf(at: number, { what, atATime }: Task): string {
@@ -134,41 +152,6 @@ function keyOf(at: number, { what, atATime }: Task): string {
 
 function titleOf({ what, atATime }: Task): string {
   return `${what}, ${atATime} at a time`
-}
-
-/** `rounds`: the figures of every system, by place. */
-export function rowOf(
-  what: string,
-  systems: readonly { readonly name: string }[],
-  rounds: readonly (readonly Figures[])[],
-): Row {
-  const figures = systems.map(({ name }, at) => {
-    const of = (figure: keyof Figures) =>
-      spreadOf(rounds.map((round) => round[at]?.[figure] ?? Number.NaN)).median
-    const medians = {
-      perSecond: of('perSecond'),
-      p50Ms: of('p50Ms'),
-      p99Ms: of('p99Ms'),
-      serverMicros: of('serverMicros'),
-      loadMicros: of('loadMicros'),
-    }
-    return [name, medians] as const
-  })
-  const ratios = rounds.flatMap(([ours, theirs]) =>
-    ours === undefined || theirs === undefined ? [] : [ours.perSecond / theirs.perSecond],
-  )
-  return {
-    what,
-    figures: Object.fromEntries(figures),
-    ratio: ratios.length === 0 ? null : spreadOf(ratios),
-  }
-}
-
-/** Three digits are more than these figures are exact to. */
-export function spreadOf(values: readonly number[]): Spread {
-  const sorted = values.map((value) => Number(value.toPrecision(3))).sort((a, b) => a - b)
-  const at = (place: number) => sorted[place] ?? Number.NaN
-  return { median: at((sorted.length - 1) >> 1), least: at(0), most: at(sorted.length - 1) }
 }
 
 /** Shows on a terminal what is going on, in place of the text before. */

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -13,7 +14,7 @@ const USAGE = `npm run bench -- raft [--vs etcd|record] [--quick] [--out FILE.js
 npm run bench -- 2pc [--vs postgres|record] [--quick] [--out FILE.json]
   measures one half of this project, alone or in turn with another system
   --vs record  compares it with itself while it records what happens
-  --quick      two or three minutes in place of twelve
+  --quick      takes two minutes in place of twelve, and leaves out the failover
   --seconds N  of each measurement
   --rounds N   how often each is repeated
   --out FILE   writes the result. docs/PERFORMANCE.md shows docs/results/raft-node24.json and docs/results/2pc-node24.json, and
@@ -23,6 +24,11 @@ npm run bench -- timeline measures where the time of one delete goes
 npm run bench -- report   makes the tables of docs/PERFORMANCE.md anew from these files`
 
 const ROOT = join(import.meta.dirname, '../..')
+
+// The speed of a shared machine changes within a second, so many short rounds say more than a few long ones.
+const LONG: Effort = { seconds: 1.5, rounds: 24, until: Number.POSITIVE_INFINITY, failovers: 21 }
+/** The rest of the two minutes is for the last round and the end. */
+const QUICK: Effort = { seconds: 0.1, rounds: 50, until: 110, failovers: 0 }
 
 interface Half {
   readonly peer: string
@@ -50,20 +56,21 @@ function read(words: readonly string[], { peer }: Half) {
   if (vs !== undefined && vs !== peer && vs !== 'record') {
     throw new Error(`--vs takes ${peer} or record, not ${vs}`)
   }
-  // The speed of a machine changes within seconds, so many short rounds say more than a few long ones.
-  const seconds = Number(values.seconds ?? (quick ? 0.4 : 4))
-  const rounds = Number(values.rounds ?? (quick ? 7 : 9))
+  const usual = quick ? QUICK : LONG
+  const seconds = Number(values.seconds ?? usual.seconds)
+  const rounds = Number(values.rounds ?? usual.rounds)
   if (!(seconds > 0)) throw new Error(`--seconds takes a number above 0, not ${values.seconds}`)
   if (!(Number.isSafeInteger(rounds) && rounds > 0)) {
     throw new Error(`--rounds takes a whole number above 0, not ${values.rounds}`)
   }
-  return { versus: vs, out, effort: { seconds, rounds } }
+  const until = values.rounds === undefined ? usual.until : LONG.until
+  return { versus: vs, out, effort: { ...usual, seconds, rounds, until } }
 }
 
 const [, , what = '', ...words] = process.argv
 if (what === 'raft' || what === '2pc') await measure(what)
 else if (what === 'idle') await benchIdle(60)
-else if (what === 'timeline') await benchTimeline(1000)
+else if (what === 'timeline') await built(() => benchTimeline(1000))
 else if (what === 'report') report(ROOT, { check: false })
 else wrong('')
 
@@ -75,14 +82,22 @@ async function measure(bench: Result['bench']): Promise<void> {
     return wrong(error instanceof Error ? error.message : String(error))
   }
   const { versus, effort, out } = options
-  const measured = await HALVES[bench].run(versus, effort)
-  const result: Result = { bench, machine: machine(), ...effort, ...measured }
+  const measured = await built(() => HALVES[bench].run(versus, effort))
+  const result: Result = { bench, machine: machine(), seconds: effort.seconds, ...measured }
   console.log(`${textOf(result)}\n`)
   if (out !== undefined) {
     writeFileSync(out, fileOf(result))
     if (isShown(ROOT, out)) report(ROOT, { check: false })
   }
   console.log(JSON.stringify(result))
+}
+
+/** The nodes run from the build that is shipped. It is made here, so that its time counts towards the two minutes. */
+function built<T>(work: () => Promise<T>): Promise<T> {
+  const build = [join(ROOT, 'scripts/build.mjs'), '--unless-fresh']
+  const { status } = spawnSync(process.execPath, build, { stdio: 'inherit' })
+  if (status !== 0) process.exit(status ?? 1)
+  return work()
 }
 
 /** Prints the usage and ends with 2. */

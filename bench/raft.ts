@@ -1,8 +1,9 @@
 import { residentBytesOf } from '../test/child.ts'
-import { Comparison, type Effort, progress, type Row, spreadOf, type Task } from './compare.ts'
+import { Comparison, type Effort, progress, type Task } from './compare.ts'
 import { failover } from './failover.ts'
 import { nodeAt } from './load/client.ts'
 import { connect } from './load/connect.ts'
+import { type Row, spreadOf } from './rows.ts'
 import { Etcd } from './systems/etcd.ts'
 import { MusicRaft } from './systems/music-raft.ts'
 import { PLACES, type RaftSystem, type Timers } from './systems/system.ts'
@@ -11,17 +12,17 @@ const ONE_WRITE: Task = {
   what: 'writes to the leader',
   operation: 'write',
   atATime: 1,
-  warmUp: 3000,
+  warmUp: 120,
 }
 const TASKS: readonly Task[] = [
   ONE_WRITE,
-  { ...ONE_WRITE, atATime: 16, warmUp: 2000 },
-  { ...ONE_WRITE, atATime: 64, warmUp: 15_000 },
-  { ...ONE_WRITE, atATime: 256, warmUp: 5000 },
-  { ...ONE_WRITE, atATime: 1024, warmUp: 5000 },
-  { ...ONE_WRITE, what: 'writes to all nodes', atATime: 256, everywhere: true, warmUp: 12_000 },
-  { what: 'reads at the leader', operation: 'read', atATime: 256, warmUp: 5000 },
-  { what: 'reads at all nodes', operation: 'read', atATime: 256, everywhere: true, warmUp: 5000 },
+  { ...ONE_WRITE, atATime: 16, warmUp: 500 },
+  { ...ONE_WRITE, atATime: 64, warmUp: 600 },
+  { ...ONE_WRITE, atATime: 256, warmUp: 1000 },
+  { ...ONE_WRITE, atATime: 1024, warmUp: 1024 },
+  { ...ONE_WRITE, what: 'writes to all nodes', atATime: 256, everywhere: true, warmUp: 4000 },
+  { what: 'reads at the leader', operation: 'read', atATime: 256, warmUp: 1000 },
+  { what: 'reads at all nodes', operation: 'read', atATime: 256, everywhere: true, warmUp: 4000 },
 ]
 /** Timers that both systems can have: etcd's shortest election timeout is five heartbeats. */
 const EQUAL_TIMERS: Timers = { heartbeatMs: 100, electionMinMs: 500, electionMaxMs: 1000 }
@@ -33,8 +34,9 @@ export interface Fact {
   readonly figures: Readonly<Record<string, number>>
 }
 
-/** The versions of what was measured, and the lines of the table and below it. */
+/** How many rounds were made, the versions of what was measured, and the lines of the table and below it. */
 export interface Measured {
+  readonly rounds: number
   readonly versions: Readonly<Record<string, string>>
   readonly rows: readonly Row[]
   readonly facts: readonly Fact[]
@@ -57,24 +59,26 @@ export async function benchRaft(versus: string | undefined, effort: Effort): Pro
       const leader = await system.leader()
       return everywhere ? PLACES : [leader]
     })
-    const rows = [await comparison.cold(ONE_WRITE, 'writes')]
+    const cold = await comparison.cold(ONE_WRITE, 'writes')
     await comparison.warm(TASKS)
     const facts = [factOf('memory of a node after the same work', 'MiB', systems, memoryOf)]
-    rows.push(...(await comparison.measure(TASKS, effort)))
+    const { rows, rounds } = await comparison.measure(TASKS, effort)
     await comparison.stop()
-    await stop()
-    await start(EQUAL_TIMERS)
-    facts.push(await failovers(systems, effort))
-    return { versions, rows, facts }
+    if (effort.failovers > 0) {
+      await stop()
+      await start(EQUAL_TIMERS)
+      facts.push(await failovers(systems, effort.failovers))
+    }
+    return { rounds, versions, rows: [cold, ...rows], facts }
   } finally {
     await stop()
   }
 }
 
-async function failovers(systems: readonly RaftSystem[], { seconds }: Effort): Promise<Fact> {
+async function failovers(systems: readonly RaftSystem[], rounds: number): Promise<Fact> {
   const times = new Map(systems.map((system): [RaftSystem, number[]] => [system, []]))
   const clients = systems.map(({ client, addresses }) => connect(client, addresses))
-  for (let round = 0; round < 3 + 2 * seconds; round += 1) {
+  for (let round = 0; round < rounds; round += 1) {
     progress('kill -9 of the leader')
     for (const [at, system] of systems.entries()) {
       times.get(system)?.push(await failover(system, nodeAt(clients, at)))
@@ -82,7 +86,7 @@ async function failovers(systems: readonly RaftSystem[], { seconds }: Effort): P
   }
   progress('')
   const what = 'from kill -9 of the leader to the next write, with equal timers'
-  return factOf(what, 'ms', systems, (system) => spreadOf(times.get(system) ?? []).median)
+  return factOf(what, 'ms', systems, (system) => spreadOf(times.get(system) ?? []).mean)
 }
 
 function factOf(

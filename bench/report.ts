@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Spread } from './compare.ts'
 import type { machine } from './machine.ts'
 import type { Measured } from './raft.ts'
+import type { Spread } from './rows.ts'
 
 const DOCUMENT = 'docs/PERFORMANCE.md'
 
@@ -11,7 +11,6 @@ export interface Result extends Measured {
   readonly bench: 'raft' | '2pc'
   readonly machine: ReturnType<typeof machine>
   readonly seconds: number
-  readonly rounds: number
 }
 
 /** The file of a result. Each line of the table is a line of the file, so that a change of one figure is easy to see. */
@@ -85,9 +84,8 @@ function whole(value: number): string {
   return Math.round(value).toLocaleString('en-US')
 }
 
-function spreadText({ median, least, most }: Spread): string {
-  const [middle, from, to] = [median, least, most].map((value) => value.toFixed(2))
-  return least === most ? `${middle}` : `${middle} (${from}–${to})`
+function spreadText({ mean, error }: Spread): string {
+  return error === null ? mean.toFixed(2) : `${mean.toFixed(2)} ± ${error.toFixed(2)}`
 }
 
 /** A table in Markdown that can also be read in a terminal: the first column is text, the others are numbers. */

@@ -4,12 +4,12 @@ import { Pictures } from './systems/pictures.ts'
 import { Postgres } from './systems/postgres.ts'
 import type { PictureSystem } from './systems/system.ts'
 
-const ONE_DELETE: Task = { what: 'deletes', operation: 'delete', atATime: 1, warmUp: 3000 }
+const ONE_DELETE: Task = { what: 'deletes', operation: 'delete', atATime: 1, warmUp: 180 }
 const TASKS: readonly Task[] = [
   ONE_DELETE,
-  { ...ONE_DELETE, atATime: 8, warmUp: 2000 },
-  { ...ONE_DELETE, atATime: 32, warmUp: 4000 },
-  { ...ONE_DELETE, atATime: 128, warmUp: 2000 },
+  { ...ONE_DELETE, atATime: 8, warmUp: 250 },
+  { ...ONE_DELETE, atATime: 32, warmUp: 150 },
+  { ...ONE_DELETE, atATime: 128, warmUp: 384 },
 ]
 
 /**
@@ -34,9 +34,9 @@ export async function benchTwoPhaseCommit(
     })
     const cold = await comparison.cold(ONE_DELETE, 'deletes')
     await comparison.warm(TASKS)
-    const rows = await comparison.measure(TASKS, effort)
+    const { rows, rounds } = await comparison.measure(TASKS, effort)
     await comparison.stop()
-    return { versions, rows: [cold, ...rows], facts: [] }
+    return { rounds, versions, rows: [cold, ...rows], facts: [] }
   } finally {
     await Promise.all(systems.map((system) => system.stop()))
   }

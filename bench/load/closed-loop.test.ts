@@ -2,17 +2,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { closedLoop, type Hooks } from './closed-loop.ts'
 
-/** Time that passes only while something waits for it; a millisecond of it costs 100 µs of CPU. */
+/** Time that passes only while something waits for it. */
 class FakeTime implements Hooks {
   #ms = 0
   readonly #sleepers: { readonly until: number; wake(): void }[] = []
 
   now(): number {
     return this.#ms
-  }
-
-  cpu(): number {
-    return this.#ms * 100
   }
 
   sleep(ms: number): Promise<void> {
@@ -69,32 +65,32 @@ test('a closed loop keeps as many calls under way as asked, never more', async (
   assert.equal(counts.failed, 0)
 })
 
-test('calls that end during the warm-up do not count, neither do their time and CPU', async () => {
+test('calls that end during the warm-up do not count, and neither does their time', async () => {
   // 90 ms each while cold, 10 ms after.
   const { counts } = await run(1, { warmMs: 185, ms: 100 }, (time) =>
     time.sleep(time.now() < 180 ? 90 : 10),
   )
   assert.equal(counts.calls, 10)
   assert.equal(counts.seconds, 0.1)
-  assert.equal(counts.cpuMicros, 10_000)
+  assert.equal(counts.answered, 13)
   assert(Math.abs(counts.latencies.maxValue - 10_000) < 10)
 })
 
-test('a call that is waited for over the end is no throughput, but its latency counts', async () => {
+test('a call that reaches beyond the end counts with its share, and with its whole latency', async () => {
   const { counts } = await run(1, { warmMs: 0, ms: 100 }, (time) =>
     time.sleep(time.now() === 90 ? 500 : 10),
   )
-  assert.equal(counts.calls, 9)
+  assert.equal(counts.calls, 9 + 10 / 500)
   assert.equal(counts.seconds, 0.1)
   assert(Math.abs(counts.latencies.maxValue - 500_000) < 500)
 })
 
-test('answers that come in bursts are no more throughput than there is', async () => {
+test('answers that come in bursts give the true throughput, also in a short measurement', async () => {
   // 100 answers every 30 ms: 3,333 a second.
   for (const warmMs of [5, 15, 29]) {
-    const { counts } = await run(100, { warmMs, ms: 900 }, (time) => time.sleep(30))
+    const { counts } = await run(100, { warmMs, ms: 100 }, (time) => time.sleep(30))
     const perSecond = counts.calls / counts.seconds
-    assert(Math.abs(perSecond - 3333) < 120, `${perSecond}`)
+    assert(Math.abs(perSecond - 3333) < 1, `${perSecond}`)
   }
 })
 

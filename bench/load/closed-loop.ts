@@ -8,15 +8,15 @@ export type Length =
   | { readonly calls: number }
 
 export interface Counts {
-  /** The calls that ended while calls counted. */
+  /** The calls of the measurement. One that reaches beyond it counts with the share of its time that lies within. */
   readonly calls: number
+  /** All calls that were answered, also before and after the measurement. */
+  readonly answered: number
   readonly failed: number
   /** The text of the first failure. Empty if there was none. */
   readonly failure: string
   /** How long calls counted. */
   readonly seconds: number
-  /** The CPU time of this process in that time. */
-  readonly cpuMicros: number
   /** How long the calls took that began in that time. */
   readonly latencies: Histogram
 }
@@ -24,8 +24,6 @@ export interface Counts {
 export interface Hooks {
   /** Milliseconds. */
   now(): number
-  /** The CPU time of this process so far, in microseconds. */
-  cpu(): number
   sleep(ms: number): Promise<unknown>
 }
 
@@ -53,10 +51,10 @@ export async function closedLoop(
   await Promise.all(
     Array.from({ length: slots }, async (_, slot) => {
       while (run.takesMore()) {
-        const [began, counts] = [hooks.now(), run.isOpen]
+        const began = hooks.now()
         try {
           await call(slot)
-          run.ended(counts ? hooks.now() - began : null)
+          run.ended(began)
         } catch (error) {
           run.failedWith(error)
           await hooks.sleep(AFTER_FAILURE_MS)
@@ -69,7 +67,6 @@ export async function closedLoop(
   return run.counts()
 }
 
-/** Timers begin and end the measurement, and not a call: many answers come at once, so the count would be wrong. */
 async function runFor(
   run: Window,
   { warmMs, ms }: { readonly warmMs: number; readonly ms: number },
@@ -81,10 +78,7 @@ async function runFor(
   run.close()
 }
 
-interface Mark {
-  readonly at: number
-  readonly cpu: number
-}
+const NOT_YET = Number.POSITIVE_INFINITY
 
 /** Decides which calls count, and adds them up. */
 class Window {
@@ -92,10 +86,11 @@ class Window {
   readonly #histogram = latencies()
   #toSend: number
   #calls = 0
+  #answered = 0
   #failed = 0
   #failure = ''
-  #begin: Mark | null = null
-  #end: Mark | null = null
+  #begin = NOT_YET
+  #end = NOT_YET
 
   constructor(length: Length, hooks: Hooks) {
     this.#hooks = hooks
@@ -103,28 +98,29 @@ class Window {
     if ('calls' in length) this.open()
   }
 
-  get isOpen(): boolean {
-    return this.#begin !== null && this.#end === null
-  }
-
   open(): void {
-    this.#begin = this.#mark()
+    this.#begin = this.#hooks.now()
   }
 
   close(): void {
-    this.#end ??= this.#mark()
+    if (this.#end === NOT_YET) this.#end = this.#hooks.now()
   }
 
   takesMore(): boolean {
-    if (this.#toSend <= 0 || this.#end !== null) return false
+    if (this.#toSend <= 0 || this.#end !== NOT_YET) return false
     this.#toSend -= 1
     return true
   }
 
-  /** `ms`: null if the call began before the measurement. */
-  ended(ms: number | null): void {
-    if (this.isOpen) this.#calls += 1
-    if (ms !== null) this.#histogram.recordValue(Math.max(1, Math.round(ms * 1000)))
+  /** Many answers come at once. If only whole calls counted, a short measurement would have one batch more or less. */
+  ended(began: number): void {
+    this.#answered += 1
+    if (this.#begin === NOT_YET) return
+    const now = this.#hooks.now()
+    const within = Math.min(now, this.#end) - Math.max(began, this.#begin)
+    this.#calls += now > began ? within / (now - began) : 1
+    if (began < this.#begin) return
+    this.#histogram.recordValue(Math.max(1, Math.round((now - began) * 1000)))
   }
 
   failedWith(error: unknown): void {
@@ -133,19 +129,13 @@ class Window {
   }
 
   counts(): Counts {
-    const end = this.#end ?? this.#mark()
-    const begin = this.#begin ?? end
     return {
       calls: this.#calls,
+      answered: this.#answered,
       failed: this.#failed,
       failure: this.#failure,
-      seconds: (end.at - begin.at) / 1000,
-      cpuMicros: end.cpu - begin.cpu,
+      seconds: (this.#end - this.#begin) / 1000,
       latencies: this.#histogram,
     }
-  }
-
-  #mark(): Mark {
-    return { at: this.#hooks.now(), cpu: this.#hooks.cpu() }
   }
 }

@@ -2,8 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { decodeFromCompressedBase64 } from 'hdr-histogram-js'
+import { decodeFromCompressedBase64, type Histogram } from 'hdr-histogram-js'
 import { watchProcess } from '../../test/leftovers.ts'
 import type { System } from '../systems/system.ts'
 import type { Operation } from './client.ts'
@@ -23,10 +22,11 @@ export interface Work {
   readonly label: string
 }
 
-export interface Figures {
+/** What one system did in one measurement. */
+export interface Run {
   readonly perSecond: number
-  readonly p50Ms: number
-  readonly p99Ms: number
+  /** In microseconds. */
+  readonly latencies: Histogram
   /** The CPU time of the processes that serve, for each call. */
   readonly serverMicros: number
   /** The CPU time of the load processes, for each call. */
@@ -47,42 +47,33 @@ export class Load {
   }
 
   /** Throws if a call fails, because the figures would mean nothing then. */
-  async run({ operation, nodes, atATime, length, label }: Work): Promise<Figures> {
+  async run({ operation, nodes, atATime, length, label }: Work): Promise<Run> {
     const used = this.#children.slice(0, Math.min(this.#children.length, atATime))
-    const reports = used.map((child, first) => {
-      const slots = share(atATime, first, used.length)
-      const own = 'calls' in length ? { calls: share(length.calls, first, used.length) } : length
-      return ask(child, { operation, nodes, slots, length: own, label, first, step: used.length })
-    })
-    const [serverPerSecond, ...all] = await Promise.all([
-      this.#cpuPerSecond(length, Promise.all(reports)),
-      ...reports,
-    ])
+    const before = cpuMicrosOf(this.#system.pids())
+    const all = await Promise.all(
+      used.map((child, first) => {
+        const step = used.length
+        const slots = share(atATime, first, step)
+        const own = 'calls' in length ? { calls: share(length.calls, first, step) } : length
+        return ask(child, { operation, nodes, slots, length: own, label, first, step })
+      }),
+    )
     const failed = all.find(({ failed }) => failed > 0)
     if (failed !== undefined) throw new Error(`${this.#system.name}: ${failed.failure}`)
+    const ended = performance.now()
+    await this.#system.finished?.()
+    const seconds =
+      Math.max(...all.map((each) => each.seconds)) + (performance.now() - ended) / 1000
     const sum = (of: (report: Report) => number) => all.reduce((total, each) => total + of(each), 0)
-    const calls = sum((report) => report.calls)
-    if (calls === 0) throw new Error(`${this.#system.name}: not one call was answered in time`)
-    const perSecond = sum((report) => report.calls / report.seconds)
+    const answered = sum((report) => report.answered)
     const times = latencies()
     for (const each of all) times.add(decodeFromCompressedBase64(each.latencies))
     return {
-      perSecond,
-      p50Ms: times.getValueAtPercentile(50) / 1000,
-      p99Ms: times.getValueAtPercentile(99) / 1000,
-      serverMicros: serverPerSecond / perSecond,
-      loadMicros: sum(({ cpuMicros }) => cpuMicros) / calls,
+      perSecond: sum(({ calls }) => calls) / seconds,
+      latencies: times,
+      serverMicros: (cpuMicrosOf(this.#system.pids()) - before) / answered,
+      loadMicros: sum(({ cpuMicros }) => cpuMicros) / answered,
     }
-  }
-
-  /** The CPU time of the system while calls count, in microseconds for each second. */
-  async #cpuPerSecond(length: Length, ended: Promise<readonly Report[]>): Promise<number> {
-    if ('ms' in length) await sleep(length.warmMs)
-    const [before, began] = [cpuMicrosOf(this.#system.pids()), performance.now()]
-    if ('ms' in length) await sleep(length.ms)
-    else await ended
-    const seconds = (performance.now() - began) / 1000
-    return (cpuMicrosOf(this.#system.pids()) - before) / seconds
   }
 
   async stop(): Promise<void> {

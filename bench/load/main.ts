@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { encodeIntoCompressedBase64 } from 'hdr-histogram-js'
 import { forgetClosedStreams } from '../../common/rpc/closed-streams.ts'
 import type { ClientKind, Operation } from './client.ts'
-import { closedLoop, type Length } from './closed-loop.ts'
+import { type Counts, closedLoop, type Length } from './closed-loop.ts'
 import { connect } from './connect.ts'
 
 // A process that makes load for one system. It does one order after the other, so that connections stay open and code stays
@@ -21,11 +21,8 @@ export interface Order {
   readonly step: number
 }
 
-export interface Report {
-  readonly calls: number
-  readonly failed: number
-  readonly failure: string
-  readonly seconds: number
+export interface Report extends Omit<Counts, 'latencies'> {
+  /** The CPU time of this process for all calls that were answered. */
   readonly cpuMicros: number
   /** A histogram in microseconds, encoded in base 64. */
   readonly latencies: string
@@ -34,14 +31,7 @@ export interface Report {
 forgetClosedStreams('client')
 const [, , kind, ...addresses] = process.argv
 const client = connect(kind as ClientKind, addresses)
-const hooks = {
-  now: () => performance.now(),
-  cpu: () => {
-    const { user, system } = process.cpuUsage()
-    return user + system
-  },
-  sleep,
-}
+const hooks = { now: () => performance.now(), sleep }
 
 async function carryOut(order: Order): Promise<Report> {
   const { operation, nodes, slots, length, label, step } = order
@@ -51,8 +41,10 @@ async function carryOut(order: Order): Promise<Report> {
     next += step
     return client.call(operation, nodes[at % nodes.length] ?? 0, slot, `${label}-${at}`)
   }
+  const before = process.cpuUsage()
   const { latencies, ...counts } = await closedLoop(call, slots, length, hooks)
-  return { ...counts, latencies: encodeIntoCompressedBase64(latencies) }
+  const { user, system } = process.cpuUsage(before)
+  return { ...counts, cpuMicros: user + system, latencies: encodeIntoCompressedBase64(latencies) }
 }
 
 process.on('message', (order: Order) => {

@@ -1,8 +1,10 @@
-import { createLogger } from '../../common/logger.ts'
-import { createClient } from '../../common/rpc-client.ts'
-import { plainWording } from '../../common/rpc-log.ts'
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { pictureService } from '../../picture-2pc/shell/wire.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
+import { DEADLINE_MS } from '../load/client.ts'
+import { UnaryCalls } from '../load/unary-calls.ts'
 import { commit } from '../machine.ts'
 import { PICTURE, type PictureSystem, RECORDED } from './system.ts'
 
@@ -19,11 +21,15 @@ export class Pictures implements PictureSystem {
   readonly loadProcesses = 1
   readonly addresses: readonly string[]
   readonly #cluster: PictureCluster
+  readonly #participants
 
   private constructor(cluster: PictureCluster, name: Name) {
     this.#cluster = cluster
     this.name = name
     this.addresses = [new URL(cluster.url).host]
+    this.#participants = cluster.participantPorts.map(
+      (port) => new UnaryCalls(pictureService, `127.0.0.1:${port}`),
+    )
   }
 
   static async start(name: Name = 'picture-2pc'): Promise<Pictures> {
@@ -39,25 +45,30 @@ export class Pictures implements PictureSystem {
   }
 
   async store(names: readonly string[]): Promise<void> {
-    const { log } = createLogger({ node: 'bench', level: 'silent', format: 'json' })
-    const identity = { log, node: 'bench', peer: 'participant', wording: plainWording }
     await Promise.all(
-      this.#cluster.participantPorts.map(async (port) => {
-        const client = createClient(pictureService, `127.0.0.1:${port}`, identity)
-        await client.ready(20_000)
+      this.#participants.map((participant) => {
         const left = names.values() // all uploaders take from the same list
         const uploader = async () => {
-          for (const filename of left) {
-            await client.unary('Upload', { filename, data: PICTURE }, { deadlineMs: 20_000 })
-          }
+          for (const filename of left) await participant.call('Upload', { filename, data: PICTURE })
         }
-        await Promise.all(Array.from({ length: UPLOADS_AT_A_TIME }, uploader))
-        client.close()
+        return Promise.all(Array.from({ length: UPLOADS_AT_A_TIME }, uploader))
       }),
     )
   }
 
+  /** A participant removes the file of a picture after it has answered. */
+  async finished(): Promise<void> {
+    const until = performance.now() + DEADLINE_MS
+    for (const { name } of this.#cluster.participants) {
+      while (readdirSync(join(this.#cluster.folder, name, 'pictures')).length > 0) {
+        if (performance.now() > until) throw new Error(`${name} keeps files of deleted pictures`)
+        await sleep(2)
+      }
+    }
+  }
+
   stop(): Promise<void> {
+    for (const participant of this.#participants) participant.close()
     return this.#cluster.stop()
   }
 }

@@ -13,7 +13,6 @@ import { PICTURE, type PictureSystem } from './system.ts'
 const DEBIAN = '/usr/lib/postgresql'
 /** Each caller needs a session, and PostgreSQL's default is 100. */
 const SESSIONS = 300
-const ROWS_AT_A_TIME = 200
 const TABLE = `CREATE TABLE pictures (
   name text PRIMARY KEY, likes integer NOT NULL, uploaded timestamptz NOT NULL, data bytea NOT NULL)`
 
@@ -56,10 +55,7 @@ export class Postgres implements PictureSystem {
 
   async store(names: readonly string[]): Promise<void> {
     const insert = `INSERT INTO pictures SELECT name, 0, now(), $2 FROM unnest($1::text[]) AS name`
-    for (let at = 0; at < names.length; at += ROWS_AT_A_TIME) {
-      const some = names.slice(at, at + ROWS_AT_A_TIME)
-      await Promise.all(this.addresses.map((address) => query(address, insert, [some, PICTURE])))
-    }
+    await Promise.all(this.addresses.map((address) => query(address, insert, [names, PICTURE])))
   }
 
   pids(): readonly number[] {

@@ -13,6 +13,8 @@ export interface System {
   readonly loadProcesses: number
   /** The processes that serve. What they have started counts as well. */
   pids(): readonly number[]
+  /** Waits for work that it leaves until after its answers. That time counts, or a short run would look faster. */
+  finished?(): Promise<void>
   stop(): Promise<void>
 }
 
