@@ -18,10 +18,10 @@ export interface Task {
 
 /** How long to measure. */
 export interface Effort {
-  /** Of each task on each system, in one round. */
+  /** How long each task runs on each system in one round. */
   readonly seconds: number
   readonly rounds: number
-  /** So many seconds after the start of this process no further round begins, unless there are too few. */
+  /** When this process is so many seconds old, no new round begins, unless there are too few. */
   readonly until: number
   /** How often a leader is killed. 0: the table has no such line. */
   readonly failovers: number

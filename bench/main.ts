@@ -15,8 +15,8 @@ npm run bench -- 2pc [--vs postgres|record] [--quick] [--out FILE.json]
   measures one half of this project, alone or in turn with another system
   --vs record  compares it with itself while it records what happens
   --quick      takes two minutes in place of twelve, and leaves out the failover
-  --seconds N  of each measurement
-  --rounds N   how often each is repeated
+  --seconds N  of each measurement, or longer if a caller needs that for three calls
+  --rounds N   how often each is repeated, even if that takes more than two minutes
   --out FILE   writes the result. docs/PERFORMANCE.md shows docs/results/raft-node24.json and docs/results/2pc-node24.json, and
                is made anew with them
 npm run bench -- idle     starts both clusters with Docker, and measures what they need while nobody uses them
@@ -70,8 +70,10 @@ function read(words: readonly string[], { peer }: Half) {
 const [, , what = '', ...words] = process.argv
 if (what === 'raft' || what === '2pc') await measure(what)
 else if (what === 'idle') await benchIdle(60)
-else if (what === 'timeline') await built(() => benchTimeline(1000))
-else if (what === 'report') report(ROOT, { check: false })
+else if (what === 'timeline') {
+  build()
+  await benchTimeline(1000)
+} else if (what === 'report') report(ROOT, { check: false })
 else wrong('')
 
 async function measure(bench: Result['bench']): Promise<void> {
@@ -82,7 +84,8 @@ async function measure(bench: Result['bench']): Promise<void> {
     return wrong(error instanceof Error ? error.message : String(error))
   }
   const { versus, effort, out } = options
-  const measured = await built(() => HALVES[bench].run(versus, effort))
+  build()
+  const measured = await HALVES[bench].run(versus, effort)
   const result: Result = { bench, machine: machine(), seconds: effort.seconds, ...measured }
   console.log(`${textOf(result)}\n`)
   if (out !== undefined) {
@@ -93,11 +96,10 @@ async function measure(bench: Result['bench']): Promise<void> {
 }
 
 /** The nodes run from the build that is shipped. It is made here, so that its time counts towards the two minutes. */
-function built<T>(work: () => Promise<T>): Promise<T> {
-  const build = [join(ROOT, 'scripts/build.mjs'), '--unless-fresh']
-  const { status } = spawnSync(process.execPath, build, { stdio: 'inherit' })
+function build(): void {
+  const command = [join(ROOT, 'scripts/build.mjs'), '--unless-fresh']
+  const { status } = spawnSync(process.execPath, command, { stdio: 'inherit' })
   if (status !== 0) process.exit(status ?? 1)
-  return work()
 }
 
 /** Prints the usage and ends with 2. */

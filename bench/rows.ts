@@ -10,7 +10,7 @@ interface Figures extends Omit<Run, 'latencies'> {
   readonly p99Ms: number
 }
 
-/** What several rounds say about one figure. */
+/** What several rounds say about one figure. The table shows the mean and its error; the rest is for scripts. */
 export interface Spread {
   /** The geometric mean, without the highest and the lowest fifth of the rounds. */
   readonly mean: number
@@ -69,12 +69,12 @@ export function spreadOf(values: readonly number[]): Spread {
   const at = (place: number) => sorted[place] ?? Number.NaN
   const kept = sorted.slice(cut, count - cut).map(Math.log)
   const mean = Math.exp(sum(kept) / kept.length)
-  // For the error, each round that is left out counts like the nearest one that is kept (Tukey and McLaughlin).
-  const all = sorted.map((_, place) =>
+  // For the error, each round that is left out counts like the nearest one that is kept.
+  const winsorized = sorted.map((_, place) =>
     Math.log(at(Math.min(Math.max(place, cut), count - cut - 1))),
   )
-  const middle = sum(all) / count
-  const squares = sum(all.map((value) => (value - middle) ** 2))
+  const middle = sum(winsorized) / count
+  const squares = sum(winsorized.map((value) => (value - middle) ** 2))
   const error = 2 * mean * Math.sqrt(squares / (kept.length * (kept.length - 1)))
   return {
     mean: rounded(mean),

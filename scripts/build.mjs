@@ -1,5 +1,6 @@
 // npm run build: compiles the sources and builds the pages into dist. The new build replaces the old one only when it
-// is complete, because running clusters still read files of the old one.
+// is complete, because running clusters still read files of the old one. With --unless-fresh, it does nothing if no
+// source is newer than the build.
 import { execFileSync } from 'node:child_process'
 import { existsSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
