@@ -36,7 +36,7 @@ export type Preparation<S> = (
 ) => Promise<readonly number[]>
 
 const FIRST_CALLS = 100
-const WARMING_PASSES = 4
+export const WARMING_PASSES = 4
 /** The callers work so long before their calls count, and the system that ran before comes to rest. */
 const LEAD_IN_MS = 50
 /** With fewer calls for each caller, a run would consist of its beginning and its end. */

@@ -9,13 +9,13 @@ import { Etcd } from './systems/etcd.ts'
 import { MusicRaft } from './systems/music-raft.ts'
 import { NODE_INDEXES, type RaftSystem, type Timers } from './systems/system.ts'
 
-const ONE_WRITE: Task = {
+export const ONE_WRITE: Task = {
   what: 'writes to the leader',
   operation: 'write',
   atATime: 1,
   warmUp: 120,
 }
-const TASKS: readonly Task[] = [
+export const TASKS: readonly Task[] = [
   ONE_WRITE,
   { ...ONE_WRITE, atATime: 16, warmUp: 500 },
   { ...ONE_WRITE, atATime: 64, warmUp: 600 },
@@ -108,6 +108,14 @@ async function bulkRow(run: WithSystems, starts: readonly Start[], loads: number
   return rowOf(`${SONGS.toLocaleString('en-US')} songs in batches, after a start`, measured, rounds)
 }
 
+export async function nodesFor(
+  system: RaftSystem,
+  { everywhere }: Task,
+): Promise<readonly number[]> {
+  const leader = await system.leader()
+  return everywhere ? NODE_INDEXES : [leader]
+}
+
 /** The parts `writes`, `reads` and `memory`. */
 async function underLoad(
   systems: readonly RaftSystem[],
@@ -117,10 +125,6 @@ async function underLoad(
     parts.includes(operation === 'read' ? 'reads' : 'writes'),
   )
   const wantsMemory = parts.includes('memory')
-  const nodesFor = async (system: RaftSystem, { everywhere }: Task) => {
-    const leader = await system.leader()
-    return everywhere ? NODE_INDEXES : [leader]
-  }
   const comparison = new Comparison(systems, nodesFor, loadProcesses)
   // The reads need what these calls write.
   const cold = await comparison.cold(ONE_WRITE, 'writes')

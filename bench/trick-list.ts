@@ -13,13 +13,16 @@ function flag(half: 'raft' | '2pc', name: string): Trick {
   return { name, edit: [`docker-compose.${half}.yml`, new RegExp(` ${name}(=\\d+)?,`, 'g'), ''] }
 }
 
+const COMPILE_EARLY: Trick = {
+  name: 'compile-early.ts',
+  edit: ['dist/common/process/lifecycle.js', /void compileEarlyOnceBusy\(\)/, ''],
+}
+
 export const MUSIC_TRICKS: readonly Trick[] = [
+  flag('raft', '--expose-gc'),
   flag('raft', '--no-allocation-site-pretenuring'),
   flag('raft', '--max-semi-space-size'),
-  {
-    name: 'compile-early.ts',
-    edit: ['dist/common/process/lifecycle.js', /void compileEarlyOnceBusy\(\)/, ''],
-  },
+  COMPILE_EARLY,
 ]
 
 export const PICTURE_TRICKS: readonly Trick[] = [
@@ -33,6 +36,7 @@ export const PICTURE_TRICKS: readonly Trick[] = [
       '$& return usual;',
     ],
   },
+  COMPILE_EARLY,
 ]
 
 /** Makes `folder` a copy of the built checkout `root` without the trick. Throws if the edit finds nothing to change. */

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { residentBytesOf } from '../test/child.ts'
 import { removeFolder, temporaryFolder } from '../test/leftovers.ts'
-import { Comparison, progress, type Task } from './compare.ts'
+import { Comparison, progress, type Task, WARMING_PASSES } from './compare.ts'
 import { cpuMicrosOf } from './load/load.ts'
 import { forPhotos } from './photos.ts'
+import { nodesFor, ONE_WRITE, TASKS } from './raft.ts'
 import { table } from './report.ts'
 import { MusicRaft } from './systems/music-raft.ts'
 import { Pictures } from './systems/pictures.ts'
@@ -20,13 +21,17 @@ const IDLE_MS = 30_000
 type Line = readonly [what: string, figures: readonly number[]]
 type Phase = Omit<Task, 'warmUp'> & { readonly calls: number }
 
-const WRITES: readonly Phase[] = [
+const FIRST_WRITES: readonly Phase[] = [
   { what: 'the first writes, 1 at a time', operation: 'write', atATime: 1, calls: 800 },
-  { what: 'then 256 at a time', operation: 'write', atATime: 256, calls: 40_000 },
-  { what: 'then 1 at a time', operation: 'write', atATime: 1, calls: 1200 },
+]
+const WARM_CALLS: readonly Phase[] = [
+  { what: 'warm writes, 1 at a time', operation: 'write', atATime: 1, calls: 1600 },
+  { what: 'warm writes, 256 at a time', operation: 'write', atATime: 256, calls: 30_000 },
+  { what: 'warm reads, 256 at a time', operation: 'read', atATime: 256, calls: 30_000 },
 ]
 const DELETES: readonly Phase[] = [
-  { what: 'deletes, 8 at a time', operation: 'delete', atATime: 8, calls: 800 },
+  { what: 'the first deletes, 8 at a time', operation: 'delete', atATime: 8, calls: 1600 },
+  { what: 'warm deletes, 1 at a time', operation: 'delete', atATime: 1, calls: 1200 },
 ]
 const PHOTOS: readonly Phase[] = [
   { what: 'uploads of 3 MB', operation: 'write', atATime: 4, calls: 80 },
@@ -81,27 +86,39 @@ async function compare<S extends System>(
 }
 
 async function music(systems: readonly MusicRaft[]): Promise<Line[]> {
-  const comparison = new Comparison(systems, async (system) => [await system.leader()])
-  return [...(await cpuOf(comparison, WRITES)), memoryOf('after this work', systems)]
+  const idle = await idleCostsOf(systems)
+  const comparison = new Comparison(systems, nodesFor)
+  // The reads need what these calls write.
+  await comparison.cold(ONE_WRITE, 'writes')
+  const first = await cpuOf(comparison, FIRST_WRITES)
+  // The same bursts and kinds of calls as before the table of the music queue. So many clusters cannot take them at once.
+  for (let pass = 0; pass < WARMING_PASSES; pass += 1) {
+    for (const task of TASKS.toReversed()) await comparison.work(task, task.warmUp)
+  }
+  const warm = await cpuOf(comparison, WARM_CALLS)
+  await comparison.stop()
+  return [...idle, ...first, ...warm, memoryOf('after this work', systems)]
 }
 
 async function pictures(systems: readonly Pictures[]): Promise<Line[]> {
-  return [
-    await idleCpuOf(systems),
-    memoryOf('idle, a minute after the start', systems),
-    ...(await cpuOf(new Comparison(systems, storePictures), DELETES)),
-    ...(await cpuOf(new Comparison(systems.map(forPhotos), async () => [0]), PHOTOS)),
-    memoryOf('after this work', systems),
-  ]
+  const idle = await idleCostsOf(systems)
+  const deletes = new Comparison(systems, storePictures)
+  const photos = new Comparison(systems.map(forPhotos), async () => [0])
+  const busy = [...(await cpuOf(deletes, DELETES)), ...(await cpuOf(photos, PHOTOS))]
+  await Promise.all([deletes.stop(), photos.stop()])
+  return [...idle, ...busy, memoryOf('after this work', systems)]
 }
 
-async function idleCpuOf(systems: readonly System[]): Promise<Line> {
+async function idleCostsOf(systems: readonly System[]): Promise<Line[]> {
   progress('idle')
   await sleep(SETTLE_MS)
   const before = systems.map((system) => cpuMicrosOf(system.pids()))
   await sleep(IDLE_MS)
   const used = systems.map((system, at) => cpuMicrosOf(system.pids()) - (before[at] ?? 0))
-  return ['CPU µs: an idle second', used.map((micros) => (micros * 1000) / IDLE_MS)]
+  return [
+    ['CPU µs: an idle second', used.map((micros) => (micros * 1000) / IDLE_MS)],
+    memoryOf('idle, a minute after the start', systems),
+  ]
 }
 
 async function cpuOf<S extends System>(
@@ -123,7 +140,6 @@ async function cpuOf<S extends System>(
     }
     lines.push([`CPU µs each: ${phase.what}`, means])
   }
-  await comparison.stop()
   return lines
 }
 
