@@ -35,8 +35,9 @@ npm run bench -- 2pc [--vs postgres|record] [--before DIR] [--quick] [--out FILE
   raft --writes N           more writes before the memory is measured
   raft --load-processes N   that make the load
   2pc --concurrency N,...   deletes under way at a time (1,8,32,128)
-npm run bench -- photos [--vs seaweedfs|record] [--before DIR] [--seconds N] [--rounds N] [--out FILE.json]
+npm run bench -- photos [--vs seaweedfs|record] [--before DIR] [--seconds N] [--rounds N] [--idle N] [--out FILE.json]
   measures uploads and downloads of 3 MB, in at most two minutes
+  --idle N      then leaves the nodes idle for N seconds, and measures again
 npm run bench -- builds --before DIR  is short for raft --only writes,reads --rounds 10 --before DIR
 npm run bench -- queue [--out FILE]   measures the CPU time of the music queue alone, from 1,000 to 100,000 tracks
 npm run bench -- idle                 starts both clusters with Docker, and measures what they need while nobody uses them

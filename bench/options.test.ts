@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { removeFolder, temporaryFolder } from '../test/leftovers.ts'
-import { buildsOptions, raftOptions, twoPhaseCommitOptions } from './options.ts'
+import { buildsOptions, photosOptions, raftOptions, twoPhaseCommitOptions } from './options.ts'
 
 const raft = (line: string) => raftOptions(line.split(' '))
 
@@ -35,6 +35,13 @@ test('parts and numbers are read, and wrong ones are named', () => {
   assert.deepEqual(twoPhaseCommitOptions(['--concurrency', '2,64']).concurrencies, [2, 64])
   assert.throws(() => raft('--only reads,all'), /--only takes .*, not all/)
   assert.throws(() => twoPhaseCommitOptions(['--concurrency', '1,0']), /--concurrency takes/)
+})
+
+test('photos that are measured again after an idle time get all their rounds', () => {
+  const { idle, effort } = photosOptions(['--idle', '300'])
+  assert.deepEqual([idle, effort.until], [300, Number.POSITIVE_INFINITY])
+  assert.equal(photosOptions([]).idle, 0)
+  assert.throws(() => photosOptions(['--idle', 'long']), /--idle takes/)
 })
 
 test('builds needs a checkout that is built', (t) => {

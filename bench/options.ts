@@ -33,6 +33,11 @@ export interface TwoPhaseCommitOptions extends Options {
   readonly concurrencies: readonly number[]
 }
 
+export interface PhotosOptions extends Options {
+  /** After its rounds, the systems are idle for so many seconds, and are measured again. 0: they are measured once. */
+  readonly idle: number
+}
+
 // The speed of a shared machine changes within a second, so many short rounds say more than a few long ones.
 const LONG: Effort = { seconds: 1.5, rounds: 24, until: Number.POSITIVE_INFINITY, failovers: 21 }
 /** The rest of the two minutes is for the last round and the end. */
@@ -103,9 +108,12 @@ export function twoPhaseCommitOptions(words: readonly string[]): TwoPhaseCommitO
   }
 }
 
-export function photosOptions(words: readonly string[]): Options {
-  const { values } = parseArgs({ args: [...words], options: SHARED })
-  return sharedOptions(values, 'seaweedfs', PHOTOS)
+export function photosOptions(words: readonly string[]): PhotosOptions {
+  const { values } = parseArgs({ args: [...words], options: { ...SHARED, idle: TEXT } })
+  const options = sharedOptions(values, 'seaweedfs', PHOTOS)
+  if (values.idle === undefined) return { ...options, idle: 0 }
+  const effort = { ...options.effort, until: LONG.until }
+  return { ...options, effort, idle: wholeIn('idle', values.idle) }
 }
 
 export function queueOptions(words: readonly string[]): Pick<Options, 'out'> {

@@ -1,6 +1,7 @@
-import { Comparison, type Task } from './compare.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Comparison, progress, type Task } from './compare.ts'
 import { PHOTO_BYTES } from './load/photos.ts'
-import type { Options } from './options.ts'
+import type { PhotosOptions } from './options.ts'
 import type { Measured } from './raft.ts'
 import type { Row } from './rows.ts'
 import { Pictures } from './systems/pictures.ts'
@@ -16,7 +17,12 @@ const TASKS: readonly Task[] = [
  * Measures uploads and downloads of photos with three copies. `versus`: beside `seaweedfs`, or nodes that `record` what
  * happens.
  */
-export async function benchPhotos({ versus, before, effort }: Options): Promise<Measured> {
+export async function benchPhotos({
+  versus,
+  before,
+  effort,
+  idle,
+}: PhotosOptions): Promise<Measured> {
   const systems: System[] = []
   try {
     // First, because it may not be installed.
@@ -29,7 +35,15 @@ export async function benchPhotos({ versus, before, effort }: Options): Promise<
     try {
       await comparison.warm(TASKS)
       const { rows, rounds } = await comparison.measure(TASKS, effort)
-      return { rounds, versions, rows, facts: rows.map(perCpuSecond) }
+      const facts = rows.map(perCpuSecond)
+      if (idle > 0) {
+        // V8 shrinks the heap of an idle process, which could undo what the flags gain.
+        progress(`idle for ${idle} s`)
+        await sleep(idle * 1000)
+        const later = TASKS.map((task) => ({ ...task, what: `${task.what} after ${idle} s idle` }))
+        rows.push(...(await comparison.measure(later, effort)).rows)
+      }
+      return { rounds, versions, rows, facts }
     } finally {
       await comparison.stop()
     }
