@@ -31,10 +31,10 @@ USER node
 # Node.js keeps compiled modules here, so a start takes less time. Containers are read-only, so each program fills the
 # cache now, under the flags of the compose files. Without settings, it loads its modules and ends with exit code 2.
 ENV NODE_COMPILE_CACHE=/app/compiled
-RUN load() { node --expose-gc "$@" 2>/dev/null; test $? = 2; } \
-  && load --no-allocation-site-pretenuring --max-semi-space-size=32 dist/music-raft/server/main.js \
-  && load --initial-old-space-size=128 dist/picture-2pc/coordinator/main.js \
-  && load --initial-old-space-size=128 dist/picture-2pc/participant/main.js
+RUN load() { node "$@" 2>/dev/null; test $? = 2; } \
+  && load --expose-gc --no-allocation-site-pretenuring --max-semi-space-size=32 dist/music-raft/server/main.js \
+  && load --expose-gc --initial-old-space-size=128 dist/picture-2pc/coordinator/main.js \
+  && load --expose-gc --initial-old-space-size=128 dist/picture-2pc/participant/main.js
 # The liveness file: a live node writes it every five seconds. /dev/shm is in memory, also in a read-only container.
 ENV ALIVE_FILE=/dev/shm/alive
 HEALTHCHECK --interval=10s --start-period=60s CMD test "$(find $ALIVE_FILE -newermt '15 seconds ago')"

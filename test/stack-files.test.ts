@@ -98,6 +98,6 @@ test('the compose files and the image give the nodes the same flags as npm start
   const dockerfile = await readFile(join(root, 'Dockerfile'), 'utf8')
   for (const { main } of Object.values(clusters('')).flatMap(({ members }) => members)) {
     assert.deepEqual(flagsOf(root, main), nodeFlagsFor(main))
-    for (const flag of nodeFlagsFor(main)) assert(dockerfile.includes(flag), flag)
+    assert(dockerfile.includes(`load ${nodeFlagsFor(main).join(' ')} dist/${main}`), main)
   }
 })
