@@ -37,14 +37,16 @@ const service = (node: string) => `${isMusic(node) ? 'music' : 'pictures'}_${nod
 const scale = (nodes: readonly string[], replicas: number) =>
   `docker service scale ${nodes.map((node) => `${service(node)}=${replicas}`).join(' ')}`
 
+const rollback = (node: string) => `docker service rollback ${service(node)}`
+
 const swarm: ContainerCommands = {
   start: (nodes) => scale(nodes, 1),
   stop: (nodes) => scale(nodes, 0),
   exec: (node, program) => `docker exec $(docker ps -qf name=${service(node)}) ${program}`,
   run: (node, words) => [
-    `docker service update --detach --replicas 1 --no-healthcheck --restart-condition none --args 'votelab ${words}' ${service(node)}`,
+    `docker service update --detach --replicas 1 --no-healthcheck --restart-condition none --env-add STARTED_BY=swarm-update --args 'votelab ${words}' ${service(node)}`,
     `docker service logs --follow --since 1m ${service(node)}`,
-    `docker service rollback ${service(node)}`,
+    rollback(node),
   ],
   // A service has no terminal, so nobody could answer a question.
   repair: (node, words) =>
@@ -60,9 +62,25 @@ const swarm: ContainerCommands = {
   ],
 }
 
+/** For `votelab` that `swarm.run` has put in the place of this node. Only a rollback brings the node's command back. */
+function swarmInPlaceOf(own: string): ContainerCommands {
+  return {
+    ...swarm,
+    start: (nodes) => {
+      const others = nodes.filter((node) => node !== own)
+      return [
+        ...(nodes.includes(own) ? [rollback(own)] : []),
+        ...(others.length > 0 ? [swarm.start(others)] : []),
+      ].join(' && ')
+    },
+  }
+}
+
 /** Null: this process does not run in a container of this project. */
-export function containerCommands({ STARTED_BY }: NodeJS.ProcessEnv): ContainerCommands | null {
+export function containerCommands(environment: NodeJS.ProcessEnv): ContainerCommands | null {
+  const { STARTED_BY } = environment
   if (STARTED_BY === 'compose') return compose
+  if (STARTED_BY === 'swarm-update') return swarmInPlaceOf(nodeNameIn(environment) ?? '')
   return STARTED_BY === 'swarm' ? swarm : null
 }
 
