@@ -13,7 +13,7 @@ test('an idle process gets no flags, a busy one does, and V8 knows them', { skip
     mock.method(process, 'cpuUsage', () => ({ user: used, system: 0 }))
     mock.method(performance, 'now', () => now)
     compileEarlyOnceBusy().then(() => console.log('set'))
-    for (used of [10_000, 500_000, 10_000, 500_000, 500_000]) {
+    for (used of [200_000, 150_000, 20_000, 60_000, 60_000, 60_000]) {
       console.log(used / 1000)
       now += 2000
       gc()
@@ -22,5 +22,5 @@ test('an idle process gets no flags, a busy one does, and V8 knows them', { skip
   const words = ['--expose-gc', '--input-type=module', '--eval', program]
   const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' })
   // V8 writes a line about each flag that it does not know.
-  assert.deepEqual([stdout, stderr], ['10\n500\n10\n500\n500\nset\n', ''])
+  assert.deepEqual([stdout, stderr], ['200\n150\n20\n60\n60\n60\nset\n', ''])
 })

@@ -15,8 +15,11 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
-/** A process is busy when it has used this share of a core in so many intervals in a row. */
-const BUSY = { share: 0.02, intervals: 2, minIntervalMs: 2000 }
+/**
+ * A process is busy when it has used this share of a core in so many intervals in a row. The end of its start and the
+ * first election can fill two of them.
+ */
+const BUSY = { share: 0.02, intervals: 3, minIntervalMs: 2000 }
 
 /**
  * To be called when the process has started. Resolves when the flags are set. An interval ends with a garbage
