@@ -91,7 +91,7 @@ async function music(systems: readonly MusicRaft[]): Promise<Line[]> {
   // The reads need what these calls write.
   await comparison.cold(ONE_WRITE, 'writes')
   const first = await cpuOf(comparison, FIRST_WRITES)
-  // The same bursts and kinds of calls as before the table of the music queue. So many clusters cannot take them at once.
+  // The warm-up of `raft`, but one cluster at a time: all at once, they overload the machine and lose their leaders.
   for (let pass = 0; pass < WARMING_PASSES; pass += 1) {
     for (const task of TASKS.toReversed()) await comparison.work(task, task.warmUp)
   }
