@@ -107,6 +107,17 @@ function byClaim(a: ClusterState, b: ClusterState): number {
   )
 }
 
+/**
+ * For nodes of which none is known to be in a cluster: whether all disks were seen, and some node is still down. Once
+ * the nodes have begun a cluster, the loss of all disks looks like a first start.
+ */
+export function isAboutToBeginEmpty(views: readonly NodeView[]): boolean {
+  return (
+    views.every(({ disk, status }) => disk !== null || status?.lastLogIndex === 0) &&
+    views.some(({ status }) => status === null)
+  )
+}
+
 export function hasWrites({ holders }: ClusterState): boolean {
   return holders.some(({ facts }) => facts.hasWrites)
 }

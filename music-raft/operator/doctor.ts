@@ -7,6 +7,7 @@ import {
   clustersOf,
   defectOf,
   hasWrites,
+  isAboutToBeginEmpty,
   isExpected,
   isIndispensable,
 } from './assessment.ts'
@@ -90,8 +91,7 @@ function defectsOf(views: readonly NodeView[], cluster: ClusterState | undefined
 /** No node that can be seen has data. */
 function withoutCluster(views: readonly NodeView[]): Finding[] {
   const defects = defectsOf(views, undefined)
-  if (views.length > 0 && views.every(({ disk }) => disk !== null))
-    return [...defects, allLost(views)]
+  if (isAboutToBeginEmpty(views)) return [...defects, allLost(views)]
   const down = views.filter((view) => view.status === null && defectOf(view, undefined) === null)
   if (down.length + defects.length > 0) return [...nodesDown(down), ...defects]
   return [fault('no-leader', views, 'The music nodes have not begun their cluster yet.', WAIT)]

@@ -84,6 +84,13 @@ test('a restore gives all nodes one cluster, and refuses disks with data', async
   await assert.rejects(half.checkRestore(site), /raft-node1 holds data/)
 })
 
+test('if all disks are empty, a repair does not call the node sound', async () => {
+  await assert.rejects(plan(2), {
+    message: /No readable disk holds the music/,
+    next: [{ do: 'inspect', node: 'raft-node2' }],
+  })
+})
+
 test('a repair replaces a disk of the pictures, and keeps it aside', async () => {
   await restore(1)
   await rm(directoryOf(2), { recursive: true })

@@ -23,6 +23,7 @@ import {
   clustersOf,
   defectOf,
   type Holder,
+  isAboutToBeginEmpty,
   isExpected,
   isIndispensable,
 } from './assessment.ts'
@@ -102,7 +103,13 @@ function chooseRepair(
   }
   const [cluster] = clustersOf(views)
   const defect = defectOf(view, cluster)
-  if (cluster === undefined) return defect === null ? null : emptying(view, views)
+  if (cluster === undefined) {
+    if (defect !== null) return emptying(view, views)
+    if (!isAboutToBeginEmpty(views)) return null
+    throw new Refusal(`No readable disk holds the music, so ${name} has nothing to copy.`, [
+      { do: 'inspect', node: name },
+    ])
+  }
   if (cluster.majority !== 'present') {
     const own = cluster.holders.find((holder) => holder.name === name)
     const { best } = cluster

@@ -85,12 +85,14 @@ async function nodeFindings(site: Site, seen: Survey): Promise<readonly Finding[
     ]
   }
   const defect = await coordinatorDefect(site, seen)
-  if (
+  const isNew = isAboutToBeginEmpty(seen)
+  const isLost =
     allPicturesAreLost(seen) &&
     participants.every(({ disk }) => disk === null || ['empty', 'sound'].includes(disk.condition))
-  ) {
+  if (isNew || isLost) {
     const isEmpty = defect === null || coordinator.disk?.condition === 'empty'
-    const text = `No participant has any data, so only a backup has the pictures; without one, ${running.length === 0 && isEmpty ? 'start the nodes' : `repair ${participants[0]?.name}`} to begin empty.`
+    const needsOnlyStart = isEmpty && (isNew || running.length === 0)
+    const text = `No participant has any data, so only a backup has the pictures; without one, ${needsOnlyStart ? 'start the nodes' : `repair ${participants[0]?.name}`} to begin empty.`
     return [
       fault(
         'no-data',
@@ -133,6 +135,16 @@ function repairsAndStarts(seen: Survey, ofCoordinator: string | null): readonly 
   const tryOthers: Step = { do: 'start', nodes: elsewhere.flatMap(({ nodes }) => nodes) }
   const lastResort = readable.map((each) => ({ ...each, next: [tryOthers, ...each.next] }))
   return [...here, ...lastResort, ...repairs([coordinator]), ...elsewhere, ...unreadable]
+}
+
+/** No node has data, and some have not been started yet. Once all run, the loss of all disks looks like a first start. */
+function isAboutToBeginEmpty(seen: Survey): boolean {
+  const { coordinator, participants } = seen
+  return (
+    !isKnownToBeUsed(seen) &&
+    participants.every(({ holding, disk }) => holding !== null || disk !== null) &&
+    [coordinator, ...participants].some(({ disk }) => disk?.condition === 'empty')
+  )
 }
 
 function isKnownToBeUsed({ coordinator, participants }: Survey): boolean {

@@ -18,6 +18,8 @@ export interface Scene {
   readonly at: Installation
   /** The folder with an old copy of every disk. */
   readonly copies: string
+  /** Only the backup will be left, so a repair must not accept the loss of everything. */
+  readonly isAllGone: boolean
   /** A whole number from 0 to `below` - 1. */
   draw(below: number): number
 }
@@ -54,7 +56,11 @@ export const DISASTERS: Readonly<Record<string, Disaster>> = {
       damage,
     )
     for (const node of nodes) {
-      const { child, done } = scene.at.spawn(['repair', node, '--i-understand'])
+      const { child, done } = scene.at.spawn([
+        'repair',
+        node,
+        scene.isAllGone ? '--yes' : '--i-understand',
+      ])
       await Promise.race([once(child.stdout, 'data'), done])
       await sleep(scene.draw(60))
       child.kill('SIGKILL')

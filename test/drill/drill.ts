@@ -25,8 +25,9 @@ export async function drill(seed: number): Promise<void> {
   const chosen = [seed, ...(draw(2) === 0 ? [] : [draw(kinds.length)])].map(
     (each) => kinds[each % kinds.length] ?? '',
   )
+  const isAllGone = chosen.includes('everything lost but a backup')
   try {
-    await play({ at, draw, copies: join(at.folder, 'copies') }, chosen)
+    await play({ at, draw, isAllGone, copies: join(at.folder, 'copies') }, chosen)
   } catch (error) {
     const end = at.transcript.join('').slice(-Number(process.env['DRILL_TRANSCRIPT'] ?? 8000))
     console.error(`${end}\n\nTo repeat it: DRILL_SEEDS=${seed} npm test -- drill/few-seeds`)
@@ -35,7 +36,7 @@ export async function drill(seed: number): Promise<void> {
 }
 
 async function play(scene: Scene, disasters: readonly string[]): Promise<void> {
-  const { at, draw, copies } = scene
+  const { at, draw, copies, isAllGone } = scene
   const fill = async (period: string) => {
     const names = [1, 2, 3].map((each) => `${period}-${each}`)
     await Promise.all(
@@ -63,7 +64,6 @@ async function play(scene: Scene, disasters: readonly string[]): Promise<void> {
     for (const node of (await DISASTERS[name]?.(scene)) ?? []) harmed.add(node)
   }
   // Docker starts nodes again by itself. If all disks are empty, that begins new clusters, and no program can know better.
-  const isAllGone = disasters.includes('everything lost but a backup')
   if (draw(2) === 0 && !isAllGone) await at.order('start', [...harmed])
 
   const operator = new Operator(at, backup)

@@ -6,6 +6,7 @@ import { issue, readAuthority } from '../../cli/certificate-authority.ts'
 import { eventually } from '../child.ts'
 import { mountDisk, whyNoDisks } from '../disk-mount.ts'
 import { needsLinux } from '../needs.ts'
+import { ALL } from './disasters.ts'
 import { Installation } from './installation.ts'
 import { Operator } from './operator.ts'
 import { missing, write } from './users.ts'
@@ -69,6 +70,28 @@ test('with certificates, all four commands work, and one that expires is renewed
   await heal()
   assert.deepEqual([...operator.restored].sort(), CLUSTERS)
 })
+
+for (const early of [
+  ['grpc-node3', 'raft-node4'],
+  ['http-node1', 'raft-node1', 'raft-node2'],
+  ['grpc-node1', 'grpc-node2', 'grpc-node3'],
+]) {
+  test(`if all disks are lost, doctor names the backup although ${early.join(', ')} run again`, async () => {
+    await using at = await Installation.create()
+    await at.start()
+    for (const cluster of CLUSTERS) await write(at, cluster, 'one')
+    const backup = join(at.folder, 'backup.tar')
+    await at.succeed('backup', backup)
+    await lose(at, ...ALL)
+    await at.succeed('nodes', 'start', ...early)
+    for (const node of early.filter((name) => name.startsWith('raft-'))) {
+      await eventually(`${node} answers`, () => at.fetch(node, '/livez').then(Boolean, () => false))
+    }
+    await new Operator(at, backup).heal()
+    for (const cluster of CLUSTERS)
+      assert.deepEqual(await missing(at, cluster, ['one']), [], cluster)
+  })
+}
 
 test('full disks are named in both halves, until there is space', {
   skip: (await whyNoDisks()) ?? false,
