@@ -15,7 +15,7 @@ function flag(half: 'raft' | '2pc', name: string): Trick {
 
 const COMPILE_EARLY: Trick = {
   name: 'compile-early.ts',
-  edit: ['dist/common/process/lifecycle.js', /void compileEarlyOnceBusy\(\)/, ''],
+  edit: ['dist/common/process/lifecycle.js', /compileEarlyOnceBusy\(\)/, ''],
 }
 
 export const MUSIC_TRICKS: readonly Trick[] = [

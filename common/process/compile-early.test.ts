@@ -4,23 +4,36 @@ import { test } from 'node:test'
 
 const skip = !/^2[04]\./.test(process.versions.node) && 'this version of Node gets no flags'
 
-test('an idle process gets no flags, a busy one does, and V8 knows them', { skip }, () => {
+/** Whether V8 has other flags after this code. `calls(count, ms)` makes RPCs, one in so many milliseconds. */
+function setsFlags(code: string): boolean {
   const program = `
-    const { mock } = await import('node:test')
-    const { compileEarlyOnceBusy } = await import('${new URL('./compile-early.js', import.meta.url)}')
-    let used = 0
+    const { cachedDataVersionTag: hashOfFlags } = await import('node:v8')
+    const { compileEarlyOnceBusy, countRpc } = await import('${new URL('./compile-early.js', import.meta.url)}')
     let now = 0
-    mock.method(process, 'cpuUsage', () => ({ user: used, system: 0 }))
-    mock.method(performance, 'now', () => now)
-    compileEarlyOnceBusy().then(() => console.log('set'))
-    for (used of [200_000, 150_000, 20_000, 60_000, 60_000, 60_000]) {
-      console.log(used / 1000)
-      now += 2000
-      gc()
-      for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate)
-    }`
-  const words = ['--expose-gc', '--input-type=module', '--eval', program]
+    performance.now = () => now
+    const calls = (count, ms) => {
+      for (let call = 0; call < count; call++, now += ms) countRpc()
+    }
+    const before = hashOfFlags()
+    ${code}
+    console.log(hashOfFlags() !== before)`
+  const words = ['--input-type=module', '--eval', program]
   const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' })
-  // V8 writes a line about each flag that it does not know.
-  assert.deepEqual([stdout, stderr], ['200\n150\n20\n60\n60\n60\nset\n', ''])
+  assert.equal(stderr, '', 'V8 writes a line about each flag that it does not know')
+  return JSON.parse(stdout)
+}
+
+test('a busy node gets the flags with its hundredth RPC, and V8 knows them', { skip }, () => {
+  assert.equal(setsFlags('compileEarlyOnceBusy(); calls(99, 10)'), false)
+  assert.equal(setsFlags('compileEarlyOnceBusy(); calls(100, 10)'), true)
+})
+
+test('a day of heartbeats sets no flags, and a load after it does', { skip }, () => {
+  const idle = 'compileEarlyOnceBusy(); calls(4 * 86_400, 250)'
+  assert.equal(setsFlags(idle), false)
+  assert.equal(setsFlags(`${idle}; calls(200, 10)`), true)
+})
+
+test('a program that is no node gets no flags', { skip }, () => {
+  assert.equal(setsFlags('calls(1000, 1)'), false)
 })

@@ -1,4 +1,3 @@
-import { PerformanceObserver } from 'node:perf_hooks'
 import { setFlagsFromString } from 'node:v8'
 
 /**
@@ -16,31 +15,31 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
 }
 
 /**
- * A process is busy when it has used this share of a core in so many intervals in a row. The end of its start and the
- * first election can fill two of them.
+ * A node is busy when it sends and receives this many RPCs in this time. Heartbeats and an election are far fewer. The
+ * flags must come soon, because V8 applies them to a function only after its current count of calls has run out.
  */
-const BUSY = { share: 0.02, intervals: 3, minIntervalMs: 2000 }
+const BUSY = { rpcs: 100, withinMs: 2000 }
 
-/**
- * To be called when the process has started. Resolves when the flags are set. An interval ends with a garbage
- * collection, because a timer would wake an idle process.
- */
-export function compileEarlyOnceBusy(): Promise<void> {
-  const flags = FLAGS[Number.parseInt(process.versions.node, 10)]
-  if (flags === undefined) return Promise.resolve()
-  let began = { at: performance.now(), usage: process.cpuUsage() }
-  let busyIntervals = 0
-  return new Promise((resolve) => {
-    new PerformanceObserver((_collections, observer) => {
-      const ms = performance.now() - began.at
-      if (ms < BUSY.minIntervalMs) return
-      const { user, system } = process.cpuUsage(began.usage)
-      began = { at: performance.now(), usage: process.cpuUsage() }
-      busyIntervals = (user + system) / 1000 > BUSY.share * ms ? busyIntervals + 1 : 0
-      if (busyIntervals < BUSY.intervals) return
-      observer.disconnect()
-      for (const flag of flags) setFlagsFromString(flag)
-      resolve()
-    }).observe({ type: 'gc' })
-  })
+/** The flags that are still to be set. */
+let pending: readonly string[] = []
+let rpcs = 0
+let countingSince = Number.NEGATIVE_INFINITY
+
+/** To be called when a node has started. Other programs get no flags. */
+export function compileEarlyOnceBusy(): void {
+  pending = FLAGS[Number.parseInt(process.versions.node, 10)] ?? []
+}
+
+/** To be called for each RPC. Counting them needs no timer, which would wake an idle process. */
+export function countRpc(): void {
+  if (pending.length === 0) return
+  const now = performance.now()
+  if (now - countingSince > BUSY.withinMs) {
+    countingSince = now
+    rpcs = 0
+  }
+  rpcs += 1
+  if (rpcs < BUSY.rpcs) return
+  for (const flag of pending) setFlagsFromString(flag)
+  pending = []
 }

@@ -97,7 +97,7 @@ export async function runUntilStopped({
     const running = await start(fatal)
     // An idle process would keep the garbage of its start for two minutes. `gc` exists only with --expose-gc.
     globalThis.gc?.({ type: 'major', execution: 'sync', flavor: 'last-resort' })
-    void compileEarlyOnceBusy()
+    compileEarlyOnceBusy()
     // Without the last argument, this would throw if npm start ends at this moment.
     process.send?.('serves', undefined, undefined, () => undefined)
     if (config.ALIVE_FILE !== undefined) {

@@ -1,4 +1,5 @@
 import * as grpc from '@grpc/grpc-js'
+import { countRpc } from '../process/compile-early.ts'
 import type { Logger } from '../process/logger.ts'
 import { RateLimiter } from '../rate-limiter.ts'
 import { CALLER } from './proto.ts'
@@ -65,6 +66,7 @@ export function logSent(
     const rpc = rpcName(path)
     const level = levelOf(path)
     const logRpc = (seen: RpcInfo) => {
+      countRpc()
       const { text, fields } = formatter.sends(seen)
       log[level]({ peer, rpc: seen.rpc, direction: 'out', ...fields }, text)
     }
@@ -193,6 +195,7 @@ class LoggedCall implements RpcInfo {
   }
 
   #receive(seen: RpcInfo): void {
+    countRpc()
     const others = this.others()
     if (others === null) return
     const { text, fields } = this.#formatter.receives(seen)
