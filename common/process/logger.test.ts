@@ -87,12 +87,14 @@ test('a process started with su writes to the terminal, which belongs to another
     'only root can start a process as another user, and `script` of Linux makes the terminal',
 }, async () => {
   const logger = pathToFileURL(join(import.meta.dirname, 'logger.js')).href
+  // The user changes after the import, because another user may not be allowed to read this checkout.
   const PROGRAM = `import(${JSON.stringify(logger)}).then(({ createLogger }) => {
+    process.setuid(65534)
     const { log, flush } = createLogger({ node: 'n', level: 'info', format: 'pretty' })
     log.info(process.getuid() + ' writes')
     flush()
   })`
-  const node = `setpriv --reuid 65534 --clear-groups ${process.execPath} -e "$PROGRAM"`
+  const node = `${process.execPath} -e "$PROGRAM"`
   const env = { PATH: process.env['PATH'], PROGRAM }
   const { stdout } = await promisify(execFile)('script', ['-qec', node, '/dev/null'], { env })
   assert.match(stdout, /INFO {2}65534 writes/)
