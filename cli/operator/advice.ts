@@ -1,6 +1,6 @@
 import { messageOf } from '../../common/errors.ts'
 import { containerCommands } from '../../common/operator/container-commands.ts'
-import { Refusal, type Step } from '../../common/operator/half.ts'
+import { Refusal, type Step } from '../../common/operator/maintenance.ts'
 import { CLUSTER_NAMES, type DeployedCluster } from './deployment.ts'
 
 /** A next step as people read it: a command, or a sentence. */

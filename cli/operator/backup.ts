@@ -119,8 +119,8 @@ async function toOutput(cluster: DeployedCluster, terminal: Terminal): Promise<s
     }
   }
   const verified = async () => {
-    const { half } = await enter(cluster, terminal)
-    const contents = await half.verify(await unpackedBackup(passing(), cluster.kind))
+    const { maintenance } = await enter(cluster, terminal)
+    const contents = await maintenance.verify(await unpackedBackup(passing(), cluster.kind))
     output.end(last)
     return contents
   }
@@ -131,11 +131,11 @@ async function toOutput(cluster: DeployedCluster, terminal: Terminal): Promise<s
 }
 
 async function* download(cluster: DeployedCluster, terminal: Terminal): AsyncGenerator<Buffer> {
-  const { half, site } = await enter(cluster, terminal)
+  const { maintenance, inventory } = await enter(cluster, terminal)
   let bytes = 0
-  for await (const chunk of await half.backup(site)) {
+  for await (const chunk of await maintenance.backup(inventory)) {
     bytes += chunk.length
-    site.progress(`saved ${megabytes(bytes)}`)
+    inventory.progress(`saved ${megabytes(bytes)}`)
     yield chunk
   }
 }

@@ -1,5 +1,5 @@
 import { type ContainerCommands, nodeNameIn } from '../../common/operator/container-commands.ts'
-import { Refusal, type SiteNode } from '../../common/operator/half.ts'
+import { type InventoryNode, Refusal } from '../../common/operator/maintenance.ts'
 import {
   CLUSTER_NAMES,
   type Context,
@@ -70,7 +70,7 @@ export function containerDeployment(
   return { clusters: [deployed], isContainer: true, cwd }
 }
 
-type Addresses = Pick<SiteNode, 'name' | 'grpc' | 'http'>
+type Addresses = Pick<InventoryNode, 'name' | 'grpc' | 'http'>
 
 function musicNodes({ PEERS, PORT, HTTP_PORT, TLS_CERT }: NodeJS.ProcessEnv): readonly Addresses[] {
   return listed(PEERS).map(({ name, host }) => ({

@@ -1,11 +1,11 @@
 import type { Kind } from '../../common/operator/backup-file.ts'
 import {
-  type Half,
+  type Inventory,
+  type InventoryNode,
   isLocal,
-  type Site,
-  type SiteNode,
+  type Maintenance,
   type Step,
-} from '../../common/operator/half.ts'
+} from '../../common/operator/maintenance.ts'
 import { configureTls } from '../../common/tls/own.ts'
 import type { CommandFormatter } from '../command-formatter.ts'
 import type { Directories } from '../directories.ts'
@@ -43,7 +43,7 @@ export interface DeployedCluster {
   /** `unused`: it neither runs nor has data here. `elsewhere`: its ports belong to nodes with other data. */
   readonly usage: 'here' | 'unused' | 'elsewhere'
   /** Its nodes as they are now. */
-  nodes(): Promise<readonly SiteNode[]>
+  nodes(): Promise<readonly InventoryNode[]>
   /** The commands that take this step. */
   commands(step: Exclude<Step, { readonly do: 'manual' }>): readonly string[]
   /** The command that runs `votelab` with these words, for the same nodes as now. */
@@ -65,19 +65,19 @@ export async function enter(
   cluster: DeployedCluster,
   terminal: Terminal,
   as?: string,
-): Promise<{ readonly half: Half; readonly site: Site }> {
-  const { half } = await (cluster.kind === 'music'
-    ? import('../../music-raft/operator/half.ts')
-    : import('../../picture-2pc/operator/half.ts'))
+): Promise<{ readonly maintenance: Maintenance; readonly inventory: Inventory }> {
+  const { maintenance } = await (cluster.kind === 'music'
+    ? import('../../music-raft/operator/maintenance.ts')
+    : import('../../picture-2pc/operator/maintenance.ts'))
   const nodes = await cluster.nodes()
   const local = nodes.filter(isLocal)
   configureTls((local.find(({ name }) => name === as) ?? local[0])?.env ?? {})
   return {
-    half,
-    site: { nodes, progress: (text) => terminal.progress(`${cluster.kind}: ${text}`) },
+    maintenance,
+    inventory: { nodes, progress: (text) => terminal.progress(`${cluster.kind}: ${text}`) },
   }
 }
 
-export function dataDirectories(nodes: readonly SiteNode[]): readonly string[] {
+export function dataDirectories(nodes: readonly InventoryNode[]): readonly string[] {
   return nodes.flatMap(({ env }) => env?.['DATA_DIR'] ?? [])
 }

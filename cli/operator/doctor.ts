@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { isMarkedByOther } from '../../common/disk/restore-marker.ts'
 import { messageOf } from '../../common/errors.ts'
-import { type Finding, isLocal, type SiteNode } from '../../common/operator/half.ts'
+import { type Finding, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
 import { type Advice, adviceFor, linesOf, runsElsewhere } from './advice.ts'
 import { CLUSTER_NAMES, type DeployedCluster, type Deployment, enter } from './deployment.ts'
 import type { Terminal } from './terminal.ts'
@@ -92,8 +92,8 @@ async function diagnose(
   verify: boolean,
 ): Promise<readonly Finding[]> {
   try {
-    const { half, site } = await enter(cluster, terminal)
-    return await half.diagnose(site, { verify })
+    const { maintenance, inventory } = await enter(cluster, terminal)
+    return await maintenance.diagnose(inventory, { verify })
   } catch (error) {
     const text = `The nodes could not be examined: ${messageOf(error)}`
     const next = [{ do: 'manual', text: 'Correct that first.' }] as const
@@ -101,7 +101,7 @@ async function diagnose(
   }
 }
 
-function unfinishedRestore(all: readonly SiteNode[]): Finding[] {
+function unfinishedRestore(all: readonly InventoryNode[]): Finding[] {
   const marked = all.filter(isLocal).filter(({ env }) => isMarkedByOther(env['DATA_DIR'] ?? ''))
   if (marked.length === 0) return []
   const nodes = marked.map(({ name }) => name)
@@ -110,7 +110,7 @@ function unfinishedRestore(all: readonly SiteNode[]): Finding[] {
   return [{ severity: 'fault', code: 'restore-unfinished', nodes, text, next }]
 }
 
-function expiringCertificates(all: readonly SiteNode[]): Finding[] {
+function expiringCertificates(all: readonly InventoryNode[]): Finding[] {
   const expiring = all
     .map(({ name, env }) => ({ name, at: expiryOf(env?.['TLS_CERT']) }))
     .filter(({ at }) => at < Date.now() + MIN_CERTIFICATE_MS)

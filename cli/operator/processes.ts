@@ -3,7 +3,7 @@ import { open, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { tryLock } from 'fs-native-extensions'
 import { KINDS, type Kind } from '../../common/operator/backup-file.ts'
-import type { SiteNode } from '../../common/operator/half.ts'
+import type { InventoryNode } from '../../common/operator/maintenance.ts'
 import { clusters, type Member, reachable } from '../clusters.ts'
 import { askControl, type NodeStatus, stopNodes } from '../control.ts'
 import { listens } from '../ports.ts'
@@ -43,7 +43,7 @@ async function processCluster(
   const host = supervised?.[0]?.host ?? (await addressOf(environment['HOST'] || '127.0.0.1'))
   const { members } = described(host)
   const usage = supervised === null ? await usageOf(data, members) : 'here'
-  const nodeOf = async (member: Member, status?: NodeStatus): Promise<SiteNode> => {
+  const nodeOf = async (member: Member, status?: NodeStatus): Promise<InventoryNode> => {
     const { gRPC, HTTP, HTTPS } = member.ports
     const web = HTTP ?? HTTPS
     return {

@@ -14,7 +14,7 @@ export async function verifyBackup(
   for await (const { kind, content } of parts) {
     const cluster = clusters.find((each) => each.kind === kind)
     if (cluster !== undefined)
-      contents.push(await (await enter(cluster, terminal)).half.verify(content))
+      contents.push(await (await enter(cluster, terminal)).maintenance.verify(content))
   }
   return contents.join('; ')
 }

@@ -1,4 +1,4 @@
-import { isLocal, type RepairPlan, type Step } from '../../common/operator/half.ts'
+import { isLocal, type RepairPlan, type Step } from '../../common/operator/maintenance.ts'
 import { AdvisedError, adviceFor, advised, asAdvice, linesOf, runsElsewhere } from './advice.ts'
 import { type DeployedCluster, type Deployment, enter } from './deployment.ts'
 import type { Terminal } from './terminal.ts'
@@ -92,9 +92,9 @@ async function planOf(
   request: RepairRequest,
 ): Promise<RepairPlan> {
   const { node: name, from } = request
-  const { half, site } = await enter(cluster, terminal, name)
-  const node = site.nodes.filter(isLocal).find((each) => each.name === name)
-  if (node !== undefined) return half.planRepair(site, node, { from })
+  const { maintenance, inventory } = await enter(cluster, terminal, name)
+  const node = inventory.nodes.filter(isLocal).find((each) => each.name === name)
+  if (node !== undefined) return maintenance.planRepair(inventory, node, { from })
   const step: Step = { do: 'repair', node: name, ...(from === null ? {} : { from }) }
   throw new AdvisedError(`The disk of ${name} is in another container.`, adviceFor(cluster, [step]))
 }

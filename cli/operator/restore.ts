@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import { isMarkedByOther, RestoreMarkers } from '../../common/disk/restore-marker.ts'
 import { messageOf } from '../../common/errors.ts'
 import { type Backup, openBackup, wrongHalf } from '../../common/operator/backup-file.ts'
-import { Refusal } from '../../common/operator/half.ts'
+import { Refusal } from '../../common/operator/maintenance.ts'
 import { AdvisedError, adviceFor, asAdvice, linesOf } from './advice.ts'
 import { type DeployedCluster, type Deployment, dataDirectories, enter } from './deployment.ts'
 import { verifyBackup } from './read-backup.ts'
@@ -71,8 +71,8 @@ export async function restore(
 }
 
 async function checkEmpty(cluster: DeployedCluster, terminal: Terminal): Promise<void> {
-  const { half, site } = await enter(cluster, terminal)
-  await half.checkRestore(site).catch((error: unknown) => {
+  const { maintenance, inventory } = await enter(cluster, terminal)
+  await maintenance.checkRestore(inventory).catch((error: unknown) => {
     if (!(error instanceof Refusal)) throw error
     throw new AdvisedError(`Nothing was restored. ${error.message}`, [
       ...adviceFor(cluster, error.next),
@@ -93,8 +93,8 @@ async function fill(
     for await (const { kind, content } of parts) {
       const cluster = clusters.find((each) => each.kind === kind)
       if (cluster === undefined) continue
-      const { half, site } = await enter(cluster, terminal)
-      terminal.say(`${kind}: restored ${await half.restore(site, content)}`)
+      const { maintenance, inventory } = await enter(cluster, terminal)
+      terminal.say(`${kind}: restored ${await maintenance.restore(inventory, content)}`)
     }
   } catch (error) {
     const sentence = messageOf(error).replace(/\.?$/, '.')

@@ -2,7 +2,7 @@ import { constants, existsSync, rmSync } from 'node:fs'
 import { type FileHandle, open, readdir, rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { tryLock } from 'fs-native-extensions'
-import { RESTORE_MARKER } from '../operator/half.ts'
+import { RESTORE_MARKER } from '../operator/maintenance.ts'
 import { syncDirectory } from './durable-file.ts'
 import { DataDirectoryInUse } from './storage-errors.ts'
 

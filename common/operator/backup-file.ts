@@ -5,7 +5,7 @@ import { createGunzip } from 'node:zlib'
 import { extract, pack } from 'tar-stream'
 import { errnoOf } from '../disk/storage-errors.ts'
 import { messageOf } from '../errors.ts'
-import { Refusal } from './half.ts'
+import { Refusal } from './maintenance.ts'
 
 /**
  * The files of backups. That of the pictures is a tar file, and that of the music a snapshot of the queue; both are

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { Refusal } from '../../common/operator/half.ts'
+import { Refusal } from '../../common/operator/maintenance.ts'
 import { PartReader } from '../server/wire/queue-snapshot.ts'
 import { counted } from './report.ts'
 

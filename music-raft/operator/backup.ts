@@ -5,7 +5,7 @@ import type { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf } from '../../common/errors.ts'
-import { Refusal, type Site } from '../../common/operator/half.ts'
+import { type Inventory, Refusal } from '../../common/operator/maintenance.ts'
 import { ownCertificates } from '../../common/tls/own.ts'
 import { clustersOf, type Holder } from './assessment.ts'
 import { askNodes, sharedSettings } from './survey.ts'
@@ -16,10 +16,10 @@ const POLL_MS = 250
 /** A download that makes no progress for this long fails. */
 const IDLE_TIMEOUT_MS = 30_000
 
-/** See `Half.backup`. The leader first confirms that its state holds all that was acknowledged. */
-export async function backup(site: Site): Promise<Readable> {
-  const { name, node } = await findLeader(site)
-  const token = sharedSettings(site)?.API_TOKEN
+/** See `Maintenance.backup`. The leader first confirms that its state holds all that was acknowledged. */
+export async function backup(inventory: Inventory): Promise<Readable> {
+  const { name, node } = await findLeader(inventory)
+  const token = sharedSettings(inventory)?.API_TOKEN
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
   const options = { headers, agent: false, timeout: IDLE_TIMEOUT_MS }
   const tls = ownCertificates()?.contents
@@ -36,10 +36,10 @@ export async function backup(site: Site): Promise<Readable> {
   throw failed(/"message": ?"([^"]*)"/.exec(body)?.[1] ?? `HTTP status ${response.statusCode}.`)
 }
 
-async function findLeader(site: Site): Promise<Holder> {
+async function findLeader(inventory: Inventory): Promise<Holder> {
   const until = performance.now() + ELECTION_TIMEOUT_MS
   for (;;) {
-    const views = await askNodes(site)
+    const views = await askNodes(inventory)
     const [cluster, other] = clustersOf(views)
     const inspect = [{ do: 'inspect', node: cluster?.best.name ?? views[0]?.name ?? '' }] as const
     if (other !== undefined) {

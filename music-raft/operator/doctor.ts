@@ -1,5 +1,10 @@
 import { LOW_FREE_RATIO } from '../../common/disk/free-space.ts'
-import { type Finding, isLocal, type Site, type Step } from '../../common/operator/half.ts'
+import {
+  type Finding,
+  type Inventory,
+  isLocal,
+  type Step,
+} from '../../common/operator/maintenance.ts'
 import { diverged } from '../client/status.ts'
 import { failureOf } from '../client/verdict.ts'
 import {
@@ -21,14 +26,17 @@ const CERTIFICATE_WARNING_MS = 30 * 86_400_000
 const MAX_SILENCE_MS = 10_000
 const WAIT: Step = { do: 'wait' }
 
-/** See `Half.diagnose`. */
-export async function diagnose(site: Site, { verify }: { verify: boolean }): Promise<Finding[]> {
-  const views = await survey(site)
+/** See `Maintenance.diagnose`. */
+export async function diagnose(
+  inventory: Inventory,
+  { verify }: { verify: boolean },
+): Promise<Finding[]> {
+  const views = await survey(inventory)
   const running = views.filter(({ status }) => status !== null)
   const findings = [
     ...running.flatMap(diskTrouble),
-    ...findingsOf(site, views),
-    ...(verify ? await verifyDisks(site, running) : []),
+    ...findingsOf(inventory, views),
+    ...(verify ? await verifyDisks(inventory, running) : []),
     ...differingStates(running),
     ...mixedVersions(running),
     ...running.flatMap(expiringCertificate),
@@ -39,7 +47,7 @@ export async function diagnose(site: Site, { verify }: { verify: boolean }): Pro
 }
 
 /** What is wrong with the nodes, their disks and their membership. */
-export function findingsOf(site: Site, views: readonly NodeView[]): Finding[] {
+export function findingsOf(inventory: Inventory, views: readonly NodeView[]): Finding[] {
   const clusters = clustersOf(views)
   const [cluster] = clusters
   const unusable = views.flatMap((view) => {
@@ -75,7 +83,7 @@ export function findingsOf(site: Site, views: readonly NodeView[]): Finding[] {
     ...nodesDown(down.filter(({ disk }) => disk === null)),
     ...(cluster.leader === null
       ? [noLeader(cluster, down)]
-      : sound.flatMap((view) => membershipOf(site, view, cluster))),
+      : sound.flatMap((view) => membershipOf(inventory, view, cluster))),
     ...membersElsewhere(cluster, views),
   ]
 }
@@ -154,9 +162,9 @@ function nodesDown(down: readonly NodeView[]): Finding[] {
 }
 
 /** The cluster has a leader, and nothing is known against the disk of this node. */
-function membershipOf(site: Site, view: NodeView, cluster: ClusterState): Finding[] {
+function membershipOf(inventory: Inventory, view: NodeView, cluster: ClusterState): Finding[] {
   const { id, name, status } = view
-  const add = addStep(site, view)
+  const add = addStep(inventory, view)
   if (status === null) {
     if (isExpected(cluster, id)) return []
     const text = `${name} is no member of the cluster, and does not run.`
@@ -210,14 +218,14 @@ function diskTrouble(view: NodeView): Finding[] {
 }
 
 /** The disks of stopped nodes were read by the survey. A running node reads its own. */
-async function verifyDisks(site: Site, running: readonly NodeView[]): Promise<Finding[]> {
-  const token = sharedSettings(site)?.ADMIN_TOKEN
+async function verifyDisks(inventory: Inventory, running: readonly NodeView[]): Promise<Finding[]> {
+  const token = sharedSettings(inventory)?.ADMIN_TOKEN
   const metadata = token === undefined ? {} : { 'x-admin-token': token }
   const [cluster] = clustersOf(running)
   const findings: Finding[] = []
   for (const view of running) {
     const { name, node } = view
-    site.progress(`verifying the disk of ${name}`)
+    inventory.progress(`verifying the disk of ${name}`)
     try {
       const { damage } = await withAdmin(node, (admin) =>
         admin.unary('VerifyDisk', {}, { deadlineMs: VERIFY_TIMEOUT_MS, metadata }),

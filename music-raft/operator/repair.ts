@@ -5,13 +5,13 @@ import { renameDurably, syncDirectory } from '../../common/disk/durable-file.ts'
 import { nodeFileSystem } from '../../common/disk/file-system.ts'
 import { writeIdentity } from '../../common/disk/identity.ts'
 import {
+  type Inventory,
   type LocalNode,
   Refusal,
   type RepairOptions,
   type RepairPlan,
-  type Site,
   type Step,
-} from '../../common/operator/half.ts'
+} from '../../common/operator/maintenance.ts'
 import { type RaftConfig, readRaftConfig } from '../server/config.ts'
 import { isBefore } from '../shell/rollback-detector.ts'
 import { dataFolder, switchDataFolder, unusedDataFolder } from '../shell/storage/data-folder.ts'
@@ -40,17 +40,17 @@ interface Repair extends Pick<RepairPlan, 'actions' | 'losses'> {
 
 const KEEPS_ASIDE = 'The old content of the disk is kept in a folder before-repair-N.'
 
-/** See `Half.planRepair`. */
+/** See `Maintenance.planRepair`. */
 export async function planRepair(
-  site: Site,
+  inventory: Inventory,
   node: LocalNode,
   { from }: RepairOptions,
 ): Promise<RepairPlan> {
   const config = readRaftConfig(node.env)
-  const views = await survey(site)
+  const views = await survey(inventory)
   const view = views.find(({ name }) => name === node.name)
   if (view === undefined) throw new Refusal(`${node.name} is no node of the music.`)
-  const repair = chooseRepair(site, await withDamage(view, config), views, config, from)
+  const repair = chooseRepair(inventory, await withDamage(view, config), views, config, from)
   if (repair === null) {
     const next: Step[] = view.status === null ? [{ do: 'start', nodes: [node.name] }] : []
     return { actions: [], losses: [], stop: [], execute: async () => ({ done: [], next }) }
@@ -87,7 +87,7 @@ async function withDamage(view: NodeView, { DATA_DIR }: RaftConfig): Promise<Nod
 
 /** null: the node needs no repair. Throws Refusal. */
 function chooseRepair(
-  site: Site,
+  inventory: Inventory,
   view: NodeView,
   views: readonly NodeView[],
   config: RaftConfig,
@@ -136,7 +136,7 @@ function chooseRepair(
     ])
   }
   const refill = refilling(view, cluster, config)
-  return isMember ? refill : { ...refill, next: [...refill.next, addStep(site, view)] }
+  return isMember ? refill : { ...refill, next: [...refill.next, addStep(inventory, view)] }
 }
 
 function isBehind({ facts }: Holder, { facts: best }: Holder): boolean {
@@ -221,8 +221,8 @@ function emptying({ name }: NodeView, views: readonly NodeView[]): Repair {
 }
 
 /** The command that makes a node a voter. */
-export function addStep(site: Site, { id, name }: NodeView): Step {
-  const configured = sharedSettings(site)?.members.find((member) => member.id === id)
+export function addStep(inventory: Inventory, { id, name }: NodeView): Step {
+  const configured = sharedSettings(inventory)?.members.find((member) => member.id === id)
   const address = configured?.address ?? `${name}:50050`
   return { do: 'client', words: ['--timeout', '60s', 'member', 'add', `${id}`, address, '--voter'] }
 }

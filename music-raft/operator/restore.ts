@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
 import { isMarkedByOther } from '../../common/disk/restore-marker.ts'
-import { isLocal, Refusal, type Site } from '../../common/operator/half.ts'
+import { type Inventory, isLocal, Refusal } from '../../common/operator/maintenance.ts'
 import { readRaftConfig } from '../server/config.ts'
 import { switchDataFolder, unusedDataFolder } from '../shell/storage/data-folder.ts'
 import { SnapshotFile } from '../shell/storage/snapshot-file.ts'
@@ -11,16 +11,16 @@ import { examineDisk } from './replica-facts.ts'
 import { joined } from './report.ts'
 import { askNodes, namesOf } from './survey.ts'
 
-/** See `Half.checkRestore`. A disk to which no client has written holds no data. */
-export async function checkRestore(site: Site): Promise<void> {
-  const running = namesOf((await askNodes(site)).filter(({ status }) => status !== null))
+/** See `Maintenance.checkRestore`. A disk to which no client has written holds no data. */
+export async function checkRestore(inventory: Inventory): Promise<void> {
+  const running = namesOf((await askNodes(inventory)).filter(({ status }) => status !== null))
   if (running.length > 0) {
     throw new Refusal(
       `A backup is restored into stopped nodes, and ${joined(running)} ${running.length === 1 ? 'runs' : 'run'}.`,
       [{ do: 'stop', nodes: running }],
     )
   }
-  for (const { name, env } of site.nodes.filter(isLocal)) {
+  for (const { name, env } of inventory.nodes.filter(isLocal)) {
     const { DATA_DIR, JOIN } = readRaftConfig(env)
     if (JOIN === 'true') {
       throw new Refusal(
@@ -36,18 +36,21 @@ export async function checkRestore(site: Site): Promise<void> {
 }
 
 /**
- * See `Half.restore`. Every node gets the same snapshot, with all of PEERS as voters. The ids of the cluster and of the
+ * See `Maintenance.restore`. Every node gets the same snapshot, with all of PEERS as voters. The ids of the cluster and of the
  * disks are derived from the backup, so nodes that are restored one at a time agree without talking. If a node is
  * restored a second time while its cluster has gone on, the others take its disk for an older copy, which it is.
  */
-export async function restore(site: Site, backup: AsyncIterable<Uint8Array>): Promise<string> {
-  const check = new BackupCheck(site.progress)
+export async function restore(
+  inventory: Inventory,
+  backup: AsyncIterable<Uint8Array>,
+): Promise<string> {
+  const check = new BackupCheck(inventory.progress)
   let first: string | null = null
-  for (const { name, env } of site.nodes.filter(isLocal)) {
+  for (const { name, env } of inventory.nodes.filter(isLocal)) {
     const { DATA_DIR, id: nodeId, initialConfiguration } = readRaftConfig(env)
     const { voters } = initialConfiguration
     await using data = await openDataDirectory(DATA_DIR, `the restoring of ${name}`)
-    site.progress(`filling the disk of ${name}`)
+    inventory.progress(`filling the disk of ${name}`)
     const state = first === null ? check.read(backup) : (await SnapshotFile.open(first)).read()
     const identity = () => {
       const cluster = uuidOf(`${check.digest} ${voters.map(({ id }) => id).join()}`)

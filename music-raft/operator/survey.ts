@@ -1,4 +1,4 @@
-import { isLocal, type Site, type SiteNode } from '../../common/operator/half.ts'
+import { type Inventory, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
 import { createLogger } from '../../common/process/logger.ts'
 import { createClient, type RpcClient } from '../../common/rpc/client.ts'
 import { defaultFormatter } from '../../common/rpc/logging.ts'
@@ -16,7 +16,7 @@ const STATUS_TIMEOUT_MS = 5000
 export interface NodeView {
   readonly id: NodeId
   readonly name: string
-  readonly node: SiteNode
+  readonly node: InventoryNode
   /** null: it does not answer. */
   readonly status: StatusReply__Output | null
   /** Why it does not answer. */
@@ -28,9 +28,9 @@ export interface NodeView {
 }
 
 /** Asks all nodes at once. */
-export function askNodes(site: Site): Promise<NodeView[]> {
+export function askNodes(inventory: Inventory): Promise<NodeView[]> {
   return Promise.all(
-    site.nodes.map(async (node): Promise<NodeView> => {
+    inventory.nodes.map(async (node): Promise<NodeView> => {
       const { name } = node
       const id = Number(/\d+$/.exec(name)?.[0])
       const down = { id, name, node, status: null, disk: null, facts: null }
@@ -48,24 +48,24 @@ export function askNodes(site: Site): Promise<NodeView[]> {
 }
 
 /** Asks all nodes, and reads the local disks of those that do not answer, one at a time. Changes nothing. */
-export async function survey(site: Site): Promise<NodeView[]> {
+export async function survey(inventory: Inventory): Promise<NodeView[]> {
   const views: NodeView[] = []
-  for (const view of await askNodes(site)) {
-    views.push(view.status === null ? await withDisk(site, view) : view)
+  for (const view of await askNodes(inventory)) {
+    views.push(view.status === null ? await withDisk(inventory, view) : view)
   }
   return views
 }
 
 /** Adds what the disk holds, if it is local. */
-export async function withDisk(site: Site, view: NodeView): Promise<NodeView> {
+export async function withDisk(inventory: Inventory, view: NodeView): Promise<NodeView> {
   if (!isLocal(view.node)) return view
-  site.progress(`reading the disk of ${view.name}`)
+  inventory.progress(`reading the disk of ${view.name}`)
   const disk = await examineDisk(readRaftConfig(view.node.env).DATA_DIR)
   return { ...view, disk, facts: disk.kind === 'data' ? disk.facts : null }
 }
 
 export async function withAdmin<T>(
-  { name, grpc }: SiteNode,
+  { name, grpc }: InventoryNode,
   call: (admin: RpcClient<AdminServiceDefinition>) => Promise<T>,
 ): Promise<T> {
   const { log } = createLogger({ node: '0', level: 'silent', format: 'json' })
@@ -79,8 +79,8 @@ export async function withAdmin<T>(
 }
 
 /** The settings of a local node. All nodes have the same tokens and the same PEERS. null: no node is local. */
-export function sharedSettings(site: Site) {
-  const local = site.nodes.find(isLocal)
+export function sharedSettings(inventory: Inventory) {
+  const local = inventory.nodes.find(isLocal)
   return local === undefined ? null : readRaftConfig(local.env)
 }
 

@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers'
 import { describe, test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
 import { eventually } from '../../test/child.ts'
-import { half } from '../operator/half.ts'
+import { maintenance } from '../operator/maintenance.ts'
 import { backupOf } from '../operator/test/disks.ts'
 import { readIdentity } from '../shell/storage/identity.ts'
 import { Client } from './client.ts'
@@ -48,7 +48,7 @@ async function assertWhole(cluster: RaftCluster, ids: readonly string[]): Promis
 }
 
 function fromBackup(cluster: RaftCluster, input: Buffer): void {
-  const env = new Operator(cluster).site().nodes[0]?.env ?? {}
+  const env = new Operator(cluster).inventory().nodes[0]?.env ?? {}
   const recover = join(import.meta.dirname, '../server/recover.js')
   execFileSync(process.execPath, [recover, '--from-backup'], { env, input })
 }
@@ -76,7 +76,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     assert.equal(code, 1)
     assert.match(stderr, /two clusters: \S+ \(node 1\) and \S+ \(nodes 2, 3\)/)
     const operator = new Operator(cluster)
-    await assert.rejects(half.backup(operator.site()), /several clusters/)
+    await assert.rejects(maintenance.backup(operator.inventory()), /several clusters/)
     await operator.heal()
     assert(operator.seen.has('two-clusters'))
     await assertWhole(cluster, ['song-0', 'song-1'])
@@ -89,15 +89,17 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
       (await cluster.leader()).call('queue', 'VoteTrack', { id: 'before', up: true }, { sent })
     await vote()
     const operator = new Operator(cluster, { inContainers: true })
-    const file = gunzipSync(await buffer(await half.backup(operator.site())))
+    const file = gunzipSync(await buffer(await maintenance.backup(operator.inventory())))
     const { stateHash } = await (await cluster.leader()).status()
-    await assert.rejects(half.checkRestore(operator.site()), /stopped nodes/)
+    await assert.rejects(maintenance.checkRestore(operator.inventory()), /stopped nodes/)
     await loseDisks(...cluster.nodes)
-    const [finding] = await half.diagnose(new Operator(cluster).site(), { verify: false })
+    const [finding] = await maintenance.diagnose(new Operator(cluster).inventory(), {
+      verify: false,
+    })
     assert.equal(finding?.next[0]?.do, 'restore')
     for (const { child } of cluster.nodes) {
-      await half.checkRestore(operator.site(child.name))
-      await half.restore(operator.site(child.name), Readable.from([file]))
+      await maintenance.checkRestore(operator.inventory(child.name))
+      await maintenance.restore(operator.inventory(child.name), Readable.from([file]))
     }
     await Promise.all(cluster.nodes.map(start))
     await assertWhole(cluster, ['before'])

@@ -3,8 +3,13 @@ import { execFile } from 'node:child_process'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Finding, isLocal, type Site, type Step } from '../../common/operator/half.ts'
-import { half } from '../operator/half.ts'
+import {
+  type Finding,
+  type Inventory,
+  isLocal,
+  type Step,
+} from '../../common/operator/maintenance.ts'
+import { maintenance } from '../operator/maintenance.ts'
 import type { Node, RaftCluster } from './cluster.ts'
 
 const MAX_ROUNDS = 200
@@ -24,7 +29,7 @@ export class Operator {
     this.#inContainers = inContainers
   }
 
-  site(at = 'raft-node1'): Site {
+  inventory(at = 'raft-node1'): Inventory {
     const { nodes } = this.#cluster
     const PEERS = nodes.map(({ id, peerAddress }) => `${id}=${peerAddress}`).join()
     return {
@@ -43,7 +48,7 @@ export class Operator {
     let at = 'raft-node1'
     let fault: Finding | undefined
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
-      const findings = await half.diagnose(this.site(at), { verify })
+      const findings = await maintenance.diagnose(this.inventory(at), { verify })
       const faults = findings.filter(({ severity }) => severity === 'fault')
       for (const { code } of faults) this.seen.add(code)
       fault = faults[0]
@@ -57,10 +62,10 @@ export class Operator {
   }
 
   async plan(name: string, from: string | null = null) {
-    const site = this.site(name)
-    const node = site.nodes.filter(isLocal).find((each) => each.name === name)
+    const inventory = this.inventory(name)
+    const node = inventory.nodes.filter(isLocal).find((each) => each.name === name)
     assert(node !== undefined)
-    return half.planRepair(site, node, { from })
+    return maintenance.planRepair(inventory, node, { from })
   }
 
   async #take(step: Step): Promise<void> {

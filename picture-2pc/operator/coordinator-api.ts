@@ -3,7 +3,7 @@ import { get as getSecurely } from 'node:https'
 import { json } from 'node:stream/consumers'
 import { checkServerIdentity, type PeerCertificate } from 'node:tls'
 import { z } from 'zod'
-import { isLocal, type Site, type SiteNode } from '../../common/operator/half.ts'
+import { type Inventory, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
 import { ownCertificates } from '../../common/tls/own.ts'
 
 /** Longer than the coordinator waits for a participant. */
@@ -30,16 +30,16 @@ const about = z.object({
 
 export type CoordinatorReport = z.infer<typeof readiness> & z.infer<typeof about>
 
-export function coordinatorOf(site: Site): SiteNode {
-  const [coordinator] = site.nodes
+export function coordinatorOf(inventory: Inventory): InventoryNode {
+  const [coordinator] = inventory.nodes
   if (coordinator === undefined) throw new Error('The pictures have no coordinator.')
   return coordinator
 }
 
 /** Rejects if the coordinator does not answer. */
-export async function askCoordinator(site: Site): Promise<CoordinatorReport> {
-  const ready = readiness.parse(await json(await request(site, '/readyz', CALL_MS)))
-  const response = await request(site, '/participants', CALL_MS)
+export async function askCoordinator(inventory: Inventory): Promise<CoordinatorReport> {
+  const ready = readiness.parse(await json(await request(inventory, '/readyz', CALL_MS)))
+  const response = await request(inventory, '/participants', CALL_MS)
   if (response.statusCode !== 200) throw new Error(await refusalIn(response))
   return { ...ready, ...about.parse(await json(response)) }
 }
@@ -51,10 +51,16 @@ export async function refusalIn(response: IncomingMessage): Promise<string> {
 }
 
 /** A GET to the coordinator. It fails, also while its body is read, if nothing arrives for `idleMs` milliseconds. */
-export function request(site: Site, path: string, idleMs: number): Promise<IncomingMessage> {
-  const { name, http } = coordinatorOf(site)
+export function request(
+  inventory: Inventory,
+  path: string,
+  idleMs: number,
+): Promise<IncomingMessage> {
+  const { name, http } = coordinatorOf(inventory)
   const url = new URL(path, http ?? '')
-  const token = site.nodes.filter(isLocal).find(({ env }) => env['API_TOKEN'])?.env['API_TOKEN']
+  const token = inventory.nodes.filter(isLocal).find(({ env }) => env['API_TOKEN'])?.env[
+    'API_TOKEN'
+  ]
   const headers = token
     ? { authorization: `Basic ${Buffer.from(`:${token}`).toString('base64')}` }
     : {}

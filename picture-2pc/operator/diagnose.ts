@@ -1,6 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { LOW_FREE_RATIO } from '../../common/disk/free-space.ts'
-import { type Finding, isLocal, type Site, type Step } from '../../common/operator/half.ts'
+import {
+  type Finding,
+  type Inventory,
+  isLocal,
+  type Step,
+} from '../../common/operator/maintenance.ts'
 import { statusOf } from './peers.ts'
 import { coordinatorDefect } from './repair-coordinator.ts'
 import {
@@ -27,24 +32,24 @@ type AnyNode = Seen<unknown, unknown>
 
 /** What is wrong with the pictures' cluster, in the order in which it can be put right. */
 export async function diagnose(
-  site: Site,
+  inventory: Inventory,
   { verify }: { readonly verify: boolean },
 ): Promise<readonly Finding[]> {
-  let seen = await survey(site)
+  let seen = await survey(inventory)
   for (let look = 0; look < HANDSHAKE_LOOKS && isInHandshake(seen); look += 1) {
     await sleep(1000)
-    seen = await survey(site)
+    seen = await survey(inventory)
   }
   const findings = [
-    ...(await nodeFindings(site, seen)),
-    ...transactions(seen, await lastingDoubts(site, seen)),
+    ...(await nodeFindings(inventory, seen)),
+    ...transactions(seen, await lastingDoubts(inventory, seen)),
     ...upkeep(seen),
   ]
   if (!verify) return findings
   const names = seen.participants.filter(({ report }) => report !== null).map(({ name }) => name)
   return [
     ...findings,
-    ...(await withParticipants(site, (peers) => verifyCopies(site, peers, names))),
+    ...(await withParticipants(inventory, (peers) => verifyCopies(inventory, peers, names))),
   ]
 }
 
@@ -61,7 +66,7 @@ function fault(code: string, nodes: readonly string[], text: string, ...next: St
   return { severity: 'fault', code, nodes, text, next }
 }
 
-async function nodeFindings(site: Site, seen: Survey): Promise<readonly Finding[]> {
+async function nodeFindings(inventory: Inventory, seen: Survey): Promise<readonly Finding[]> {
   const { coordinator, participants } = seen
   const all: readonly AnyNode[] = [coordinator, ...participants]
   const names = all.map(({ name }) => name)
@@ -84,7 +89,7 @@ async function nodeFindings(site: Site, seen: Survey): Promise<readonly Finding[
       ),
     ]
   }
-  const defect = await coordinatorDefect(site, seen)
+  const defect = await coordinatorDefect(inventory, seen)
   const isNew = isAboutToBeginEmpty(seen)
   const isLost =
     allPicturesAreLost(seen) &&
@@ -206,14 +211,17 @@ function startOf({ node, name, runs, silence }: AnyNode): Finding {
 }
 
 /** The transactions that stay in doubt. Their times are not used, because the clocks of the nodes may differ. */
-function lastingDoubts(site: Site, { participants }: Survey): Promise<ReadonlySet<string>> {
+function lastingDoubts(
+  inventory: Inventory,
+  { participants }: Survey,
+): Promise<ReadonlySet<string>> {
   let lasting = new Set(
     participants.flatMap(
       ({ report }) => report?.inDoubt.map(({ transactionId }) => transactionId) ?? [],
     ),
   )
   const until = performance.now() + IN_DOUBT_MS
-  return withParticipants(site, async (peers) => {
+  return withParticipants(inventory, async (peers) => {
     while (lasting.size > 0 && performance.now() < until) {
       await sleep(200)
       const { answers } = await peers.askAll(statusOf)

@@ -5,7 +5,7 @@ import { extract } from 'tar-stream'
 import { z } from 'zod'
 import { messageOf } from '../../common/errors.ts'
 import { escapeControls } from '../../common/escape-controls.ts'
-import { Refusal } from '../../common/operator/half.ts'
+import { Refusal } from '../../common/operator/maintenance.ts'
 import type { CoordinatorRecord } from '../protocol/coordinator-io.ts'
 import {
   type AboutPicture,

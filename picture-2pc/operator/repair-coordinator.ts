@@ -1,4 +1,9 @@
-import { type LocalNode, Refusal, type RepairPlan, type Site } from '../../common/operator/half.ts'
+import {
+  type Inventory,
+  type LocalNode,
+  Refusal,
+  type RepairPlan,
+} from '../../common/operator/maintenance.ts'
 import { replaceDecisionLog } from './new-coordinator.ts'
 import { diskPlan, KEEP_ASIDE, keptIn, NO_REPAIR, resumption } from './repair-disk.ts'
 import { provenDecision, settle } from './settle.ts'
@@ -12,7 +17,10 @@ import {
 import { count, some } from './words.ts'
 
 /** Why the coordinator needs a new log, as the end of a sentence that begins with "its disk". Null: it does not. */
-export async function coordinatorDefect(site: Site, seen: Survey): Promise<string | null> {
+export async function coordinatorDefect(
+  inventory: Inventory,
+  seen: Survey,
+): Promise<string | null> {
   const { disk, isFenced, summary } = seen.coordinator
   if (disk !== null && disk.condition !== 'sound') return disk.why
   if (isFenced)
@@ -20,7 +28,7 @@ export async function coordinatorDefect(site: Site, seen: Survey): Promise<strin
   if (allPicturesAreLost(seen) && (summary?.lastCommits.size ?? 0) > 0) {
     return 'is of a cluster whose pictures are all lost'
   }
-  const { length } = await undeliverableIn(site, seen)
+  const { length } = await undeliverableIn(inventory, seen)
   return length === 0
     ? null
     : `has ${count(length, 'commit')} that no participant can apply, because the votes are lost`
@@ -31,7 +39,7 @@ export async function coordinatorDefect(site: Site, seen: Survey): Promise<strin
  * are still in doubt about. Until then they refuse that, because the old log might come back.
  */
 export async function planCoordinatorRepair(
-  site: Site,
+  inventory: Inventory,
   seen: Survey,
   node: LocalNode,
   from: string | null,
@@ -41,8 +49,8 @@ export async function planCoordinatorRepair(
     throw new Refusal(`No other node has the decisions of ${node.name}, so none can be copied.`)
   const resumed = resumption(node, coordinator)
   if (resumed !== null) return resumed
-  const defect = await coordinatorDefect(site, seen)
-  if (defect === null) return planSettling(site, seen)
+  const defect = await coordinatorDefect(inventory, seen)
+  if (defect === null) return planSettling(inventory, seen)
   const inDoubt = new Set(
     participants.flatMap(({ state }) => state?.prepared.map(({ filename }) => filename) ?? []),
   )
@@ -74,7 +82,7 @@ export async function planCoordinatorRepair(
   return { ...plan, execute }
 }
 
-async function planSettling(site: Site, seen: Survey): Promise<RepairPlan> {
+async function planSettling(inventory: Inventory, seen: Survey): Promise<RepairPlan> {
   const { coordinator, participants } = seen
   const orphans = orphansIn(seen)
   if (orphans.size === 0 || coordinator.summary === null) return NO_REPAIR
@@ -94,7 +102,7 @@ async function planSettling(site: Site, seen: Survey): Promise<RepairPlan> {
     )
   }
   const unproven: string[] = []
-  await withParticipants(site, async (peers) => {
+  await withParticipants(inventory, async (peers) => {
     for (const [id, filename] of orphans) {
       if ((await provenDecision(peers, id)) === null) unproven.push(filename)
     }
@@ -107,7 +115,7 @@ async function planSettling(site: Site, seen: Survey): Promise<RepairPlan> {
       understood: true,
       coordinatorRuns: coordinator.runs,
     } as const
-    const isDone = await withParticipants(site, (peers) =>
+    const isDone = await withParticipants(inventory, (peers) =>
       settle(peers, options, (text) => {
         said = text
       }),

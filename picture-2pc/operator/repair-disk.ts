@@ -1,5 +1,5 @@
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
-import { type LocalNode, Refusal, type RepairPlan } from '../../common/operator/half.ts'
+import { type LocalNode, Refusal, type RepairPlan } from '../../common/operator/maintenance.ts'
 import { finishReplacement } from '../shell/storage/replacement.ts'
 import { directoryOf } from './local-disk.ts'
 import type { Seen } from './survey.ts'

@@ -2,12 +2,12 @@ import { copyFile, rename } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { syncDirectory } from '../../common/disk/durable-file.ts'
 import {
+  type Inventory,
   type LocalNode,
   Refusal,
   type RepairPlan,
-  type Site,
   type Step,
-} from '../../common/operator/half.ts'
+} from '../../common/operator/maintenance.ts'
 import { replaceContent } from '../participant/new-state.ts'
 import { BlobStore } from '../participant/pictures/blob-store.ts'
 import type { Picture } from '../protocol/participant-records.ts'
@@ -31,7 +31,7 @@ import { count, defectOf, some } from './words.ts'
 
 /** The repair of one participant. */
 interface Repair extends Survey {
-  readonly site: Site
+  readonly inventory: Inventory
   readonly node: LocalNode
   readonly own: SeenParticipant
   readonly others: readonly SeenParticipant[]
@@ -40,7 +40,7 @@ interface Repair extends Survey {
 type Known = SeenParticipant & { readonly holding: Holding }
 
 export async function planParticipantRepair(
-  site: Site,
+  inventory: Inventory,
   seen: Survey,
   node: LocalNode,
   from: string | null,
@@ -48,7 +48,7 @@ export async function planParticipantRepair(
   const own = seen.participants.find(({ name }) => name === node.name)
   if (own === undefined) throw new Refusal(`${node.name} is no participant.`)
   const others = seen.participants.filter((each) => each !== own)
-  const repair = { ...seen, site, node, own, others }
+  const repair = { ...seen, inventory, node, own, others }
   const resumed = resumption(node, own)
   if (resumed !== null) return resumed
   if (own.runs && own.report === null) {
@@ -150,7 +150,7 @@ function* lossesOf(
 }
 
 function planCopy(repair: Repair, source: Known | null): RepairPlan {
-  const { site, node, own } = repair
+  const { inventory, node, own } = repair
   const defect = defectOf(own)
   const isOwn = source === null || source === own
   const actions = [
@@ -165,7 +165,7 @@ function planCopy(repair: Repair, source: Known | null): RepairPlan {
   ]
   const losses = [...lossesOf(repair, source)]
   return diskPlan(node, own.runs, { actions, losses }, (directory) =>
-    withParticipants(site, async (peers) => {
+    withParticipants(inventory, async (peers) => {
       const old = own.disk?.content ?? new ParticipantState(null)
       const onDisk = bytesOnDisk(directory, old)
       const spares = [onDisk, ...peers.sources(answering(repair)).map(bytesFrom)]
@@ -175,7 +175,7 @@ function planCopy(repair: Repair, source: Known | null): RepairPlan {
       let damaged: readonly string[] = []
       const { state, kept } = await replaceContent(directory, node.name, async (blobs) => {
         const copied = await copyState(wanted, [first, ...spares], blobs, (text) =>
-          site.progress(text),
+          inventory.progress(text),
         )
         damaged = copied.damaged
         const local = beganEmpty(own) ? await picturesOnlyIn(old, wanted, onDisk, blobs) : []
@@ -223,15 +223,16 @@ function stillDamaged(names: readonly string[]): readonly string[] {
 
 /** The log is sound and complete, so only files with a bad checksum are replaced. Nothing else changes. */
 async function planMending(repair: Repair): Promise<RepairPlan> {
-  const { site, node, own } = repair
-  const { pictures, damaged } = await withParticipants(site, async (peers) => {
+  const { inventory, node, own } = repair
+  const { pictures, damaged } = await withParticipants(inventory, async (peers) => {
     const client = peers.named(node.name)
     const state = own.disk?.content ?? new ParticipantState(await snapshotOf(client))
     const { pictures } = state
     const source = own.runs
       ? bytesFrom({ name: node.name, client })
       : bytesOnDisk(directoryOf(node), state)
-    const progress = (done: number) => site.progress(`checked ${done} of ${pictures.size} pictures`)
+    const progress = (done: number) =>
+      inventory.progress(`checked ${done} of ${pictures.size} pictures`)
     return { pictures, damaged: await damagedAmong([...pictures.keys()], source, progress) }
   })
   if (damaged.length === 0) return NO_REPAIR
@@ -240,7 +241,7 @@ async function planMending(repair: Repair): Promise<RepairPlan> {
     'The damaged files are kept in a folder before-refill-N.',
   ]
   return diskPlan(node, own.runs, { actions, losses: [] }, (directory) =>
-    withParticipants(site, async (peers) => {
+    withParticipants(inventory, async (peers) => {
       const sources = peers.sources(answering(repair)).map(bytesFrom)
       const blobs = await BlobStore.open(directory)
       const kept = await makeKeptFolder(directory)

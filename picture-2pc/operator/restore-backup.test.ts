@@ -10,7 +10,7 @@ import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
 import { freePorts } from '../../test/ports.ts'
 import { readParticipantConfig } from '../participant/config.ts'
 import { backupEntry } from '../shell/backup-entry.ts'
-import { half } from './half.ts'
+import { maintenance } from './maintenance.ts'
 import { restoreBackup } from './restore-backup.ts'
 
 /** An unpacked backup. Its pictures end with zeros, as a tar file does. */
@@ -26,7 +26,7 @@ function backupOf(...names: readonly string[]): Promise<Buffer> {
   return buffer(tar)
 }
 
-const verify = (file: Buffer) => half.verify(Readable.from([file]))
+const verify = (file: Buffer) => maintenance.verify(Readable.from([file]))
 
 test('an unpacked backup that is cut off anywhere, or has a changed byte, is refused', async () => {
   const whole = await backupOf('a', 'b')

@@ -2,7 +2,12 @@ import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 import { type DataDirectory, openDataDirectory } from '../../common/disk/data-directory.ts'
 import { unpackedBackup } from '../../common/operator/backup-file.ts'
-import { isLocal, type LocalNode, Refusal, type Site } from '../../common/operator/half.ts'
+import {
+  type Inventory,
+  isLocal,
+  type LocalNode,
+  Refusal,
+} from '../../common/operator/maintenance.ts'
 import type { ParticipantEnvironment } from '../participant/config.ts'
 import { writeNewState } from '../participant/new-state.ts'
 import { BlobStore } from '../participant/pictures/blob-store.ts'
@@ -30,8 +35,8 @@ const CONNECT_MS = 1000
 const ONLY_NEW = 'a backup can only be restored into a new cluster'
 
 /** Rejects with `Refusal` if a node runs, or a local disk holds data. One that was only started empty holds none. */
-export async function checkRestore(site: Site): Promise<void> {
-  const { coordinator, participants } = await survey(site)
+export async function checkRestore(inventory: Inventory): Promise<void> {
+  const { coordinator, participants } = await survey(inventory)
   const running = [coordinator, ...participants].filter(({ runs }) => runs).map(({ name }) => name)
   if (running.length > 0) {
     throw new Refusal(`${running.join(', ')} must not run: ${ONLY_NEW}.`, [
@@ -57,10 +62,10 @@ function holdsData({ disk }: Seen<unknown, unknown>, isUsed: boolean): boolean {
   return disk.condition !== 'sound' || isUsed
 }
 
-/** Fills the local disks of a site from an unpacked backup, and says what it held. */
-export async function restoreSite(site: Site, backup: Readable): Promise<string> {
-  const local = site.nodes.filter(isLocal)
-  const coordinator = local.find((node) => node === coordinatorOf(site))
+/** Fills the local disks of the inventory from an unpacked backup, and says what it held. */
+export async function restoreDisks(inventory: Inventory, backup: Readable): Promise<string> {
+  const local = inventory.nodes.filter(isLocal)
+  const coordinator = local.find((node) => node === coordinatorOf(inventory))
   const target = (node: LocalNode) => ({ node: node.name, directory: directoryOf(node) })
   const locks: DataDirectory[] = []
   try {
@@ -68,7 +73,7 @@ export async function restoreSite(site: Site, backup: Readable): Promise<string>
       locks.push(await openDataDirectory(directoryOf(node), `the restoring of Node ${node.name}`))
     }
     const participants = local.filter((node) => node !== coordinator).map(target)
-    const content = await fillParticipants(participants, backup, (text) => site.progress(text))
+    const content = await fillParticipants(participants, backup, (text) => inventory.progress(text))
     if (coordinator !== undefined) {
       await replaceDecisionLog(directoryOf(coordinator), coordinator.name, content.requests)
     }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf } from '../../common/errors.ts'
-import { isLocal, type Site, type SiteNode } from '../../common/operator/half.ts'
+import { type Inventory, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
 import type { StatusResponse__Output } from '../../protos/types/StatusResponse.ts'
 import type { Participants } from '../coordinator/participants.ts'
 import type { ParticipantSnapshot, ParticipantState } from '../protocol/participant-state.ts'
@@ -22,7 +22,7 @@ const STARTING_MS = 5000
 
 /** What could be learned about a node. */
 export interface Seen<Report, Content> {
-  readonly node: SiteNode
+  readonly node: InventoryNode
   readonly name: string
   /** Null: it does not answer. */
   readonly report: Report | null
@@ -55,13 +55,13 @@ export interface Survey {
   readonly participants: readonly SeenParticipant[]
 }
 
-/** Runs `use` with connections to all participants of the site. */
+/** Runs `use` with connections to all participants of the inventory. */
 export async function withParticipants<T>(
-  site: Site,
+  inventory: Inventory,
   use: (peers: Participants) => Promise<T>,
 ): Promise<T> {
-  const addresses = site.nodes.slice(1).map(({ name, grpc }) => ({ name, address: grpc }))
-  const peers = connect(coordinatorOf(site).name, addresses)
+  const addresses = inventory.nodes.slice(1).map(({ name, grpc }) => ({ name, address: grpc }))
+  const peers = connect(coordinatorOf(inventory).name, addresses)
   try {
     return await use(peers)
   } finally {
@@ -73,14 +73,14 @@ export async function withParticipants<T>(
  * Asks all nodes, and reads the local disks of those that are stopped. The order matters while clients work: what a
  * node is compared with is read before that node.
  */
-export function survey(site: Site): Promise<Survey> {
-  return withParticipants(site, async (peers) => {
+export function survey(inventory: Inventory): Promise<Survey> {
+  return withParticipants(inventory, async (peers) => {
     const { names } = peers
-    const ask = () => askCoordinator(site).catch(messageOf)
-    const coordinator = await look(coordinatorOf(site), ask, readCoordinatorDisk)
+    const ask = () => askCoordinator(inventory).catch(messageOf)
+    const coordinator = await look(coordinatorOf(inventory), ask, readCoordinatorDisk)
     const summary = summaryOf(coordinator, names)
     const first = await Promise.all(
-      site.nodes.slice(1).map((node) =>
+      inventory.nodes.slice(1).map((node) =>
         look(
           node,
           () => statusOf(peers.named(node.name)),
@@ -123,7 +123,7 @@ export function survey(site: Site): Promise<Survey> {
 }
 
 async function look<Report extends object, Content>(
-  node: SiteNode,
+  node: InventoryNode,
   ask: () => Promise<Report | string>,
   read: (node: Parameters<typeof directoryOf>[0]) => Promise<LocalDisk<Content>>,
 ): Promise<Seen<Report, Content>> {
@@ -211,7 +211,7 @@ export function orphansIn({
 
 /** The commits that the coordinator would resend for ever, because the vote on them is lost with a disk. */
 export async function undeliverableIn(
-  site: Site,
+  inventory: Inventory,
   { coordinator, participants }: Survey,
 ): Promise<readonly string[]> {
   const isUnknownTo = (id: string) => (each: SeenParticipant) =>
@@ -222,6 +222,6 @@ export async function undeliverableIn(
     coordinator.summary?.undelivered.filter((id) => participants.some(isUnknownTo(id))) ?? []
   if (unknown.length === 0 || coordinator.report === null) return unknown
   // A commit that has finished meanwhile may be forgotten already.
-  const still = (await askCoordinator(site).catch(() => null))?.coordinator?.undelivered ?? []
+  const still = (await askCoordinator(inventory).catch(() => null))?.coordinator?.undelivered ?? []
   return unknown.filter((id) => still.includes(id))
 }

@@ -1,4 +1,4 @@
-import type { Finding, Site } from '../../common/operator/half.ts'
+import type { Finding, Inventory } from '../../common/operator/maintenance.ts'
 import type { Participants } from '../coordinator/participants.ts'
 import type { Picture } from '../protocol/participant-records.ts'
 import { toCodedError } from '../shell/reason.ts'
@@ -43,7 +43,7 @@ interface Checked {
 
 /** Checks every copy on these running participants against its checksum, and compares their lists. */
 export async function verifyCopies(
-  site: Site,
+  inventory: Inventory,
   peers: Participants,
   names: readonly string[],
 ): Promise<readonly Finding[]> {
@@ -54,7 +54,7 @@ export async function verifyCopies(
       try {
         const pictures = new Map((await snapshotOf(client)).pictures)
         const damaged = await damagedAmong([...pictures.keys()], bytesFrom(source), (done) =>
-          site.progress(`checked ${done} of ${pictures.size} pictures on ${name}`),
+          inventory.progress(`checked ${done} of ${pictures.size} pictures on ${name}`),
         )
         return [{ name, pictures, damaged: new Set(damaged) }]
       } catch (error) {

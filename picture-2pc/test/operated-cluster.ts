@@ -3,7 +3,12 @@ import { cp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { OlderCopy } from '../../common/disk/storage-errors.ts'
-import { isLocal, type RepairPlan, type Site, type Step } from '../../common/operator/half.ts'
+import {
+  type Inventory,
+  isLocal,
+  type RepairPlan,
+  type Step,
+} from '../../common/operator/maintenance.ts'
 import type { RunningNode } from '../../common/process/lifecycle.ts'
 import { createLogger } from '../../common/process/logger.ts'
 import { eventually } from '../../test/child.ts'
@@ -11,7 +16,7 @@ import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
 import { freePorts } from '../../test/ports.ts'
 import { readCoordinatorConfig } from '../coordinator/config.ts'
 import { openCoordinator } from '../coordinator/node.ts'
-import { half } from '../operator/half.ts'
+import { maintenance } from '../operator/maintenance.ts'
 import { readParticipantConfig } from '../participant/config.ts'
 import { openParticipant } from '../participant/node.ts'
 
@@ -72,7 +77,7 @@ export class OperatedCluster {
   }
 
   /** With `only`: as in the container of that node, where no other disk can be seen. */
-  site(only?: string): Site {
+  inventory(only?: string): Inventory {
     const nodes = NODES.map((name) => ({
       name,
       grpc: this.#addressOf(name),
@@ -154,15 +159,19 @@ export class OperatedCluster {
     return Object.fromEntries(Object.entries(list).map(([name, { nodes }]) => [name, nodes.length]))
   }
 
-  plan(name: string, from: string | null = null, site = this.site()): Promise<RepairPlan> {
-    const node = site.nodes.filter(isLocal).find((each) => each.name === name)
+  plan(
+    name: string,
+    from: string | null = null,
+    inventory = this.inventory(),
+  ): Promise<RepairPlan> {
+    const node = inventory.nodes.filter(isLocal).find((each) => each.name === name)
     assert(node !== undefined)
-    return half.planRepair(site, node, { from })
+    return maintenance.planRepair(inventory, node, { from })
   }
 
-  async repair(name: string, site = this.site()): Promise<void> {
-    await this.stop(...(await this.plan(name, null, site)).stop)
-    const plan = await this.plan(name, null, site)
+  async repair(name: string, inventory = this.inventory()): Promise<void> {
+    await this.stop(...(await this.plan(name, null, inventory)).stop)
+    const plan = await this.plan(name, null, inventory)
     this.losses.push(...plan.losses)
     await plan.execute()
     await this.start(name)
@@ -172,7 +181,7 @@ export class OperatedCluster {
   async heal(): Promise<readonly string[]> {
     const repaired: string[] = []
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
-      const findings = await half.diagnose(this.site(), { verify: true })
+      const findings = await maintenance.diagnose(this.inventory(), { verify: true })
       const fault = findings.find(({ severity }) => severity === 'fault')
       if (fault === undefined) return repaired
       if (fault.next.some((step) => step.do === 'repair')) {

@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers'
 import { describe, test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
 import { eventually } from '../../test/child.ts'
-import { half } from '../operator/half.ts'
+import { maintenance } from '../operator/maintenance.ts'
 import { snapshotOf } from '../operator/peers.ts'
 import { refill } from '../operator/refill.ts'
 import { withParticipants } from '../operator/survey.ts'
@@ -18,7 +18,7 @@ const [COORDINATOR, ONE, TWO, THREE] = NODES
 
 async function backupOf(cluster: OperatedCluster): Promise<Buffer> {
   await cluster.ready()
-  return gunzipSync(await buffer(await half.backup(cluster.site())))
+  return gunzipSync(await buffer(await maintenance.backup(cluster.inventory())))
 }
 
 // They wait more than they work.
@@ -27,7 +27,7 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.upload('b')
-    assert.deepEqual(await half.diagnose(cluster.site(), { verify: true }), [])
+    assert.deepEqual(await maintenance.diagnose(cluster.inventory(), { verify: true }), [])
     await cluster.lose(COORDINATOR, ONE)
     await cluster.start(COORDINATOR, ONE)
     await cluster.upload('c')
@@ -60,7 +60,7 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
     await cluster.lose(COORDINATOR)
     await putBack()
     await cluster.start(COORDINATOR, ONE)
-    assert.equal(await half.verify(Readable.from([await backupOf(cluster)])), '1 picture')
+    assert.equal(await maintenance.verify(Readable.from([await backupOf(cluster)])), '1 picture')
     assert.deepEqual(await cluster.heal(), [`node-incomplete ${ONE}`])
     assert.deepEqual(cluster.losses, [])
     assert.deepEqual(await cluster.holders(), { kept: 3 })
@@ -79,9 +79,9 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
       await cluster.start(...NODES)
       await eventually('all participants are refused', async () => cluster.refused.size === 3)
       for (const name of where === 'in containers' ? [ONE, TWO, THREE] : []) {
-        const [first] = await half.diagnose(cluster.site(name), { verify: false })
+        const [first] = await maintenance.diagnose(cluster.inventory(name), { verify: false })
         assert.deepEqual(first?.next.at(-1), { do: 'repair', node: name })
-        await cluster.repair(name, cluster.site(name))
+        await cluster.repair(name, cluster.inventory(name))
       }
       await cluster.heal()
       assert.match(cluster.losses.join(), /are lost, although they were acknowledged/)
@@ -126,7 +126,7 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
     await using cluster = await OperatedCluster.start()
     await cluster.upload('locked')
     await cluster.stop(COORDINATOR)
-    await withParticipants(cluster.site(), (peers) =>
+    await withParticipants(cluster.inventory(), (peers) =>
       peers.askAll(async (client) => {
         const { coordinators, lineage } = await snapshotOf(client)
         const { log = '', run = '' } = new Map(coordinators).get(COORDINATOR) ?? {}
@@ -155,18 +155,21 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
     await cluster.upload('a')
     assert.equal((await cluster.request('/like/a', once)).status, 200)
     const backup = await backupOf(cluster)
-    await assert.rejects(half.checkRestore(cluster.site()), /must not run/)
+    await assert.rejects(maintenance.checkRestore(cluster.inventory()), /must not run/)
     await cluster.stop(...NODES)
-    await assert.rejects(half.checkRestore(cluster.site()), /There are data on the disk/)
+    await assert.rejects(
+      maintenance.checkRestore(cluster.inventory()),
+      /There are data on the disk/,
+    )
 
-    const apart = [COORDINATOR, TWO, THREE].map((name) => cluster.site(name))
-    for (const sites of [[cluster.site()], apart]) {
+    const apart = [COORDINATOR, TWO, THREE].map((name) => cluster.inventory(name))
+    for (const sites of [[cluster.inventory()], apart]) {
       await cluster.lose(...NODES)
-      const [finding] = await half.diagnose(cluster.site(), { verify: false })
+      const [finding] = await maintenance.diagnose(cluster.inventory(), { verify: false })
       assert.deepEqual(finding?.next[0], { do: 'restore' })
-      for (const site of sites) {
-        await half.checkRestore(site)
-        const held = await half.restore(site, Readable.from([backup]))
+      for (const inventory of sites) {
+        await maintenance.checkRestore(inventory)
+        const held = await maintenance.restore(inventory, Readable.from([backup]))
         assert.equal(held, '1 picture and 1 remembered request')
       }
       await cluster.start(...NODES)

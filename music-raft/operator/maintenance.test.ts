@@ -5,16 +5,21 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { afterEach, beforeEach, test } from 'node:test'
 import { gzipSync } from 'node:zlib'
-import { isLocal, RESTORE_MARKER, Refusal, type Site } from '../../common/operator/half.ts'
+import {
+  type Inventory,
+  isLocal,
+  RESTORE_MARKER,
+  Refusal,
+} from '../../common/operator/maintenance.ts'
 import { freePorts } from '../../test/ports.ts'
 import { restoreBackup } from './command.ts'
-import { half } from './half.ts'
+import { maintenance } from './maintenance.ts'
 import { readAnyNode } from './replica-facts.ts'
 import { backupOf, configOf } from './test/disks.ts'
 
 let folder: string
 /** Three stopped nodes. */
-let site: Site
+let inventory: Inventory
 const directoryOf = (id: number) => join(folder, `node${id}`)
 
 beforeEach(async () => {
@@ -27,19 +32,21 @@ beforeEach(async () => {
     env: { NODE_ID: `${id}`, PEERS: '1=a:1,2=b:1,3=c:1', DATA_DIR: directoryOf(id) },
     exitCode: null,
   }))
-  site = { nodes, progress: () => undefined }
+  inventory = { nodes, progress: () => undefined }
 })
 afterEach(() => rm(folder, { recursive: true }))
 
 const fromBackup = (file: Buffer) =>
   restoreBackup(configOf(directoryOf(1)), Readable.from([file]), { out: () => undefined })
-const restore = (tracks: number) => half.restore(site, Readable.from([backupOf(tracks)]))
-const faults = async () => (await half.diagnose(site, { verify: true })).map(({ code }) => code)
+const restore = (tracks: number) =>
+  maintenance.restore(inventory, Readable.from([backupOf(tracks)]))
+const faults = async () =>
+  (await maintenance.diagnose(inventory, { verify: true })).map(({ code }) => code)
 
 function plan(id: number, from: string | null = null) {
-  const node = site.nodes.filter(isLocal)[id - 1]
+  const node = inventory.nodes.filter(isLocal)[id - 1]
   assert(node !== undefined)
-  return half.planRepair(site, node, { from })
+  return maintenance.planRepair(inventory, node, { from })
 }
 
 test('--from-backup takes a backup that was unpacked', async () => {
@@ -62,7 +69,7 @@ test('an interrupted --from-backup is marked as such, and can be repeated', asyn
 })
 
 test('a backup is verified to its end', async () => {
-  const verify = (...parts: Buffer[]) => half.verify(Readable.from(parts))
+  const verify = (...parts: Buffer[]) => maintenance.verify(Readable.from(parts))
   const file = backupOf(501)
   assert.match(await verify(file), /^501 queued tracks, 0 played tracks and 0 remembered/)
   assert.match(await verify(backupOf(0)), /^0 queued tracks/)
@@ -72,7 +79,7 @@ test('a backup is verified to its end', async () => {
 })
 
 test('a restore gives all nodes one cluster, and refuses disks with data', async () => {
-  await half.checkRestore(site)
+  await maintenance.checkRestore(inventory)
   assert.deepEqual(await faults(), ['no-data'])
   assert.deepEqual(await readdir(folder), [], 'looking makes no folder')
   await restore(10)
@@ -81,7 +88,7 @@ test('a restore gives all nodes one cluster, and refuses disks with data', async
   for (const disk of disks) {
     assert.deepEqual([disk?.machine.size, disk?.configuration.voters.length], [10, 3])
   }
-  await assert.rejects(half.checkRestore(site), /raft-node1 holds data/)
+  await assert.rejects(maintenance.checkRestore(inventory), /raft-node1 holds data/)
 })
 
 test('if all disks are empty, a repair does not call the node sound', async () => {

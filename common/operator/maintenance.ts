@@ -4,26 +4,26 @@ import type { Readable } from 'node:stream'
  * What the commands `backup`, `restore`, `repair` and `doctor` need from each half. A half knows its protocol and its
  * disks. It prints nothing, asks nothing and names no command: it returns sentences, and the next steps as data.
  */
-export interface Half {
+export interface Maintenance {
   /** Asks all nodes and looks at the local disks of those that are down. Changes nothing, and creates no folder. */
-  diagnose(site: Site, options: { readonly verify: boolean }): Promise<readonly Finding[]>
+  diagnose(inventory: Inventory, options: { readonly verify: boolean }): Promise<readonly Finding[]>
   /**
    * The gzipped backup of the running cluster, as `GET /backup` sends it. Rejects, or the stream fails, if the backup
    * would be partial.
    */
-  backup(site: Site): Promise<Readable>
+  backup(inventory: Inventory): Promise<Readable>
   /** Reads an unpacked backup to its end, checks it, and says what it holds: "51 pictures". Rejects if it is damaged. */
   verify(backup: Readable): Promise<string>
   /** Rejects with `Refusal` if a node runs or a local disk holds data. Changes nothing. */
-  checkRestore(site: Site): Promise<void>
+  checkRestore(inventory: Inventory): Promise<void>
   /**
    * Fills the local disks from an unpacked backup, which can be read only once, and says what it held. When this has
    * been done on every machine, the ordinary start gives the whole cluster. The caller has put `RESTORE_MARKER` into
    * each local data directory, and removes it afterwards. If it is still there, the caller empties the directory first.
    */
-  restore(site: Site, backup: Readable): Promise<string>
+  restore(inventory: Inventory, backup: Readable): Promise<string>
   /** Changes nothing, and also works while `node` runs. Rejects with `Refusal` if no repair is possible now. */
-  planRepair(site: Site, node: LocalNode, options: RepairOptions): Promise<RepairPlan>
+  planRepair(inventory: Inventory, node: LocalNode, options: RepairOptions): Promise<RepairPlan>
 }
 
 /** While a data directory holds a file of this name, no node starts on it. It does not count as data. */
@@ -33,14 +33,14 @@ export const RESTORE_MARKER = 'RESTORING'
  * The nodes of one half, as seen from here. Without containers all are local. In a container only its own node is.
  * This process uses the certificate of the node that is repaired, or else of the first local node.
  */
-export interface Site {
+export interface Inventory {
   /** The coordinator comes first. Music nodes are in the order of their ids, and are called `raft-node<id>`. */
-  readonly nodes: readonly SiteNode[]
+  readonly nodes: readonly InventoryNode[]
   /** Says what a long operation is doing now: "copied 1200 of 10000 pictures". It may be called for every item. */
   progress(text: string): void
 }
 
-export interface SiteNode {
+export interface InventoryNode {
   readonly name: string
   /** HOST:PORT of its gRPC service: a participant's, the coordinator's, or a music node's for clients. */
   readonly grpc: string
@@ -53,20 +53,30 @@ export interface SiteNode {
    * foreign one. Null: unknown.
    */
   readonly exitCode: number | null
+  /** Whether `votelab start` has a process for it, which may hang. Absent: unknown. */
+  readonly hasProcess?: boolean
 }
 
-export interface LocalNode extends SiteNode {
+export interface LocalNode extends InventoryNode {
   readonly env: NodeJS.ProcessEnv
 }
 
-export function isLocal(node: SiteNode): node is LocalNode {
+export function isLocal(node: InventoryNode): node is LocalNode {
   return node.env !== null
 }
 
 /** Something that an operator does next. */
 export type Step =
   | { readonly do: 'start' | 'stop'; readonly nodes: readonly string[] }
-  | { readonly do: 'repair'; readonly node: string; readonly from?: string }
+  /** End processes that hang, by force if need be, and start them again. */
+  | { readonly do: 'restart'; readonly nodes: readonly string[] }
+  | {
+      readonly do: 'repair'
+      readonly node: string
+      readonly from?: string
+      /** Its memory holds what its disk does not. So nobody may stop it before `repair` has saved its state. */
+      readonly keepRunning?: true
+    }
   /** Run `doctor` where the disk of this node is. */
   | { readonly do: 'inspect'; readonly node: string }
   /** Restore the newest backup. */
@@ -80,6 +90,13 @@ export type Step =
   /** What no command can do, as a sentence: "Free space on the disk of grpc-node2." */
   | { readonly do: 'manual'; readonly text: string }
 
+/** Steps to take in place of the usual ones. */
+export interface Alternative {
+  /** When to choose it, as the beginning of a sentence: "Only if raft-node2 and raft-node3 are gone for good". */
+  readonly when: string
+  readonly steps: readonly Step[]
+}
+
 /** A half lists its findings so that the steps of the first fault can be taken first. */
 export interface Finding {
   /** A note leaves the cluster healthy. */
@@ -90,8 +107,12 @@ export interface Finding {
   readonly nodes: readonly string[]
   /** One sentence. */
   readonly text: string
-  /** In order. A fault has at least one. `repair` needs no `stop` before it and no `start` after it. */
+  /**
+   * All of them, in order; a step is taken only if the one before it has succeeded. A fault has at least one. `repair`
+   * needs no `stop` before it and no `start` after it.
+   */
   readonly next: readonly Step[]
+  readonly alternatives?: readonly Alternative[]
 }
 
 export interface RepairOptions {
@@ -106,6 +127,11 @@ export interface RepairPlan {
   readonly losses: readonly string[]
   /** The nodes that run and must not. The caller has them stopped, and then asks for a new plan. */
   readonly stop: readonly string[]
+  /**
+   * Writes to a disk what only the memory of a node in `stop` holds, and says where it is. The caller stops no node
+   * before this has succeeded.
+   */
+  saveState?(): Promise<readonly string[]>
   /** Keeps the old content aside. If it is killed, a new plan finishes the repair. */
   execute(): Promise<RepairResult>
 }
@@ -121,8 +147,14 @@ export interface RepairResult {
 export class Refusal extends Error {
   override readonly name = 'Refusal'
   readonly next: readonly Step[]
-  constructor(message: string, next: readonly Step[] = []) {
+  readonly alternatives: readonly Alternative[]
+  constructor(
+    message: string,
+    next: readonly Step[] = [],
+    alternatives: readonly Alternative[] = [],
+  ) {
     super(message)
     this.next = next
+    this.alternatives = alternatives
   }
 }

@@ -1,4 +1,4 @@
-import type { Half } from '../../common/operator/half.ts'
+import type { Maintenance } from '../../common/operator/maintenance.ts'
 import { backup } from './backup.ts'
 import { BackupCheck } from './backup-check.ts'
 import { diagnose } from './doctor.ts'
@@ -6,7 +6,7 @@ import { planRepair } from './repair.ts'
 import { checkRestore, restore } from './restore.ts'
 
 /** The music's side of `doctor`, `backup`, `restore` and `repair`. */
-export const half: Half = {
+export const maintenance: Maintenance = {
   diagnose,
   backup,
   async verify(file) {

@@ -1,25 +1,25 @@
 import { messageOf } from '../../common/errors.ts'
-import { type Half, Refusal } from '../../common/operator/half.ts'
+import { type Maintenance, Refusal } from '../../common/operator/maintenance.ts'
 import { coordinatorOf, refusalIn, request } from './coordinator-api.ts'
 import { diagnose } from './diagnose.ts'
 import { describeBackup, readBackup } from './read-backup.ts'
 import { planCoordinatorRepair } from './repair-coordinator.ts'
 import { planParticipantRepair } from './repair-participant.ts'
-import { checkRestore, restoreSite } from './restore-backup.ts'
+import { checkRestore, restoreDisks } from './restore-backup.ts'
 import { survey } from './survey.ts'
 
 /** Longer than a backup waits for transactions in doubt. */
 const BACKUP_IDLE_MS = 120_000
 
 /** The pictures' side of `doctor`, `backup`, `restore` and `repair`. */
-export const half: Half = {
+export const maintenance: Maintenance = {
   diagnose,
   checkRestore,
-  restore: restoreSite,
+  restore: restoreDisks,
 
-  async backup(site) {
-    const { name } = coordinatorOf(site)
-    const response = await request(site, '/backup?requests=true', BACKUP_IDLE_MS).catch(
+  async backup(inventory) {
+    const { name } = coordinatorOf(inventory)
+    const response = await request(inventory, '/backup?requests=true', BACKUP_IDLE_MS).catch(
       (error: unknown) => {
         const message = `The pictures cannot be saved, because ${name} does not answer (${messageOf(error)}).`
         throw new Refusal(message, [{ do: 'start', nodes: [name] }])
@@ -38,9 +38,9 @@ export const half: Half = {
     return describeBackup(content)
   },
 
-  async planRepair(site, node, { from }) {
+  async planRepair(inventory, node, { from }) {
     const plan =
-      node.name === coordinatorOf(site).name ? planCoordinatorRepair : planParticipantRepair
-    return plan(site, await survey(site), node, from)
+      node.name === coordinatorOf(inventory).name ? planCoordinatorRepair : planParticipantRepair
+    return plan(inventory, await survey(inventory), node, from)
   },
 }
