@@ -1,9 +1,14 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { createServer, type RequestListener, type ServerResponse } from 'node:http'
 import { type AddressInfo, connect, type Socket } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { gracefulCloser } from './server.ts'
+import { pino } from 'pino'
+import { pages } from './pages.ts'
+import { gracefulCloser, startHttpServer } from './server.ts'
 
 /** A server whose clients keep their connections open. */
 async function serving(t: TestContext, handler: RequestListener) {
@@ -79,4 +84,23 @@ test('a connection that does not end in time is closed', async (t) => {
   const { close, ask } = await serving(t, () => undefined)
   const { socket } = await ask()
   await Promise.all([once(socket, 'close'), close(10)])
+})
+
+test('fetch() gets 304 for the files of a page, although it adds no-cache to a conditional request', async (t) => {
+  const web = await mkdtemp(join(tmpdir(), 'server-'))
+  t.after(() => rm(web, { recursive: true }))
+  await mkdir(join(web, 'raft'))
+  await writeFile(join(web, 'raft/index.html'), 'page')
+  const page = pages('raft', web)
+  const log = pino({ level: 'silent' })
+  const { port, close } = await startHttpServer(
+    { host: '127.0.0.1', port: 0, log, maxConnections: 8, requestTimeout: 60_000 },
+    (request, response) => page(request, response, () => response.writeHead(404).end()),
+  )
+  t.after(() => close(0))
+  const get = (headers = {}) => fetch(`http://127.0.0.1:${port}/`, { headers })
+  const { headers } = await get()
+  assert.equal((await get({ 'if-none-match': headers.get('etag') })).status, 304)
+  assert.equal((await get({ 'if-modified-since': headers.get('last-modified') })).status, 304)
+  assert.equal((await get({ 'if-none-match': '"other"' })).status, 200)
 })

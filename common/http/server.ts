@@ -36,13 +36,25 @@ export async function startHttpServer(
   { host, port, log, maxConnections, requestTimeout }: HttpServerOptions,
   listener: RequestListener,
 ): Promise<{ readonly port: number; close(graceMs: number): Promise<void> }> {
-  const server = createHttpServer({ ...LIMITS, requestTimeout }, log, serializePipelined(listener))
+  const answer = serializePipelined(ignoreCacheDirectives(listener))
+  const server = createHttpServer({ ...LIMITS, requestTimeout }, log, answer)
   const close = gracefulCloser(server)
   server.maxConnections = maxConnections
   server.setTimeout(IDLE_TIMEOUT_MS)
   await listen(server, host, port)
   const address = server.address()
   return { port: typeof address === 'object' && address !== null ? address.port : 0, close }
+}
+
+/**
+ * The Cache-Control of a request is meant for caches. An origin server must evaluate If-None-Match in any case (RFC 9110,
+ * §13.2.1). But Express and serve-static never answer 304 to `no-cache`, which fetch() adds to every conditional request.
+ */
+function ignoreCacheDirectives(listener: RequestListener): RequestListener {
+  return (request, response) => {
+    delete request.headers['cache-control']
+    listener(request, response)
+  }
 }
 
 /** A connection ends if more of its pipelined requests than this wait for an earlier response. */

@@ -22,7 +22,6 @@ before(async () => {
 })
 after(() => cluster.stop())
 
-/** Not with fetch, which adds `cache-control: no-cache` to a conditional request. */
 async function ask(path: string, headers: Record<string, string> = {}, method = 'GET') {
   const asking = request(cluster.url + path, { method, headers }).end()
   const [answer] = (await once(asking, 'response')) as [IncomingMessage]
@@ -86,6 +85,16 @@ test('a client that names its copy never gets the rest of another picture', asyn
     assert.deepEqual([status, body], [200, other])
     assert.equal((await ask(path, { range: 'bytes=500-', 'if-range': etag })).status, 200)
     assert.equal(await statusWith('if-match', etag), 412)
+  }
+})
+
+test('fetch() gets 304, although it adds no-cache to a conditional request', async () => {
+  const { etag = '' } = (await ask('/picture/a.gif')).headers
+  for (const route of ROUTES) {
+    const answer = await fetch(`${cluster.url}${route}/a.gif`, {
+      headers: { 'if-none-match': etag },
+    })
+    assert.equal(answer.status, 304, route)
   }
 })
 

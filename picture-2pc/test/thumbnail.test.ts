@@ -79,7 +79,7 @@ test('a thumbnail is served only while the name has its hash', NEEDS_SHARP, asyn
   const { headers } = await cluster.get('/thumbnail/a.jpg')
   assert.equal(headers.get('cache-control'), 'private, no-cache')
   const revalidate = async () => {
-    const conditions = { 'if-none-match': headers.get('etag') ?? '', 'cache-control': 'max-age=0' }
+    const conditions = { 'if-none-match': headers.get('etag') ?? '' }
     return (await cluster.request('GET', '/thumbnail/a.jpg', { headers: conditions })).status
   }
   await cluster.like('a.jpg')
