@@ -35,7 +35,9 @@ async function explore(address: string, expected: readonly string[]): Promise<vo
   await eventually(`${address} is SERVING`, async () => {
     return (await call(address, `${HEALTH}/Check`)).status === 'SERVING'
   })
-  assert.deepEqual((await call(address, `${HEALTH}/List`)).statuses[''], { status: 'SERVING' })
+  const { statuses } = await call(address, `${HEALTH}/List`)
+  for (const name of ['', ...services])
+    assert.deepEqual(statuses[name], { status: 'SERVING' }, name)
 }
 
 test('grpcurl lists, describes and calls a participant and the coordinator', { skip }, async () => {

@@ -1,7 +1,7 @@
 import type { EventEmitter } from 'node:events'
 import * as grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
-import { HealthImplementation, protoPath as healthProto } from 'grpc-health-check'
+import { protoPath as healthProto } from 'grpc-health-check'
 import { toCodedError } from '../errors.ts'
 import { partitionServerInterceptors } from '../faults/partition.ts'
 import { cannotListen } from '../process/listen-error.ts'
@@ -11,6 +11,7 @@ import { logRefusedCallers, serverCredentials } from '../tls/rpc.ts'
 import { authenticateSenders, type Senders } from '../tls/senders.ts'
 import { checkAddressee } from './addressee.ts'
 import { installAdmissionControl } from './admission-control.ts'
+import { addHealth } from './health.ts'
 import { type LogFormatter, logReceived } from './logging.ts'
 import {
   ERROR_CODE,
@@ -89,7 +90,7 @@ export function bindService<D>(service: Service<D>, handlers: Handlers<D>): Boun
 
 export interface RpcServer {
   readonly port: number
-  /** The response to gRPC health checks. At first it is NOT_SERVING. */
+  /** The response to gRPC health checks, for every service of this port. At first it is NOT_SERVING. */
   setServing(serving: boolean): void
   /** Lets calls in flight finish for `graceMs`, then cancels them. */
   close(graceMs: number): Promise<void>
@@ -128,8 +129,8 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
     'grpc.keepalive_time_ms': 30_000,
     'grpc.keepalive_timeout_ms': 10_000,
   })
-  const health = new HealthImplementation({ '': 'NOT_SERVING' })
-  health.addToServer(server)
+  const definitions = services.map(({ service }) => service.definition)
+  const setServing = addHealth(server, definitions)
   for (const { service, handlers } of services) {
     server.addService(service.definition, implementation(service.definition, handlers, log, node))
   }
@@ -141,17 +142,11 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
       error === null ? resolve(at) : reject(cannotListen(host, port, error)),
     )
   })
-  const definitions = services.map(({ service }) => service.definition)
   installAdmissionControl(server, definitions)
   logRefusedCallers(server, log)
-  let isServing = false
   return {
     port: bound,
-    setServing: (serving) => {
-      // Whoever watches the health gets a message each time it is set.
-      if (serving !== isServing) health.setStatus('', serving ? 'SERVING' : 'NOT_SERVING')
-      isServing = serving
-    },
+    setServing,
     close: (graceMs) =>
       new Promise((resolve) => {
         const cut = setTimeout(() => {
