@@ -47,11 +47,12 @@ export function containerDeployment(
         }
         case 'stop':
           return [docker.stop(step.nodes)]
-        case 'repair':
-          return docker.repair(
-            step.node,
-            `repair ${step.node}${step.from ? ` --from ${step.from}` : ''}`,
-          )
+        case 'restart':
+          return docker.restart(step.nodes)
+        case 'repair': {
+          const words = `repair ${step.node}${step.from ? ` --from ${step.from}` : ''}`
+          return step.keepRunning ? docker.run(step.node, words) : docker.repair(step.node, words)
+        }
         case 'inspect':
           return docker.run(step.node, 'doctor')
         case 'restore':

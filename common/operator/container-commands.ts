@@ -2,9 +2,11 @@
 export interface ContainerCommands {
   start(nodes: readonly string[]): string
   stop(nodes: readonly string[]): string
+  /** Ends nodes that hang or are paused, by force if need be, and starts them. */
+  restart(nodes: readonly string[]): readonly string[]
   /** Runs a program beside the node, which runs. */
   exec(node: string, program: string): string
-  /** Runs `votelab` with the disk of a node that does not run. */
+  /** Runs `votelab` with the disk and the settings of a node, which may run or not. */
   run(node: string, words: string): readonly string[]
   /** Stops the node, repairs it and starts it. `words` begin with `repair`. */
   repair(node: string, words: string): readonly string[]
@@ -19,6 +21,7 @@ const isMusic = (node = '') => node.startsWith('raft-')
 const compose: ContainerCommands = {
   start: (nodes) => `docker compose up -d ${nodes.join(' ')}`,
   stop: (nodes) => `docker compose stop ${nodes.join(' ')}`,
+  restart: (nodes) => [compose.stop(nodes), compose.start(nodes)],
   exec: (node, program) => `docker compose exec ${node} ${program}`,
   run: (node, words) => [`docker compose run --rm ${node} votelab ${words}`],
   repair: (node, words) => [
@@ -42,6 +45,7 @@ const rollback = (node: string) => `docker service rollback ${service(node)}`
 const swarm: ContainerCommands = {
   start: (nodes) => scale(nodes, 1),
   stop: (nodes) => scale(nodes, 0),
+  restart: (nodes) => [swarm.stop(nodes), swarm.start(nodes)],
   exec: (node, program) => `docker exec $(docker ps -qf name=${service(node)}) ${program}`,
   run: (node, words) => [
     `docker service update --detach --replicas 1 --no-healthcheck --restart-condition none --env-add STARTED_BY=swarm-update --args 'votelab ${words}' ${service(node)}`,

@@ -21,7 +21,7 @@ test('a fatal message about a disk ends with the command for the way the node wa
     assert.match(withRemedy(error, byNpm), /: npm run repair -- raft-node3$/)
     assert.match(
       withRemedy(error, { NODE_NAME: 'grpc-node2', STARTED_BY: 'compose' }),
-      /: docker compose stop grpc-node2; .* votelab repair grpc-node2; docker compose up -d grpc-node2$/,
+      /: docker compose stop grpc-node2 && .* votelab repair grpc-node2 && docker compose up -d grpc-node2$/,
     )
   }
   const unfinished = new RestoreUnfinished('/data')

@@ -14,7 +14,7 @@ export function withRemedy(error: unknown, environment: NodeJS.ProcessEnv): stri
   const container = containerCommands(environment)
   const called = (word: string, argument: string) =>
     `${(environment['VOTELAB_COMMAND'] ?? 'votelab WORD').replace('WORD', word)} ${argument}`
-  const repair = container?.repair(node, `repair ${node}`).join('; ') ?? called('repair', node)
+  const repair = container?.repair(node, `repair ${node}`).join(' && ') ?? called('repair', node)
   const sentence = message.endsWith('.') ? message : `${message}.`
   if (error instanceof RestoreUnfinished) {
     return `${sentence} To repeat it: ${container?.restore(node) ?? called('restore', 'FILE')}`
