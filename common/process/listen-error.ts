@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import type { Server } from 'node:net'
+import { createServer, type Server } from 'node:net'
 import { messageOf } from '../errors.ts'
 
 /** The names that systems and grpc-js give to the error of an address that this machine does not have. */
@@ -14,6 +14,13 @@ export async function listen(server: Server, host: string, port: number): Promis
   } catch (error) {
     throw cannotListen(host, port, error)
   }
+}
+
+/** Rejects with the error of `cannotListen` if no server could listen there now. */
+export async function checkPort(host: string, port: number): Promise<void> {
+  const probe = createServer((socket) => socket.destroy())
+  await listen(probe, host, port)
+  await once(probe.close(), 'close')
 }
 
 /** An error that tells the operator why a server cannot listen on its port. */

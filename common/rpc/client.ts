@@ -1,6 +1,7 @@
 import * as grpc from '@grpc/grpc-js'
 import { partitionClientInterceptors } from '../faults/partition.ts'
 import type { Logger } from '../process/logger.ts'
+import type { Certificates } from '../tls/certificates.ts'
 import { channelSecurity } from '../tls/rpc.ts'
 import { addressed } from './addressee.ts'
 import { type LogFormatter, logSent } from './logging.ts'
@@ -109,6 +110,8 @@ export interface RpcClientOptions {
   readonly onWrongNode?: () => void
   /** The name that the certificate of the peer must have. If it is missing: `peer` with `onlyPeer`, else the host. */
   readonly certificate?: string
+  /** The certificates of this node. null: it uses no TLS. If it is missing: those of the process. */
+  readonly certificates?: Certificates | null | undefined
   readonly formatter: LogFormatter
   /** Added to `peerChannelOptions`. */
   readonly channel?: grpc.ChannelOptions
@@ -128,6 +131,7 @@ export function createClient<D>(
     onlyPeer,
     onWrongNode,
     certificate,
+    certificates,
     formatter,
     channel = {},
   }: RpcClientOptions,
@@ -137,7 +141,7 @@ export function createClient<D>(
     onWrongNode?.()
   })
   const name = certificate ?? (onlyPeer === true ? peer : hostOf(address))
-  const { credentials, options, interceptors } = channelSecurity(name, log)
+  const { credentials, options, interceptors } = channelSecurity(name, log, certificates)
   const open = () => {
     const opened = new grpc.Client(address, credentials, {
       ...peerChannelOptions,

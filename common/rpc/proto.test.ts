@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import protobuf from 'protobufjs'
 import { loadFastMessage, loadMessage } from './proto.ts'
 
-// proto.ts changes two things in protobufjs. These tests fail if a new version of the library ignores that.
+// Our messages are decoded by a reader of our own. These tests fail if a new version of protobufjs ignores it.
 
 type Entry = { term?: number; command?: string }
 
@@ -10,8 +11,10 @@ for (const load of [loadMessage<Entry, Entry>, loadFastMessage<Entry, Entry>]) {
   const codec = load('raft.proto', 'raft.LogEntry')
 
   test(`${load.name}: a 64-bit integer is decoded as a number`, () => {
-    const term = Number.MAX_SAFE_INTEGER
-    assert.equal(codec.deserialize(codec.serialize({ term })).term, term)
+    for (const term of [0, 1, -1, 2 ** 31, 2 ** 32, -(2 ** 40), Number.MAX_SAFE_INTEGER]) {
+      assert.equal(codec.deserialize(codec.serialize({ term })).term, term)
+    }
+    assert.equal(codec.deserialize(Buffer.alloc(0)).term, 0)
   })
 
   test(`${load.name}: a byte that is not UTF-8 becomes U+FFFD, so that a service can name the field`, () => {
@@ -20,3 +23,11 @@ for (const load of [loadMessage<Entry, Entry>, loadFastMessage<Entry, Entry>]) {
     assert.equal(codec.deserialize(bytes).command, 'a\ufffdb')
   })
 }
+
+test('the messages of another user of protobufjs are decoded as without ours', () => {
+  const source = 'syntax = "proto3"; message Theirs { int64 id = 1; string text = 2; }'
+  const type = protobuf.parse(source).root.lookupType('Theirs')
+  const bytes = Buffer.from(type.encode(type.fromObject({ id: '9007199254740993' })).finish())
+  assert.deepEqual(type.decode(bytes).toJSON(), { id: '9007199254740993' })
+  assert.throws(() => type.decode(Buffer.from([0x12, 1, 0xff])))
+})

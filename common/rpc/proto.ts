@@ -8,17 +8,7 @@ import {
   type PackageDefinition,
 } from '@grpc/proto-loader'
 import protobuf from 'protobufjs'
-import { asBuffer } from '../as-buffer.ts'
-
-// With this switch of the library, 64-bit integers are decoded as numbers. `loadFastMessage` relies on it.
-Object.assign(protobuf.util, { Long: null })
-protobuf.configure()
-
-// The decoder would refuse a text that is not UTF-8, and grpc-js would then only say INTERNAL. With this it puts
-// U+FFFD in place of the wrong bytes. The checks of each service refuse that character, and name the field.
-protobuf.Reader.prototype.stringVerify = function (this: protobuf.Reader) {
-  return this.string()
-}
+import { MessageReader } from './message-reader.ts'
 
 /** The largest message that is read from another node. Larger data are sent in chunks. */
 export const MAX_MESSAGE_BYTES = 4 * 1024 * 1024
@@ -67,6 +57,10 @@ export function loadService<D>(file: string, name: string): Service<D> {
   if (definition === undefined || 'format' in definition) {
     throw new Error(`${file} has no service ${name}`)
   }
+  for (const method of Object.values(definition)) {
+    method.requestDeserialize = withReader(method.requestDeserialize)
+    method.responseDeserialize = withReader(method.responseDeserialize)
+  }
   return { definition: definition as unknown as ServiceDefinition & D, packageDefinition }
 }
 
@@ -82,7 +76,13 @@ export function loadMessage<Q extends object, R extends object>(
   if (definition === undefined || !('serialize' in definition)) {
     throw new Error(`${file} has no message ${name}`)
   }
-  return definition as unknown as MessageCodec<Q, R>
+  const { serialize, deserialize } = definition as unknown as MessageCodec<Q, R>
+  return { serialize, deserialize: withReader(deserialize) }
+}
+
+/** proto-loader passes its argument on to protobufjs, which takes a reader as well as bytes. */
+function withReader<R>(deserialize: (bytes: Buffer) => R): (bytes: Buffer) => R {
+  return (bytes) => deserialize(new MessageReader(bytes) as unknown as Buffer)
 }
 
 /** It reads each file only once. */
@@ -97,9 +97,21 @@ export function loadFastMessage<Q extends object, R extends object>(
   name: string,
 ): { serialize(message: Q): Buffer; deserialize(bytes: Uint8Array): R } {
   const type = fastMessages.loadSync(join(protoFolder(), file)).lookupType(name)
+  useNumberDefaults(fastMessages)
   return {
     serialize: (message) => encode(type, message),
-    deserialize: (bytes) => type.decode(asBuffer(bytes)) as unknown as R,
+    deserialize: (bytes) => type.decode(new MessageReader(bytes)) as unknown as R,
+  }
+}
+
+/** A 64-bit integer that was not sent is the number 0, and not an object of the package `long`. */
+function useNumberDefaults(namespace: protobuf.NamespaceBase): void {
+  for (const nested of namespace.nestedArray) {
+    if (nested instanceof protobuf.Namespace) useNumberDefaults(nested)
+    if (!(nested instanceof protobuf.Type)) continue
+    for (const field of nested.fieldsArray) {
+      if (field.long && !field.repeated) field.resolve().defaultValue = 0
+    }
   }
 }
 

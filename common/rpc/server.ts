@@ -4,8 +4,9 @@ import { loadSync } from '@grpc/proto-loader'
 import { protoPath as healthProto } from 'grpc-health-check'
 import { toCodedError } from '../errors.ts'
 import { partitionServerInterceptors } from '../faults/partition.ts'
-import { cannotListen } from '../process/listen-error.ts'
+import { cannotListen, checkPort } from '../process/listen-error.ts'
 import type { Logger } from '../process/logger.ts'
+import type { Certificates } from '../tls/certificates.ts'
 import { ownCertificates } from '../tls/own.ts'
 import { logRefusedCallers, serverCredentials } from '../tls/rpc.ts'
 import { authenticateSenders, type Senders } from '../tls/senders.ts'
@@ -103,6 +104,8 @@ export interface ServerOptions {
   readonly log: Logger
   readonly formatter: LogFormatter
   readonly services: readonly BoundService[]
+  /** The certificates of this node. null: it uses no TLS. If it is missing: those of the process. */
+  readonly certificates?: Certificates | null | undefined
   /** Names the senders of the messages between nodes. With TLS, their certificates must prove it. */
   readonly senders?: Senders
   /** Whether all calls of this caller are logged. If it is missing, all calls are. */
@@ -112,7 +115,9 @@ export interface ServerOptions {
 /** Starts a gRPC server, with health checks and reflection. Rejects if the port is not free. */
 export async function startServer(options: ServerOptions): Promise<RpcServer> {
   const { host, port, node, log, formatter, services, senders, isKnownCaller } = options
-  const usesTls = ownCertificates() !== null
+  const { certificates = ownCertificates() } = options
+  await checkPort(host, port) // grpc-js would print its own error
+  const usesTls = certificates !== null
   const authentication = usesTls && senders !== undefined ? [authenticateSenders(senders)] : []
   const server = new grpc.Server({
     interceptors: [
@@ -138,12 +143,12 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
   addReflection(server, [loadSync(healthProto), ...packages])
   const bound = await new Promise<number>((resolve, reject) => {
     const address = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
-    server.bindAsync(address, serverCredentials(), (error, at) =>
+    server.bindAsync(address, serverCredentials(certificates), (error, at) =>
       error === null ? resolve(at) : reject(cannotListen(host, port, error)),
     )
   })
   installAdmissionControl(server, definitions)
-  logRefusedCallers(server, log)
+  if (usesTls) logRefusedCallers(server, log)
   return {
     port: bound,
     setServing,

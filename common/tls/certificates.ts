@@ -89,8 +89,8 @@ export class Certificates {
     this.#listeners.push(listener)
   }
 
-  /** Polls for new files from now on, and warns before the certificate expires. */
-  watch(log: Logger): void {
+  /** Polls for new files from now on, and warns before the certificate expires. Returns a function that ends this. */
+  watch(log: Logger): () => void {
     let refused = ''
     let warnedAt = Number.NEGATIVE_INFINITY
     const poll = () => {
@@ -114,7 +114,8 @@ export class Certificates {
       warnedAt = performance.now()
     }
     poll()
-    setInterval(poll, RELOAD_INTERVAL_MS).unref()
+    const timer = setInterval(poll, RELOAD_INTERVAL_MS).unref()
+    return () => clearInterval(timer)
   }
 
   /** Reads the files again. Returns whether they have changed. Throws ConfigError if they cannot be used. */

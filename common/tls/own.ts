@@ -5,7 +5,8 @@ let own: Certificates | null = null
 
 /**
  * If the three files are named, every connection of this process uses TLS from now on. The certificates are kept in
- * this module and not passed from function to function, so that no connection can be forgotten. Throws ConfigError.
+ * this module and not passed from function to function, so that no connection can be forgotten. A node that shares its
+ * process passes its own to `startServer` and `createClient`. Throws ConfigError.
  */
 export function configureTls(
   config: { readonly [N in keyof TlsFiles]?: string | undefined },

@@ -19,8 +19,11 @@ export interface ChannelSecurity {
 }
 
 /** `name`: the host name, address or name of a node that the certificate of the other end must have. */
-export function channelSecurity(name: string, log: Logger): ChannelSecurity {
-  const own = ownCertificates()
+export function channelSecurity(
+  name: string,
+  log: Logger,
+  own: Certificates | null = ownCertificates(),
+): ChannelSecurity {
   if (own === null) {
     return { credentials: grpc.credentials.createInsecure(), options: {}, interceptors: [] }
   }
@@ -84,17 +87,15 @@ class MutualTls extends grpc.ServerCredentials {
   }
 }
 
-export function serverCredentials(): grpc.ServerCredentials {
-  const own = ownCertificates()
+export function serverCredentials(own: Certificates | null): grpc.ServerCredentials {
   return own === null ? grpc.ServerCredentials.createInsecure() : new MutualTls(own)
 }
 
 /**
- * Logs which callers a gRPC server refuses. Call it when the server listens. It uses a private field of grpc-js, because
- * there is no public way to its TLS servers.
+ * Logs which callers a gRPC server with TLS refuses. Call it when the server listens. It uses a private field of grpc-js,
+ * because there is no public way to its TLS servers.
  */
 export function logRefusedCallers(server: grpc.Server, log: Logger): void {
-  if (ownCertificates() === null) return
   const listening = server['http2Servers'] as ReadonlyMap<unknown, unknown>
   for (const each of listening.keys()) logRefusals(each as Server, log)
 }
