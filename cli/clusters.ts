@@ -40,7 +40,7 @@ export function clusters(
   }
   return {
     raft: {
-      members: musicRaft(dataFolder, web, at, port).map(protect),
+      members: musicRaft(dataFolder, web, host, port).map(protect),
       control: { cluster: 'raft', port: port(15161), dataFolder },
     },
     '2pc': {
@@ -55,6 +55,12 @@ export function reachable(host: string): string {
   if (host === '0.0.0.0') return '127.0.0.1'
   if (host === '::') return '[::1]'
   return host.includes(':') ? `[${host}]` : host
+}
+
+/** The host in the address of a page. A page can go on with another node only under the name that PAGES has. */
+export function siteOf(host: string): string {
+  const at = reachable(host)
+  return at === '127.0.0.1' || at === '[::1]' ? 'localhost' : at
 }
 
 const HTTP_PORT = 5001
@@ -106,10 +112,15 @@ const RAFT_HTTP_PORT = 18080
 const RAFT_PEER_PORT = 15150
 
 /** Each port is one of these numbers plus the number of the node. */
-function musicRaft(dataFolder: string, web: Web, at: string, portFor: PortMap): readonly Member[] {
+function musicRaft(
+  dataFolder: string,
+  web: Web,
+  host: string,
+  portFor: PortMap,
+): readonly Member[] {
+  const [at, site] = [reachable(host), siteOf(host)]
   const peers = RAFT_IDS.map((id) => `${id}=${at}:${portFor(RAFT_PEER_PORT + id)}`).join(',')
   const scheme = web.toLowerCase()
-  const site = at === '127.0.0.1' ? 'localhost' : at
   const pages = RAFT_IDS.map((id) => `${id}=${scheme}://${site}:${portFor(RAFT_HTTP_PORT + id)}/`)
   return RAFT_IDS.map((id) => {
     const name = `raft-node${id}`

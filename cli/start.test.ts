@@ -231,7 +231,7 @@ test('a HOST that this machine does not have is named with its variable', async 
 test('nodes find each other where HOST has them listen', () => {
   const { raft, '2pc': pictures } = clusters('/data', null, '::1')
   assert.match(raft?.members[0]?.env['PEERS'] ?? '', /^1=\[::1\]:15151,2=\[::1\]:15152,/)
-  assert.match(raft?.members[0]?.env['PAGES'] ?? '', /^1=http:\/\/\[::1\]:18081\//)
+  assert.match(raft?.members[0]?.env['PAGES'] ?? '', /^1=http:\/\/localhost:18081\//)
   assert.match(pictures?.members[0]?.env['PARTICIPANTS'] ?? '', /^grpc-node1=\[::1\]:50061,/)
   const everywhere = clusters('/data', null, '0.0.0.0')['raft']?.members[0]?.env['PEERS']
   assert.match(everywhere ?? '', /^1=127\.0\.0\.1:15151,/)

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { messageOf } from '../common/errors.ts'
-import { type Member, reachable } from './clusters.ts'
+import { type Member, reachable, siteOf } from './clusters.ts'
 import { byNpm, type CommandFormatter } from './command-formatter.ts'
 import { type ControlAddress, serveControl } from './control.ts'
 import { readKeys } from './keys.ts'
@@ -132,7 +132,9 @@ function prefixesOf(members: readonly Member[], stdout: NodeJS.WriteStream): rea
 function listed(ports: Member['ports'], host: string): string {
   const at = reachable(host)
   const urls = Object.entries(ports).map(([what, port]) =>
-    what.startsWith('HTTP') ? `${what.toLowerCase()}://${at}:${port}` : `${what} ${at}:${port}`,
+    what.startsWith('HTTP')
+      ? `${what.toLowerCase()}://${siteOf(host)}:${port}`
+      : `${what} ${at}:${port}`,
   )
   return urls.join(', ')
 }

@@ -18,10 +18,16 @@ const HEADERS = {
 
 /**
  * Answers `GET /events` with server-sent events, until the viewer or this process ends the stream. Throws CodedError
- * FOREIGN_PAGE, TOO_MANY_VIEWERS or STOPPING before anything is written.
+ * FOREIGN_PAGE, TOO_MANY_VIEWERS or STOPPING before anything is written. `isShared`: the caller has allowed the origin
+ * of this request.
  */
-export function serveEvents(request: IncomingMessage, response: ServerResponse, feed: Feed): void {
-  checkSameOrigin(request.headers)
+export function serveEvents(
+  request: IncomingMessage,
+  response: ServerResponse,
+  feed: Feed,
+  isShared = false,
+): void {
+  if (!isShared) checkSameOrigin(request.headers)
   if (request.method === 'HEAD') {
     response.writeHead(200, HEADERS).end()
     return

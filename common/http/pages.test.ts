@@ -21,8 +21,8 @@ async function built(t: TestContext): Promise<string> {
   return folder
 }
 
-function served(t: TestContext, folder: string): Promise<number> {
-  const page = pages('raft', folder)
+function served(t: TestContext, folder: string, connect: string[] = []): Promise<number> {
+  const page = pages('raft', connect, folder)
   return serving(t, (request, response) => {
     page(request, response, (error) => response.writeHead(error.httpStatus).end(error.code))
   })
@@ -54,6 +54,22 @@ test('the policy of the page allows nothing from other servers', async (t) => {
   }
   assert.match(response.headers.get('permissions-policy') ?? '', /camera=\(\).*microphone=\(\)/)
   assert.equal(response.headers.get('access-control-allow-origin'), null)
+})
+
+test('the page may call the origins that it is given, and none of them can add to the policy', async (t) => {
+  const given = [
+    'http://localhost:18082',
+    'https://b.example',
+    'http://a;sandbox',
+    'http://[::1]:1',
+  ]
+  const port = await served(t, await built(t), given)
+  const { headers } = await fetch(`http://127.0.0.1:${port}/`)
+  const parts = headers.get('content-security-policy')?.split('; ') ?? []
+  assert.deepEqual(
+    parts.filter((part) => /http|sandbox/.test(part)),
+    ["connect-src 'self' http://localhost:18082 https://b.example"],
+  )
 })
 
 test('browsers keep files with a hash in their name, and ask for the page again', async (t) => {

@@ -7,21 +7,24 @@ import { CodedError, messageOf } from '../errors.ts'
 
 /**
  * The content security policy of a page. Everything must come from the process that serves the page. Scripts and styles in
- * the page itself only work if `inline` has their hash.
+ * the page itself only work if `inline` has their hash. The page can also call the origins in `connect`.
  */
-const policy = (inline = '') =>
+const policy = (inline: string, connect: readonly string[] = []) =>
   [
     "default-src 'none'",
     `script-src 'self'${inline}`,
     `style-src 'self'${inline}`,
     "img-src 'self' blob: data:",
     "font-src 'self'",
-    "connect-src 'self'",
+    ["connect-src 'self'", ...connect.filter((origin) => HOST_SOURCE.test(origin))].join(' '),
     "manifest-src 'self'",
     "base-uri 'none'",
     "form-action 'none'",
     "frame-ancestors 'none'",
   ].join('; ')
+
+/** The origins that a policy can name. It has no syntax for IPv6 addresses. */
+const HOST_SOURCE = /^https?:\/\/[a-z0-9.-]+(:\d+)?$/
 
 const FORBIDDEN = [
   'camera',
@@ -52,10 +55,17 @@ export type Pages = (
   otherwise: (error: CodedError) => void,
 ) => void
 
-/** Serves the built page of this name at `/`, with its files, and the lab at `/lab`. */
-export function pages(name: 'raft' | 'pictures', web = WEB): Pages {
+/**
+ * Serves the built page of this name at `/`, with its files, and the lab at `/lab`. The page may call the origins in
+ * `connect`.
+ */
+export function pages(
+  name: 'raft' | 'pictures',
+  connect: readonly string[] = [],
+  web = WEB,
+): Pages {
   const root = join(web, name)
-  const page = folder(root, { index: 'index.html' }, () => policy())
+  const page = folder(root, { index: 'index.html' }, () => policy('', connect))
   const lab = folder(join(web, 'lab'), { index: false, extensions: ['html'] }, inlinePolicy)
   return (request, response, otherwise) => {
     const serve = /^\/lab(\?|$)/.test(request.url ?? '') ? lab : page

@@ -91,7 +91,7 @@ test('fetch() gets 304 for the files of a page, although it adds no-cache to a c
   t.after(() => rm(web, { recursive: true }))
   await mkdir(join(web, 'raft'))
   await writeFile(join(web, 'raft/index.html'), 'page')
-  const page = pages('raft', web)
+  const page = pages('raft', [], web)
   const log = pino({ level: 'silent' })
   const { port, close } = await startHttpServer(
     { host: '127.0.0.1', port: 0, log, maxConnections: 8, requestTimeout: 60_000 },

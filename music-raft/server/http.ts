@@ -11,6 +11,7 @@ import { type HttpResponse, refuseMethod, send } from '../../common/http/respons
 import { checkHost, checkSameOrigin } from '../../common/http/same-origin.ts'
 import { startHttpServer } from '../../common/http/server.ts'
 import type { Logger } from '../../common/process/logger.ts'
+import { answerPreflight, shareWith } from './http/cors.ts'
 import { problem, refusal } from './http/error-response.ts'
 import type { JsonApi } from './http/json-api.ts'
 import type { Metrics } from './metrics.ts'
@@ -25,6 +26,8 @@ export interface HttpDependencies {
   /** Loads the metrics module on the first call. */
   metrics(): Promise<Metrics>
   readonly pages: Pages
+  /** Pages of these origins may call the queue and read the events. */
+  readonly pageOrigins: readonly string[]
   readonly jsonApi: JsonApi
   /** The response to `GET /about`. */
   readonly about: object
@@ -70,12 +73,14 @@ async function respond(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  deps.authenticate(request, response)
   const path = pathOf(request)
+  const isShared = shareWith(deps.pageOrigins, path, request, response)
+  if (isShared && request.method === 'OPTIONS') return answerPreflight(response)
+  deps.authenticate(request, response)
   const method = deps.jsonApi.find(path)
   if (method !== null) {
     if (request.method !== 'POST') refuseMethod(response, 'POST')
-    send(request, response, await deps.jsonApi.answer(method, request, response))
+    send(request, response, await deps.jsonApi.answer(method, request, response, isShared))
     return
   }
   const [, id, command = ''] = /^\/nodes\/(\d{1,10})\/([a-z]+)$/.exec(path) ?? []
@@ -97,7 +102,7 @@ async function respond(
     refuseMethod(response, 'GET, HEAD')
   } else if (path === '/events') {
     const query = new URLSearchParams(request.url?.split('?')[1])
-    serveEvents(request, response, deps.events(query.get('cluster') === '1'))
+    serveEvents(request, response, deps.events(query.get('cluster') === '1'), isShared)
   } else if (file !== undefined) {
     await file(request, response)
   } else if (route !== undefined) {

@@ -36,6 +36,7 @@ import type { RaftConfig } from './config.ts'
 import { EventStreams } from './event-stream/streams.ts'
 import { EventLogger } from './events.ts'
 import { about } from './http/about.ts'
+import { pageOrigins } from './http/cors.ts'
 import { JsonApi } from './http/json-api.ts'
 import { startHttp } from './http.ts'
 import { withBoundedLists } from './lists.ts'
@@ -207,7 +208,8 @@ export async function openRaftNode(
       return metrics
     },
     jsonApi,
-    pages: pages('raft'),
+    pages: pages('raft', pageOrigins(config)),
+    pageOrigins: pageOrigins(config),
     about: about(config, commands, recorder !== null),
     commands,
     status,

@@ -27,6 +27,8 @@ export interface ClusterOptions {
   readonly main?: string
   /** Puts a relay on every way between two processes. */
   readonly relayed?: boolean
+  /** Sets PAGES, so that the page of a node can go on with another node. */
+  readonly pages?: boolean
   /** The checkout whose production build runs in place of the test build, with its output in files. */
   readonly measured?: string
 }
@@ -218,7 +220,9 @@ export class RaftCluster implements AsyncDisposable {
             : `${id}=${mesh.address(from, name)}`,
         )
         .join(',')
-    const common = { HOST: '127.0.0.1', LOG_FORMAT: 'pretty', ...TIMERS, ...env }
+    const PAGES = members.map(({ id, http }) => `${id}=http://127.0.0.1:${http}/`).join(',')
+    const pages = options.pages === true ? { PAGES } : {}
+    const common = { HOST: '127.0.0.1', LOG_FORMAT: 'pretty', ...TIMERS, ...pages, ...env }
     const nodes = members.map(({ id, name, client, http, port }) => {
       const process =
         measured === undefined ? main : shipped(measured, main, join(folder, `${name}.log`))

@@ -74,16 +74,17 @@ export class JsonApi {
     return this.#services.get(service)?.get(name) ?? null
   }
 
-  /** Never rejects. */
+  /** Never rejects. `isShared`: the caller has allowed the origin of this request. */
   async answer(
     method: HttpMethod,
     request: IncomingMessage,
     response: ServerResponse,
+    isShared = false,
   ): Promise<HttpResponse> {
     const trailer = new Metadata()
     const info = { rpc: method.name, node: this.#deps.node, peer: callerOf(request.headers) }
     try {
-      checkSameOrigin(request.headers)
+      if (!isShared) checkSameOrigin(request.headers)
       if (this.#stopping) throw new CodedError('STOPPING')
       if (this.#inFlight >= MAX_CALLS) throw new CodedError('TOO_MANY_CALLS')
       this.#track(response)
