@@ -190,6 +190,7 @@ export const catalogue = {
     409,
     'The membership cannot change like this now.',
   ),
+  NOT_SAVED: row(status.FAILED_PRECONDITION, 409, 'The state was not saved.'),
   TRANSFER_FAILED: row(status.ABORTED, 409, 'Leadership was not handed over.'),
   NODE_NOT_MOVED: row(
     status.FAILED_PRECONDITION,

@@ -7,7 +7,7 @@ import { handleChange } from './membership.ts'
 import { type Entry, type NodeId, unreachable } from './messages.ts'
 import { checkedOptions, type Options, type RequiredOptions, type RestartState } from './options.ts'
 import { flushFollowerReads, handleRead, tickReads } from './read-index.ts'
-import type { Input, Ready, Save } from './ready.ts'
+import type { HardState, Input, Ready, Save } from './ready.ts'
 import { receive } from './receive.ts'
 import { endRecovery } from './recovery.ts'
 import { advanceCommit, pauseReplication } from './replication.ts'
@@ -15,6 +15,14 @@ import { resetElectionTimer } from './role.ts'
 import { hardStateOf, restartedState, type State } from './state.ts'
 import { type Status, statusOf } from './status.ts'
 import { abortTransferTo, handleTransfer } from './transfer.ts'
+
+/** With a snapshot at `point`, this is all that a disk must hold. */
+export interface Memory {
+  readonly point: SnapshotPoint
+  readonly hardState: HardState
+  /** The entries after `point`. Some may have been acknowledged, though this node does not know that yet. */
+  readonly entries: readonly Entry[]
+}
 
 /**
  * One node of a Raft cluster. The shell gives it inputs by `step`, and then does what `ready` returns, in that
@@ -69,6 +77,16 @@ export class RaftNode {
   /** The metadata of a snapshot that is taken now. null: none can be taken now. */
   snapshotPoint(): SnapshotPoint | null {
     return snapshotPoint(this.#state)
+  }
+
+  /** null: no snapshot can be taken now. */
+  memory(): Memory | null {
+    const state = this.#state
+    const point = snapshotPoint(state)
+    if (point === null) return null
+    const all = Number.MAX_SAFE_INTEGER
+    const entries = state.log.slice(point.lastIncludedIndex + 1, all, all)
+    return { point, hardState: hardStateOf(state), entries }
   }
 
   /** The encoded bytes of the log in memory. */

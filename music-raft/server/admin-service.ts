@@ -16,6 +16,7 @@ import { NoMember } from '../shell/removal.ts'
 import type { AutoJoin } from './auto-join.ts'
 import { TRANSFER_ENDED } from './events.ts'
 import { QuorumProbe } from './quorum-probe.ts'
+import type { StateSaver } from './state-saver.ts'
 import type { NodeStatus } from './status.ts'
 
 const adminService = loadService<AdminServiceDefinition>('admin.proto', 'admin.AdminService')
@@ -28,6 +29,7 @@ export interface AdminServiceDependencies {
   readonly token: string | undefined
   readonly member: ClusterMember<unknown>
   readonly autoJoin: Pick<AutoJoin, 'hasMade'>
+  readonly saver: Pick<StateSaver, 'diskState' | 'save'>
   /** Resolves with what is damaged, or with ''. */
   verifyDisk(): Promise<string>
   freeSpace(): Promise<FreeSpace>
@@ -72,8 +74,14 @@ export function bindAdminService(deps: AdminServiceDependencies): BoundService {
     unary: {
       Status: async (_request, call) => {
         const { ratio } = await deps.freeSpace().catch(() => ({ ratio: 1 }))
+        const diskState = await deps.saver.diskState()
         deps.describe(call.trailer)
-        return { ...wireStatus(deps.status()), diskUsedPercent: Math.floor(100 - 100 * ratio) }
+        const diskUsedPercent = Math.floor(100 - 100 * ratio)
+        return { ...wireStatus(deps.status()), diskUsedPercent, diskState }
+      },
+      SaveState: async (_request, call) => {
+        checkToken(deps.token, call)
+        return { folder: await deps.saver.save() }
       },
       VerifyDisk: async (_request, call) => {
         checkToken(deps.token, call)

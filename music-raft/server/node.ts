@@ -45,6 +45,7 @@ import { bindQueueService } from './queue-service.ts'
 import { ConsistencyCheck, Replica } from './replica.ts'
 import { handleForwarded, ResponseEncoder, readError } from './responses.ts'
 import { Router } from './routing.ts'
+import { StateSaver } from './state-saver.ts'
 import { EventCounts, type NodeStatus, statusOf } from './status.ts'
 import { announceWhileLoading } from './while-loading.ts'
 import { textOf } from './wire/queue-command.ts'
@@ -63,7 +64,7 @@ const BOOTSTRAP_GRACE_MS = 5000
 export async function openRaftNode(
   config: RaftConfig,
   log: Logger,
-  fatal: FatalHandler,
+  end: FatalHandler,
   { fileSystem }: { readonly fileSystem?: FileSystem } = {},
 ): Promise<RunningNode> {
   const { id, HOST: host } = config
@@ -76,6 +77,14 @@ export async function openRaftNode(
   })
   const directory = await dataFolder(data.path, fileSystem)
   const replica = new Replica()
+  const verifyDisk = () => findDamage(directory, () => member.raft.savedIndex, fileSystem)
+  const saver: StateSaver = await StateSaver.open(data, directory, {
+    halt: () => member.halt(),
+    snapshot: () => replica.snapshot(),
+    hasSnapshot: () => member.snapshot.current !== null,
+    verifyDisk,
+  })
+  const fatal: FatalHandler = (error) => (saver.isHalted ? undefined : end(error))
   const identity = await readIdentity(directory, fileSystem)
   const disk = await announceWhileLoading(config, identity, log, () =>
     openDisk(id, replica, { directory, ...files }),
@@ -179,7 +188,8 @@ export async function openRaftNode(
   const admin = bindAdminService({
     token: config.ADMIN_TOKEN,
     autoJoin,
-    verifyDisk: () => findDamage(directory, () => member.raft.savedIndex, fileSystem),
+    saver,
+    verifyDisk: async () => (saver.isHalted ? '' : verifyDisk()),
     freeSpace: () => freeSpace(directory),
     member,
     status,
@@ -255,7 +265,7 @@ export async function openRaftNode(
       await member.stop()
       await appliedFile.close()
       await recorder?.close()
-      await data.close()
+      await saver.close()
     },
   }
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '../../common/clock.ts'
 import type { LogIndex, Message, Term } from '../raft/messages.ts'
-import type { RaftNode } from '../raft/node.ts'
+import type { Memory, RaftNode } from '../raft/node.ts'
 import type { Input, RaftEvent, Ready, Save } from '../raft/ready.ts'
 import type { Status } from '../raft/status.ts'
 import type { Observer } from './observer.ts'
@@ -152,9 +152,7 @@ export class ReadyLoop<Outcome> {
   async stop(): Promise<void> {
     while (
       this.#saving !== null ||
-      this.#inbox.length > 0 ||
-      this.#isScheduled ||
-      this.#isSaveScheduled
+      (!this.#isStopped && (this.#inbox.length > 0 || this.#isScheduled || this.#isSaveScheduled))
     ) {
       await new Promise<void>((resolve) => {
         if (this.#saving === null) this.#clock.soon(resolve)
@@ -164,6 +162,13 @@ export class ReadyLoop<Outcome> {
     this.#isStopped = true
     this.#cancelTick()
     await this.#compactor.stop()
+  }
+
+  /** Takes no more inputs from now on, and returns what the core holds. null: it goes on, because it restores a snapshot. */
+  halt(): Memory | null {
+    const memory = this.#isRestoring ? null : this.#core.memory()
+    if (memory !== null) this.#isStopped = true
+    return memory
   }
 
   #schedule(): void {

@@ -16,7 +16,7 @@ import type {
   Term,
 } from '../raft/messages.ts'
 import { CONFIG, NOOP } from '../raft/messages.ts'
-import { RaftNode } from '../raft/node.ts'
+import { type Memory, RaftNode } from '../raft/node.ts'
 import type { Options } from '../raft/options.ts'
 import type { Input, RaftEvent, RequestId } from '../raft/ready.ts'
 import type { Status } from '../raft/status.ts'
@@ -148,6 +148,7 @@ export class ClusterMember<Outcome> implements Observer {
   #isProposingClusterId = false
   #readyListener: (ready: boolean) => void = () => undefined
   #isDraining = false
+  #isHalted = false
   /** This node began with an empty disk, and another one remembers entries that it had acknowledged. */
   #hadEntries = false
   #nextStepDownAt = 0
@@ -243,7 +244,7 @@ export class ClusterMember<Outcome> implements Observer {
   /** Sends any other request to the core. Rejects with Refused or CodedError. */
   request(input: (requestId: RequestId) => Input): Promise<Completion<Outcome>> {
     const loop = this.#loop
-    if (loop === null) return Promise.reject(new Refused('starting', null))
+    if (loop === null || this.#isHalted) return Promise.reject(new Refused('starting', null))
     return this.#requests.open(loop.submit, input)
   }
 
@@ -419,9 +420,24 @@ export class ClusterMember<Outcome> implements Observer {
     this.#loop?.submit({ kind: 'retire' })
   }
 
+  /**
+   * From now on the node acknowledges nothing and does not vote. So what this returns stays all that it has promised.
+   * null: nothing has changed, because the node starts or restores a snapshot.
+   */
+  halt(): (Memory & { readonly identity: Identity }) | null {
+    const memory = this.#loop?.halt() ?? null
+    if (memory === null) return null
+    this.#isHalted = true
+    this.#isDraining = true
+    this.#readyListener(false)
+    this.#requests.rejectAll(new CodedError('STOPPING'))
+    const cluster = this.membership.clusterId()
+    return { ...memory, identity: { ...this.identity, cluster, heard: this.knownDisks } }
+  }
+
   /** Before a leader stops, it transfers leadership to another node. */
   async transferLeadership(timeoutMs: number): Promise<void> {
-    if (this.leadership.role !== 'leader') return
+    if (this.leadership.role !== 'leader' || this.#isHalted) return
     await transferLeadership(this, this.leadership, this.#platform.clock, timeoutMs)
     if (this.leadership.leaderId === null) await this.leadership.waitForNewLeader(NEXT_LEADER_MS)
   }
