@@ -110,7 +110,7 @@ export const server: readonly Mutation[] = [
     rule: 'A request id is applied once; a repeat gets the first answer.',
     edits: [
       edit(
-        `${queue}/queue.ts`,
+        'music-raft/raft/sessions.ts',
         'known === undefined || requestId > known.requestId',
         'known === undefined || requestId >= known.requestId',
       ),
@@ -122,13 +122,7 @@ export const server: readonly Mutation[] = [
     id: 'R16-dedupe-lost-in-snapshot',
     story: 'A node restored from a snapshot has forgotten which requests it has answered.',
     rule: 'The sessions are part of the state machine and of its snapshot.',
-    edits: [
-      edit(
-        `${queue}/queue.ts`,
-        'for (const session of sessions) this.#sessions.set(session.clientId, session);',
-        '',
-      ),
-    ],
+    edits: [edit(`${queue}/queue.ts`, 'new Sessions(sessions)', 'new Sessions()')],
     killer: killedBy(session, 'answers are remembered across snapshot and restart'),
   },
   {

@@ -1,4 +1,5 @@
-import type { NewTrack, RequestIdentity } from './validate.ts'
+import type { SessionRequest } from '../raft/sessions.ts'
+import type { NewTrack } from './validate.ts'
 
 /** A change that a client asks for, with the limit that it must keep (see `Limits`). */
 export type Operation =
@@ -27,15 +28,9 @@ export function isQueueCommand(name: string): boolean {
   return COMMAND_NAMES.includes(name)
 }
 
-export interface ClientRequest extends RequestIdentity {
-  readonly maxSessions: number
-  /** At most this many entries are in the log from the first attempt to this one. 0: this is the first attempt. */
-  readonly triedAgo?: number
-}
-
 /** A change as all nodes apply it. */
 export interface Command {
   /** null: the client sent no idempotency key. Then a retry is applied again. */
-  readonly identity: ClientRequest | null
+  readonly identity: SessionRequest | null
   readonly operation: Operation
 }

@@ -1,4 +1,5 @@
-import type { ClientRequest, Command, CommandName, Operation } from './command.ts'
+import { type Session as ClientSession, type SessionRequest, Sessions } from '../raft/sessions.ts'
+import type { Command, CommandName, Operation } from './command.ts'
 import { digest, digestOf } from './digest.ts'
 import type { Answer, Outcome, OutcomeCode } from './outcome.ts'
 import { SortedList } from './sorted-list.ts'
@@ -14,15 +15,7 @@ import {
 } from './track.ts'
 import type { NewTrack, Page } from './validate.ts'
 
-/** A client session (§6.3): the client's last request, kept to detect a retry. */
-export interface Session {
-  readonly clientId: string
-  /** The id of the last request that was applied. */
-  readonly requestId: number
-  /** The digest of that request. If a different request comes with the same id, its digest differs. */
-  readonly asked: number
-  readonly answer: Answer
-}
+export type Session = ClientSession<Answer>
 
 /** The whole state. */
 export interface QueueSnapshot {
@@ -58,8 +51,7 @@ export class QueueMachine {
   readonly #queue: SortedList<KeptTrack>
   readonly #byId = new Map<string, KeptTrack>()
   readonly #history: SortedList<KeptTrack>
-  /** By client id. The client with the newest request is the last. */
-  readonly #sessions = new Map<string, Session>()
+  readonly #sessions: Sessions<Answer>
 
   constructor({ hash, lastOrder, queue, history, sessions }: QueueSnapshot = NOTHING) {
     this.#hash = hash
@@ -67,7 +59,7 @@ export class QueueMachine {
     this.#queue = new SortedList(compareQueued, queue)
     for (const track of queue) this.#byId.set(track.id, track)
     this.#history = new SortedList(comparePlayed, history)
-    for (const session of sessions) this.#sessions.set(session.clientId, session)
+    this.#sessions = new Sessions(sessions)
   }
 
   /** Tracks in the queue. */
@@ -127,45 +119,15 @@ export class QueueMachine {
       lastOrder: this.#lastOrder,
       queue: this.#queue.slice(),
       history: this.#history.slice(),
-      sessions: [...this.#sessions.values()],
+      sessions: this.#sessions.list(),
     }
   }
 
-  /** Applies a request at most once. A retry gets the cached response. */
-  #applyOnce(
-    { clientId, requestId, maxSessions, triedAgo = 0 }: ClientRequest,
-    operation: Operation,
-    asked: number,
-  ): Outcome {
-    const known = this.#sessions.get(clientId)
-    // Each entry expires one session at most, and never one of the last `maxSessions`.
-    if (known === undefined && triedAgo > maxSessions) {
-      return { ...this.#answer(operation.kind, 'FORGOTTEN', '', null), replayed: false }
-    }
-    if (known === undefined || requestId > known.requestId) {
-      const answer = this.#execute(operation)
-      this.#touchSession({ clientId, requestId, asked, answer }, maxSessions)
-      return { ...answer, replayed: false }
-    }
-    this.#touchSession(known, maxSessions)
-    if (requestId === known.requestId && asked === known.asked) {
-      return { ...known.answer, replayed: true }
-    }
-    const code = requestId < known.requestId ? 'STALE_REQUEST' : 'REQUEST_ID_REUSED'
-    return { ...this.#answer(operation.kind, code, '', null), replayed: false }
-  }
-
-  /**
-   * If there are too many sessions, the least recently used one expires.
-   */
-  #touchSession(session: Session, maxSessions: number): void {
-    this.#sessions.delete(session.clientId) // so that it becomes the last
-    this.#sessions.set(session.clientId, session)
-    if (this.#sessions.size <= maxSessions) return
-    for (const oldest of this.#sessions.keys()) {
-      this.#sessions.delete(oldest)
-      if (this.#sessions.size <= maxSessions) return
-    }
+  #applyOnce(request: SessionRequest, operation: Operation, asked: number): Outcome {
+    const result = this.#sessions.applyOnce(request, asked, () => this.#execute(operation))
+    const answer =
+      'answer' in result ? result.answer : this.#answer(operation.kind, result.kind, '', null)
+    return { ...answer, replayed: result.kind === 'replayed' }
   }
 
   #execute(operation: Operation): Answer {

@@ -1,12 +1,13 @@
 import fc from 'fast-check'
-import type { ClientRequest, Command, Operation } from '../command.ts'
+import type { SessionRequest } from '../../raft/sessions.ts'
+import type { Command, Operation } from '../command.ts'
 import type { Outcome } from '../outcome.ts'
 import { QueueMachine } from '../queue.ts'
 import { DEFAULT_LIMITS, type NewTrack, type RequestIdentity } from '../validate.ts'
 
 const { maxTracks, maxHistory, maxSessions } = DEFAULT_LIMITS
 
-type Identity = RequestIdentity & Partial<ClientRequest>
+type Identity = RequestIdentity & Partial<SessionRequest>
 
 const track = (id: string): NewTrack => ({
   id,
