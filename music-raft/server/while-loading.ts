@@ -4,7 +4,13 @@ import { defaultFormatter } from '../../common/rpc/logging.ts'
 import { startServer } from '../../common/rpc/server.ts'
 import type { PositionArgs__Output } from '../../protos/types/raft/PositionArgs.ts'
 import { checkRecipient } from '../shell/peers/membership-check.ts'
-import { checkEnvelope, raftSenders, raftService, wireEnvelope } from '../shell/peers/wire.ts'
+import {
+  checkEnvelope,
+  raftSenders,
+  raftService,
+  readPosition,
+  wireEnvelope,
+} from '../shell/peers/wire.ts'
 import type { Identity } from '../shell/storage/identity.ts'
 import type { RaftConfig } from './config.ts'
 
@@ -25,11 +31,11 @@ export async function announceWhileLoading<T>(
   if (identity?.nodeId !== id || (identity.awaited ?? []).length === 0) return load()
   const refuse = () => Promise.reject(new CodedError('STARTING'))
   const Position = async (args: unknown) => {
-    const { envelope, term } = args as PositionArgs__Output
-    const asked = checkEnvelope(envelope)
+    const request = args as PositionArgs__Output
+    const asked = checkEnvelope(request.envelope)
     checkRecipient({ id }, asked)
     // A node with data asks whether its disk was rolled back, and only the loaded node can say.
-    if (term !== 0) return refuse()
+    if (readPosition(request) !== null) return refuse()
     const reply = { from: id, to: asked.from, sequence: asked.sequence }
     return { envelope: wireEnvelope(reply, identity.cluster), lastIndex: 1 }
   }

@@ -129,3 +129,14 @@ test('the only member of a recovered cluster asks the nodes that it awaits', asy
   await node.disk.storage.bootstrap(1, 2)
   await assert.rejects(node.known.checkAtStartup(), OlderCopy)
 })
+
+test('a copy from before the first election is an older copy too', async () => {
+  const log = { clusterId: 'c', lastIndex: 7, term: 1, hasNoWrites: false, absentAt: 0 }
+  for (const knownTerm of [0, 1]) {
+    const peers = { position: async () => ({ ...log, ...NOTHING_KNOWN, knownTerm }) }
+    const { known, disk } = await node1(new MemoryDisk(), { peers })
+    await disk.storage.bootstrap(1, 0)
+    if (knownTerm === 0) await known.checkAtStartup()
+    else await assert.rejects(known.checkAtStartup(), OlderCopy)
+  }
+})

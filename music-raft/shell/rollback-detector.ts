@@ -183,12 +183,13 @@ export class RollbackDetector {
   }
 
   /**
-   * Only applied entries count, because a leader may replace the others. null: this disk has acknowledged nothing yet.
+   * Only applied entries count, because a leader may replace the others. null: this node does not vote before it has
+   * caught up. Term 0 is a position too: a copy from before the first election would vote a second time.
    */
   get #position(): DiskLogPosition | null {
     const { disk, status } = this.#deps
     const { position: durable } = disk.storage
-    if (durable === null || durable.term === 0) return null
+    if (durable === null) return null
     const index = Math.min(durable.index, status().lastApplied)
     return { disk: disk.identity.disk, term: durable.term, index }
   }

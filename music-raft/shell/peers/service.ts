@@ -19,6 +19,7 @@ import {
   type RaftDefinition,
   raftService,
   readAppend,
+  readPosition,
   readVote,
   type WireEnvelope,
   wireEnvelope,
@@ -70,12 +71,11 @@ export function bindRaftService(options: RaftServiceOptions): BoundService {
       })
   return bindService<RaftDefinition>(raftService, {
     unary: {
-      Position: async ({ envelope, disk, term, lastIndex }): Promise<PositionReply> => {
-        const asked = checkEnvelope(envelope)
+      Position: async (args): Promise<PositionReply> => {
+        const asked = checkEnvelope(args.envelope)
         checkRecipient(membership, asked)
         const { from, to, sequence, clusterId } = asked
-        // A node with an empty disk does not know its cluster, and has no term (bootstrap.ts).
-        const own = term === 0 ? null : { disk, term, index: lastIndex }
+        const own = readPosition(args)
         if (clusterId !== '') checkMembership(membership, asked, false)
         const { clusterId: answered, ...answer } = await member.position(from, own, clusterId)
         return { envelope: wireEnvelope({ from: to, to: from, sequence }, answered), ...answer }

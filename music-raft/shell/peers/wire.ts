@@ -6,6 +6,7 @@ import type { Senders } from '../../../common/tls/senders.ts'
 import type { AppendBytes, AppendBytes__Output } from '../../../protos/types/raft/AppendBytes.ts'
 import type { AppendReply, AppendReply__Output } from '../../../protos/types/raft/AppendReply.ts'
 import type { Envelope__Output } from '../../../protos/types/raft/Envelope.ts'
+import type { PositionArgs__Output } from '../../../protos/types/raft/PositionArgs.ts'
 import type { RaftServiceDefinition } from '../../../protos/types/raft/RaftService.ts'
 import type { SnapshotArgs } from '../../../protos/types/raft/SnapshotArgs.ts'
 import type { SnapshotMetadata__Output } from '../../../protos/types/raft/SnapshotMetadata.ts'
@@ -25,6 +26,7 @@ import type {
 import { CONFIG } from '../../raft/messages.ts'
 import { decodeEntry } from '../entry-codec.ts'
 import { LOG_VERSION, versionOf } from '../entry-kinds.ts'
+import type { DiskLogPosition } from '../storage/identity.ts'
 
 // Translates between the messages of the core and those of raft.proto. The core checks the numbers in them.
 
@@ -161,6 +163,15 @@ export function readVote(args: VoteArgs__Output, envelope: WireEnvelope): Reques
   const { term, lastLogIndex, lastLogTerm, preVote, leadershipTransfer } = args
   const vote = { term, lastLogIndex, lastLogTerm, preVote, leadershipTransfer }
   return { type: 'RequestVote', from, to, sequence, ...vote }
+}
+
+/** null: the sender has an empty disk (bootstrap.ts). */
+export function readPosition({
+  disk,
+  term,
+  lastIndex,
+}: PositionArgs__Output): DiskLogPosition | null {
+  return disk === '' && term === 0 ? null : { disk, term, index: lastIndex }
 }
 
 /** What a node is called in its certificate. */

@@ -50,6 +50,8 @@ const own = {
   committed: position.optional(),
   /** A committed entry that a later leader did not have (lost-writes.ts). */
   lostWrite: position.optional(),
+  /** The log of this disk is of another history than the cluster's, so the node does not start (lost-writes.ts). */
+  forked: z.boolean().optional(),
   /** The state of this node has differed from the leader's after the same entries. */
   diverged: z.boolean().optional(),
 }
