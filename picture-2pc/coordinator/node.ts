@@ -22,6 +22,7 @@ import { coordinatorLogFormatter } from '../shell/log-formatter.ts'
 import { coordinatorCore } from '../shell/recorded-core.ts'
 import { protocolSenders } from '../shell/senders.ts'
 import { openDisk } from '../shell/storage/disk.ts'
+import { diskChecker } from '../shell/storage/disk-check.ts'
 import { migrateDecisionLog } from '../shell/storage/legacy-format.ts'
 import { checkFinished } from '../shell/storage/replacement.ts'
 import { type OpenedWal, WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
@@ -178,6 +179,7 @@ export async function openCoordinator(
     uploadMs,
     stopping: stopping.signal,
     isLive,
+    checkDisk: diskChecker(data.path, wal),
     records: recorder !== null,
     sendRecording: recordingSender({ cluster: 'pictures', recorder, config }, () =>
       config.PARTICIPANTS.map(({ name, address }) =>

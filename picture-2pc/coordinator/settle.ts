@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util'
 import { loadConfigOrExit } from '../../common/process/lifecycle.ts'
 import { createLogger } from '../../common/process/logger.ts'
-import { isInUse } from '../operator/in-use.ts'
 import { settle } from '../operator/settle.ts'
+import { isInUse } from '../shell/storage/in-use.ts'
 import { readCoordinatorConfig } from './config.ts'
 import { Participants } from './participants.ts'
 

@@ -5,9 +5,9 @@ import type { StatusResponse__Output } from '../../protos/types/StatusResponse.t
 import type { Participants } from '../coordinator/participants.ts'
 import type { ParticipantSnapshot, ParticipantState } from '../protocol/participant-state.ts'
 import { byMost, type Holding, holdingOf, type Shortfall, shortfallOf } from '../shell/shortfall.ts'
+import { isInUse } from '../shell/storage/in-use.ts'
 import { askCoordinator, type CoordinatorReport, coordinatorOf } from './coordinator-api.ts'
 import { type DecisionLogSummary, isOutdated, summarize, wouldBeFenced } from './handshake.ts'
-import { isInUse } from './in-use.ts'
 import {
   type DecisionLog,
   directoryOf,

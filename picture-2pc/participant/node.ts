@@ -20,6 +20,7 @@ import { participantCore } from '../shell/recorded-core.ts'
 import { protocolSenders } from '../shell/senders.ts'
 import type { ElementConsumers } from '../shell/storage/checkpoint.ts'
 import { openDisk } from '../shell/storage/disk.ts'
+import { diskChecker } from '../shell/storage/disk-check.ts'
 import { migrateVoteLog } from '../shell/storage/legacy-format.ts'
 import { checkFinished } from '../shell/storage/replacement.ts'
 import { type OpenedWal, WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
@@ -149,6 +150,7 @@ export async function openParticipant(
         maxPictureBytes: config.MAX_PICTURE_BYTES,
         streamIdleMs,
         forcedWrites: () => wal.forcedWrites,
+        checkDisk: diskChecker(data.path, wal, ['pictures']),
         watch: (call) => eventStreams.serve(call),
       }),
     ],

@@ -22,6 +22,7 @@ import { transferService } from '../shell/chunk-encoding.ts'
 import { CHUNK_BYTES, LARGE_CHUNK_BYTES, TRANSFER_WINDOW_BYTES } from '../shell/limits.ts'
 import { pictureName } from '../shell/picture-name.ts'
 import { linesOf } from '../shell/storage/checkpoint.ts'
+import type { DiskChecker } from '../shell/storage/disk-check.ts'
 import {
   decisionService,
   decodeQuery,
@@ -50,6 +51,7 @@ export interface ServiceDependencies {
   readonly driver: Driver
   readonly blobs: BlobStore
   readonly staging: Staging
+  readonly checkDisk: DiskChecker
   forcedWrites(): number
   /** Sends the events of this node, until the caller ends the call. */
   watch(call: ServerWritableStream<WatchRequest__Output, WatchReply>): Promise<void>
@@ -178,9 +180,16 @@ function reads(deps: ServiceDependencies) {
       const { state, transaction, isAwaited } = knowledge
       return { node, state, record: JSON.stringify(transaction), awaited: isAwaited }
     },
-    Status: async () => {
-      const free = await blobs.freeSpace()
-      return driver.read((core) => readStatus(core, node, driver.space, free, forcedWrites()))
+    Status: async ({ checkDisk, verifyLog }) => {
+      const disk = checkDisk ? await deps.checkDisk(verifyLog) : null
+      const free =
+        disk?.condition === 'deleted'
+          ? { bytes: disk.freeBytes, ratio: 0 }
+          : await blobs.freeSpace()
+      const status = await driver.read((core) =>
+        readStatus(core, node, driver.space, free, forcedWrites()),
+      )
+      return { ...status, disk }
     },
   } satisfies Unary
 }

@@ -20,6 +20,7 @@ import {
   readyz,
   showTransaction,
 } from './operations.ts'
+import { showOwnState } from './own-state.ts'
 import { about, command, events, page } from './page.ts'
 import { downloadPicture, showPicture } from './picture-bytes.ts'
 import { deletePicture, listPictures, searchPicture } from './pictures.ts'
@@ -35,6 +36,8 @@ type Method = 'get' | 'post' | 'delete'
 const MAX_LARGE_RESPONSES = 128
 /** More backups at the same time would only take processor time from each other. */
 const MAX_BACKUPS = 4
+/** This many commands of operators are answered at a time. */
+const MAX_OPERATORS = 4
 /** A request without a body takes little memory while it waits, so every connection may have one. */
 const MAX_WAITING = 4096
 
@@ -44,6 +47,11 @@ function routes(deps: HttpDependencies): readonly (readonly [Method, string, Req
     new TransferSemaphore({ capacity: permits, ...downloadProgress, maxWaiting: MAX_WAITING })
   const answers = semaphore(MAX_LARGE_RESPONSES)
   const large = (handler: RequestHandler) => limitConcurrency(answers, handler)
+  const all = large(listParticipants(deps))
+  // The question of `doctor` must not wait behind downloads.
+  const own = limitConcurrency(semaphore(MAX_OPERATORS), showOwnState(deps))
+  const participants: RequestHandler = (request, ...rest) =>
+    (request.query['only'] === 'coordinator' ? own : all)(request, ...rest)
   return [
     ['delete', '/delete-2pc/:file', runTransaction(deps, 'delete', () => ({}))],
     ['post', '/like/:file', likePicture(deps)],
@@ -58,7 +66,7 @@ function routes(deps: HttpDependencies): readonly (readonly [Method, string, Req
     ['get', '/metrics', metrics(deps)],
     ['get', '/transactions', large(listTransactions(deps))],
     ['get', '/transactions/:id', showTransaction(deps)],
-    ['get', '/participants', large(listParticipants(deps))],
+    ['get', '/participants', participants],
     ['get', '/drain', drain(deps)],
     ['get', '/backup', limitConcurrency(semaphore(MAX_BACKUPS), sendBackup(deps))],
     ['get', '/recording', (request, response) => deps.sendRecording(request, response)],

@@ -3,6 +3,7 @@ import type { Authenticator } from '../../../common/http/api-token.ts'
 import type { FileSender } from '../../../common/http/file-sender.ts'
 import type { Pages } from '../../../common/http/pages.ts'
 import type { Logger } from '../../../common/process/logger.ts'
+import type { DiskChecker } from '../../shell/storage/disk-check.ts'
 import type { Driver } from '../driver.ts'
 import type { EventStreams } from '../event-streams.ts'
 import type { History } from '../history.ts'
@@ -37,6 +38,7 @@ export interface HttpDependencies {
   readonly records: boolean
   /** Sends what the nodes have recorded. */
   readonly sendRecording: FileSender
+  readonly checkDisk: DiskChecker
   /** Resolves when the effect loop and the disk respond. */
   isLive(): Promise<boolean>
 }

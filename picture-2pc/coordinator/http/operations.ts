@@ -1,6 +1,7 @@
 import type { Request, Response } from 'express'
 import { CodedError } from '../../../common/errors.ts'
 import { version } from '../../../common/version.ts'
+import type { CoordinatorState } from '../../protocol/coordinator-io.ts'
 import { type PictureClient, PROTOCOL_VERSION } from '../../shell/wire.ts'
 import { listLimit, MAX_LISTED, viewBody } from './answers.ts'
 import { CALL_MS, type HttpDependencies } from './context.ts'
@@ -113,22 +114,27 @@ export function drain({ driver, participants }: HttpDependencies) {
   }
 }
 
+/** The field `coordinator` of `GET /participants`. */
+export function aboutCoordinator({ lineage, members, unfinished }: CoordinatorState) {
+  return {
+    build: BUILD,
+    log: lineage.log,
+    last_commits: Object.fromEntries(members),
+    undelivered: unfinished.slice(0, MAX_LISTED).map(({ transactionId }) => transactionId),
+  }
+}
+
 /** `GET /participants`: what each participant holds, and which transactions it is in doubt about. */
 export function listParticipants({ driver, participants }: HttpDependencies) {
   return async (_request: Request, response: Response) => {
-    const { lineage, members, unfinished } = await driver.read((core) => core.snapshot())
+    const state = await driver.read((core) => core.snapshot())
     const { answers, unreachable } = await participants.askAll((client) =>
       client.unary('Status', {}, { deadlineMs: CALL_MS }),
     )
     const reached = new Map(answers)
     response.json({
       version: PROTOCOL_VERSION,
-      coordinator: {
-        build: BUILD,
-        log: lineage.log,
-        last_commits: Object.fromEntries(members),
-        undelivered: unfinished.slice(0, MAX_LISTED).map(({ transactionId }) => transactionId),
-      },
+      coordinator: aboutCoordinator(state),
       participants: participants.names.map((node) => {
         const status = reached.get(node)
         if (status === undefined) return { node, reachable: !unreachable.includes(node) }

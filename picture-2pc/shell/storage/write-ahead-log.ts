@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { removeTemporaryFiles } from '../../../common/disk/durable-file.ts'
 import { type FileSystem, nodeFileSystem } from '../../../common/disk/file-system.ts'
 import { CorruptLog, DiskFull } from '../../../common/disk/storage-errors.ts'
@@ -166,21 +166,37 @@ export class WriteAheadLog<R, S> {
     }
   }
 
+  /** Reads the log again from the disk. Rejects like `open`, also if the disk lacks something that was written. */
+  async verify(): Promise<void> {
+    const directory = dirname(this.#checkpointPath)
+    const [written, hasCheckpoint] = [this.#log.nextSequence, this.#checkpointBytes > 0]
+    const ignored = { pictures: () => undefined }
+    const { snapshot, next } = await readWal<R, { pictures: unknown[] }>(directory, ignored)
+    if (hasCheckpoint && snapshot === null) {
+      throw new CorruptLog(this.#checkpointPath, null, 'it is gone')
+    }
+    if (next < written) throw new CorruptLog(directory, null, 'the end of its log is missing')
+  }
+
   async close(): Promise<void> {
     await this.#log.close()
   }
 }
 
-/** Reads a log without changing the disk. Rejects like `WriteAheadLog.open`. */
-export async function readWal<R, S>(directory: string): Promise<WalContent<R, S>> {
-  const checkpoint = await readCheckpoint<S>(join(directory, CHECKPOINT))
+/** Reads a log without changing the disk. `next`: the number of its next record. Rejects like `WriteAheadLog.open`. */
+export async function readWal<R, S>(
+  directory: string,
+  consumers: ElementConsumers<S> = {},
+): Promise<WalContent<R, S> & { readonly next: number }> {
+  const checkpoint = await readCheckpoint<S>(join(directory, CHECKPOINT), nodeFileSystem, consumers)
   const after = checkpoint?.sequence ?? 0
   const records: R[] = []
   const segments = await replayLog(nodeFileSystem, directory, collect(directory, after, records))
   const first = segments[0]?.header.firstSequence ?? 1
-  const gap = gapIn(directory, first, segments.at(-1)?.scan.nextSequence ?? 1, after)
+  const next = segments.at(-1)?.scan.nextSequence ?? 1
+  const gap = gapIn(directory, first, next, after)
   if (gap !== null) throw gap
-  return { snapshot: checkpoint?.state ?? null, records }
+  return { snapshot: checkpoint?.state ?? null, records, next }
 }
 
 /** Adds the records that follow the checkpoint to `records`. */
