@@ -68,7 +68,9 @@ export class NodeCommands {
       await client.unary('Cause', fault, { deadlineMs: FAULT_TIMEOUT_MS })
     } catch (error) {
       if (hasStatus(error, status.UNIMPLEMENTED)) throw new CodedError('NO_ROUTE')
-      throw new CodedError('NODE_NOT_MOVED', messageOf(error))
+      const isSilent =
+        hasStatus(error, status.UNAVAILABLE) || hasStatus(error, status.DEADLINE_EXCEEDED)
+      throw new CodedError('NODE_NOT_MOVED', isSilent ? 'it does not answer' : messageOf(error))
     } finally {
       client.close()
     }

@@ -2,6 +2,7 @@ import { type BackOffOptions, backOffMs } from './model/back-off.ts'
 import type { Connection } from './model/connection.ts'
 import { fieldsOf, parsed, textOf } from './model/json.ts'
 import { SseParser } from './model/sse-parser.ts'
+import { waited } from './waited.ts'
 
 export interface EventClientDependencies {
   readonly url: string
@@ -35,6 +36,9 @@ const MAX_WAITING = 20_000
  */
 export class EventClient {
   readonly #deps: EventClientDependencies
+  #url: string
+  /** Aborts when the stream moves to another address. */
+  #stay = new AbortController()
   #lastId = ''
   #receivedAt: number | null = null
   #waiting: unknown[] = []
@@ -43,6 +47,15 @@ export class EventClient {
 
   constructor(deps: EventClientDependencies) {
     this.#deps = deps
+    this.#url = deps.url
+  }
+
+  /** Reads from another node, at once. */
+  moveTo(url: string): void {
+    if (url === this.#url) return
+    this.#url = url
+    this.#stay.abort()
+    this.#stay = new AbortController()
   }
 
   /** Reads for as long as the page is open. */
@@ -51,11 +64,13 @@ export class EventClient {
     for (;;) {
       this.#deps.connection({ kind: 'connecting', before: this.#receivedAt })
       const began = Date.now()
-      const refusal = await this.#listen()
+      const moved = this.#stay.signal
+      const refusal = await this.#listen(moved)
+      if (moved.aborted) continue
       failures = refusal.wasConnected && Date.now() - began > 5000 ? 1 : failures + 1
       const wait = backOffMs(failures, refusal.busy ? BUSY_BACK_OFF : BACK_OFF, Math.random)
       this.#lost(refusal.reason)
-      await new Promise((resolve) => setTimeout(resolve, wait))
+      await waited(wait, moved)
       await seen()
     }
   }
@@ -64,8 +79,8 @@ export class EventClient {
     this.#deps.connection({ kind: 'lost', before: this.#receivedAt, reason })
   }
 
-  async #listen(): Promise<Refusal> {
-    const { url, connection } = this.#deps
+  async #listen(moved: AbortSignal): Promise<Refusal> {
+    const { connection } = this.#deps
     const end = new AbortController()
     let [receivedAt, seenAt, isLive] = [Date.now(), Date.now(), false]
     const live = () => {
@@ -85,7 +100,8 @@ export class EventClient {
     let wasConnected = false
     try {
       const headers = this.#lastId === '' ? {} : { 'last-event-id': this.#lastId }
-      const response = await fetch(url, { headers, signal: end.signal, cache: 'no-store' })
+      const signal = AbortSignal.any([end.signal, moved])
+      const response = await fetch(this.#url, { headers, signal, cache: 'no-store' })
       if (!response.ok || response.body === null) return await refusalOf(response)
       wasConnected = true
       const parser = new SseParser()

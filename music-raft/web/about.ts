@@ -16,7 +16,7 @@ export interface About {
 }
 
 /**
- * Null until the node has answered. It is kept when the node dies, because its links lead to the pages of the others.
+ * Null until the node has answered. It is kept when the node dies, because it has the addresses of the others.
  */
 export const about = signal<About | null>(null)
 
@@ -44,6 +44,11 @@ function aboutOf(body: unknown): About {
     records: records === true,
     pages,
   }
+}
+
+export function throughGateway(): boolean {
+  const gateway = about.value?.gateway
+  return gateway != null && new URL(gateway).origin === location.origin
 }
 
 /** The address of another node's page, if it is known. */

@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals'
 import { fieldsOf, parsed, textOf } from '../../common/web/model/json.ts'
 import type { Track } from '../queue/track.ts'
+import { base, findNode, untilMoved } from './failover.ts'
 import { type Outcome, outcomeOf } from './model/outbox.ts'
 
 export type ListName = 'GetQueue' | 'GetHistory'
@@ -30,10 +31,10 @@ export async function readList(
   limit: number,
   signal?: AbortSignal,
 ): Promise<Listed> {
-  const confirmed = await post(`queue/${name}`, { offset, limit }, {}, signal)
+  const confirmed = await callQueue(name, { offset, limit }, {}, signal)
   if (confirmed.status === 200) return listOf(confirmed.body, true)
   const stale = { 'x-consistency': 'stale' }
-  const { status, body } = await post(`queue/${name}`, { offset, limit }, stale, signal)
+  const { status, body } = await callQueue(name, { offset, limit }, stale, signal)
   if (status !== 200) throw new Error(`answer ${status}`)
   return listOf(body, false)
 }
@@ -55,7 +56,7 @@ export async function sendChange(
     ...triedAgo(requestId),
   }
   try {
-    const answer = await post(`queue/${rpc}`, body, headers, signal)
+    const answer = await callQueue(rpc, body, headers, signal)
     return outcomeOf(answer.status, answer.body)
   } catch {
     return { kind: 'unknown', message: 'no answer from the node' }
@@ -92,7 +93,7 @@ export async function administer(
   const headers: Record<string, string> =
     adminToken.value === '' ? {} : { 'x-admin-token': adminToken.value }
   try {
-    const answer = await post(`admin/${method}`, body, headers)
+    const answer = await post(`./api/admin/${method}`, body, headers)
     if (answer.status === 200) return { kind: 'done', message: '' }
     const { message, outcome } = fieldsOf(answer.body)
     return {
@@ -109,15 +110,33 @@ interface HttpAnswer {
   readonly body: unknown
 }
 
+/** Calls the node that the page has chosen. If that node fails, the page looks for a better one. */
+async function callQueue(
+  rpc: string,
+  body: unknown,
+  headers: Readonly<Record<string, string>>,
+  signal?: AbortSignal,
+): Promise<HttpAnswer> {
+  const stop = AbortSignal.any([untilMoved(), ...(signal === undefined ? [] : [signal])])
+  try {
+    const answer = await post(`${base.peek()}api/queue/${rpc}`, body, headers, stop)
+    if (answer.status >= 500) void findNode()
+    return answer
+  } catch (error) {
+    void findNode()
+    throw error
+  }
+}
+
 /** Rejects if there is no answer. */
 async function post(
-  path: string,
+  url: string,
   body: unknown,
   headers: Readonly<Record<string, string>>,
   signal?: AbortSignal,
 ): Promise<HttpAnswer> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS)
-  const response = await fetch(`./api/${path}`, {
+  const response = await fetch(url, {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'x-node': 'page', ...headers },
     body: JSON.stringify(body),

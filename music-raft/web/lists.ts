@@ -1,6 +1,8 @@
 import { type Signal, signal } from '@preact/signals'
+import { waited } from '../../common/web/waited.ts'
 import type { Track } from '../queue/track.ts'
 import { type Listed, type ListName, readList } from './api.ts'
+import { untilMoved } from './failover.ts'
 import { MAX_SEARCHED } from './model/search.ts'
 
 /** How current a list is. */
@@ -50,8 +52,9 @@ class RemoteList {
     this.#asking = true
     while (this.#again) {
       this.#again = false
+      const moved = untilMoved()
       if (await this.#read()) continue
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
+      await waited(RETRY_MS, moved)
       this.#again = true
     }
     this.#asking = false

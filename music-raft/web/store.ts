@@ -2,6 +2,7 @@ import { computed, signal } from '@preact/signals'
 import { EventClient } from '../../common/web/event-source.ts'
 import { throttled } from '../../common/web/throttled.ts'
 import { now } from '../../common/web/view/use-now.ts'
+import { base, findNode } from './failover.ts'
 import { ClusterModel } from './model/cluster-model.ts'
 import { clusterView } from './model/node-views.ts'
 
@@ -18,8 +19,10 @@ const redraw = throttled(REDRAW_MS, () => {
   version.value += 1
 })
 
+const EVENTS = 'events?cluster=1'
+
 const client = new EventClient({
-  url: './events?cluster=1',
+  url: base.peek() + EVENTS,
   take: (events, heardAt) => {
     model.take(events, heardAt)
     redraw()
@@ -27,6 +30,7 @@ const client = new EventClient({
   connection: (state) => {
     model.connected(state)
     connection.value = state
+    if (state.kind === 'lost') void findNode()
     redraw()
   },
 })
@@ -40,5 +44,6 @@ export const view = computed(() => {
 
 /** Call once. */
 export function startListening(): void {
+  base.subscribe((at) => client.moveTo(at + EVENTS))
   void client.run()
 }

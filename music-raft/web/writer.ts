@@ -1,7 +1,9 @@
 import { signal } from '@preact/signals'
 import { backOffMs } from '../../common/web/model/back-off.ts'
 import { toast } from '../../common/web/view/Toasts.tsx'
+import { waited } from '../../common/web/waited.ts'
 import { sendChange } from './api.ts'
+import { untilMoved } from './failover.ts'
 import { type Change, isOpen, Outbox, type Write } from './model/outbox.ts'
 
 const outbox = new Outbox()
@@ -60,38 +62,17 @@ async function settle({ rpc, body, requestId }: Write): Promise<void> {
   for (let attempts = 1; isNext(requestId); attempts += 1) {
     outbox.sent(requestId)
     show()
+    const moved = untilMoved()
     const outcome = await sendChange(rpc, body, requestId, stop.signal)
     outbox.ended(requestId, outcome)
     show()
     if (!isNext(requestId)) break
-    await waited(backOffMs(attempts, BACK_OFF, Math.random), stop.signal)
+    await waited(backOffMs(attempts, BACK_OFF, Math.random), AbortSignal.any([stop.signal, moved]))
   }
-  tell(requestId)
 }
 
 function isNext(requestId: number): boolean {
   return outbox.next()?.requestId === requestId
-}
-
-function waited(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms)
-    signal.addEventListener('abort', () => {
-      clearTimeout(timer)
-      resolve()
-    })
-  })
-}
-
-function tell(requestId: number): void {
-  const write = outbox.writes.find((each) => each.requestId === requestId)
-  // The progress of a playlist tells about its batches.
-  if (write === undefined || write.rpc === 'AddTracks') return
-  const { state, words, subject, message } = write
-  const what = `${words} ${subject}`.trim()
-  if (state === 'done') toast('good', `Done: ${what}`)
-  else if (state === 'noEffect') toast('warn', `No effect: ${what}: ${message}`)
-  else if (state === 'refused') toast('bad', `Refused: ${what}: ${message}`)
 }
 
 function show(): void {

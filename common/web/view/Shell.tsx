@@ -75,9 +75,13 @@ export function ConnectionBadge({ connection, now }: ConnectionBadgeProps) {
         </Badge>
       ) : (
         <Badge tone="warn" icon="clock">
-          {silent === null
-            ? 'Connecting…'
-            : `This server has been silent for ${ageText(now - silent)}`}
+          {silent === null ? (
+            'Connecting…'
+          ) : (
+            <span>
+              <span class="wide-only">This server has been </span>silent for {ageText(now - silent)}
+            </span>
+          )}
         </Badge>
       )}
       <span class="visually-hidden" role="status">

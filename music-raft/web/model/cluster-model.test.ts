@@ -77,7 +77,7 @@ test('a node that is not reached is as old as it was last heard, and its match i
   const third = clusterView(model, now()).nodes.find(({ id }) => id === 3)
   assert.equal(third?.freshness, 'stale')
   assert.equal(third?.heardAt, BEGIN + 1000 + AHEAD)
-  assert.match(third?.reason ?? '', /node 1 cannot reach it: refused/)
+  assert.equal(third?.reason, 'node 1 cannot reach it', 'without the error of the socket')
 })
 
 test('a node that died before the page was opened is silent since it died, not since then', () => {

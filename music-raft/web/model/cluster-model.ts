@@ -99,7 +99,7 @@ export class ClusterModel {
     if (!taken.repeated && !taken.past) this.#live(event, taken)
   }
 
-  /** With a gateway, another node may answer now. What the earlier node could reach does not matter any more. */
+  /** After a failover, another node may answer now. What the earlier node could reach does not matter any more. */
   #askedIs(node: string): void {
     if (this.asked !== null && this.asked !== node) {
       this.reach.clear()

@@ -150,9 +150,7 @@ function lastHeard(model: ClusterModel, name: string): number | null {
 function reasonOf(model: ClusterModel, name: string, connected: boolean): string {
   if (!connected) return 'this page has no connection'
   const reach = model.reach.get(name)
-  if (reach?.reachable === false) {
-    return `node ${model.asked ?? '?'} cannot reach it: ${reach.reason}`
-  }
+  if (reach?.reachable === false) return `node ${model.asked ?? '?'} cannot reach it`
   return name === model.asked || reach !== undefined ? 'it sends nothing' : 'no node has heard it'
 }
 

@@ -15,7 +15,7 @@ export interface Change {
  * - `retrying`: it has taken no effect yet, and is retried.
  * - `unknown`: it may have taken effect. It is retried with the same request id, so that it takes effect only once.
  * - `done`, `noEffect`, `refused`: answered.
- * - `abandoned`: the viewer has given up. Nobody knows whether it took effect.
+ * - `abandoned`: the viewer has given up, or no answer can come any more. Nobody knows whether it took effect.
  */
 export type WriteState =
   | 'waiting'
@@ -53,6 +53,8 @@ export type Outcome =
   | { readonly kind: 'later'; readonly message: string }
   /** The outcome is unknown: there was no answer, or it says so. */
   | { readonly kind: 'unknown'; readonly message: string }
+  /** The outcome is unknown, and another attempt would not find it out. */
+  | { readonly kind: 'abandoned'; readonly message: string }
 
 /** How many answered writes are kept in the list. */
 export const MAX_SETTLED = 30
@@ -143,21 +145,30 @@ export function isOpen({ state }: Write): boolean {
   return OPEN.has(state)
 }
 
-/** The messages of these codes are written for programmers: they name ids and headers. */
+/** The messages of the nodes are written for programmers: they name ids, headers and the errors of sockets. */
 const WORDS: ReadonlyMap<string, string> = new Map([
   ['ALREADY_QUEUED', 'it is already queued'],
   ['NOT_QUEUED', 'it is no longer in the queue'],
   ['QUEUE_FULL', 'the queue is full'],
   ['VOTES_LIMIT', 'it cannot get more votes'],
   ['NO_LEADER', 'the cluster has no leader'],
+  ['NOTHING_SENT', 'no node answers'],
+  ['OVERLOADED', 'the cluster is busy'],
+  ['TOO_MANY_CALLS', 'the node is busy'],
+  ['STOPPING', 'the node is stopping'],
+  ['DISK_FULL', 'the disk of the leader is full'],
   ['OUTCOME_UNKNOWN', 'the cluster has not confirmed it'],
 ])
+
+const FORGOTTEN = 'the cluster no longer knows the answer; look at the queue'
 
 /** The result of an attempt, from the HTTP answer. */
 export function outcomeOf(status: number, body: unknown): Outcome {
   const { outcome, retryable, ...said } = fieldsOf(body)
   const code = textOf(said['code'])
   if (status === 200) {
+    // The cluster has forgotten its answer to this request, which may have been "done".
+    if (code === 'STALE_REQUEST') return { kind: 'abandoned', message: FORGOTTEN }
     const codes = Array.isArray(said['codes']) ? said['codes'].map(textOf) : []
     // PlayNext answers with the track itself, and with an empty one if the queue is empty.
     const applied = code === 'APPLIED' || (code === '' && textOf(said['id']) !== '')
@@ -165,8 +176,9 @@ export function outcomeOf(status: number, body: unknown): Outcome {
     const message = said['id'] === '' ? 'the queue is empty' : WORDS.get(code)
     return { kind: 'noEffect', message: message ?? 'nothing changed', code }
   }
-  const message =
-    WORDS.get(code) ?? (textOf(said['message']) || `the server answered with status ${status}`)
+  const explained = code === 'INVALID_ARGUMENT' ? textOf(said['message']) : WORDS.get(code)
+  const message = explained || `the node answered with status ${status}`
   if (outcome === 'refused') return { kind: retryable === true ? 'later' : 'refused', message }
-  return { kind: 'unknown', message }
+  const isFinal = code === 'OUTCOME_UNKNOWN' && retryable === false
+  return isFinal ? { kind: 'abandoned', message: FORGOTTEN } : { kind: 'unknown', message }
 }

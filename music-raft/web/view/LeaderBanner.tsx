@@ -1,10 +1,9 @@
 import { ageText, clockText, countText } from '../../../common/web/model/time-format.ts'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
-import { about } from '../about.ts'
 import type { ClusterView, Leadership } from '../model/node-views.ts'
 import { remedyOf } from '../model/remedy.ts'
-import { connection, model, view } from '../store.ts'
+import { model, view } from '../store.ts'
 
 /** Shows who leads, in which term and since when, and whether the cluster can work. */
 export function LeaderBanner() {
@@ -26,7 +25,6 @@ export function LeaderBanner() {
           <p class="banner-detail" data-testid="banner-detail">
             {remedyOf(cluster) || detail}
           </p>
-          {connection.value.kind !== 'live' && <OtherPages />}
         </div>
       </div>
       {leadership.kind !== 'unknown' && <Stats cluster={cluster} />}
@@ -73,26 +71,10 @@ function saying(leadership: Leadership, at: number): [IconName, string, string] 
         return ['clock', 'Nothing is heard yet', 'Asking the node for its events']
       }
       const led = id === null ? '' : ` At that time node ${id} led, in term ${term}.`
-      const detail = `This page came from this node. It shows what was true ${ageText(at - before)} ago.${led}`
+      const detail = `This page shows what was true ${ageText(at - before)} ago.${led}`
       return ['clock', `Node ${model.asked} does not answer`, detail]
     }
   }
-}
-
-/** A page talks only to its own node. If that node is dead, these links lead to the pages of the other nodes. */
-function OtherPages() {
-  const pages = [...(about.value?.pages ?? [])].filter(([id]) => String(id) !== model.asked)
-  if (pages.length === 0) return null
-  return (
-    <p class="banner-detail other-pages" data-testid="other-pages">
-      Open the page of another node:{' '}
-      {pages.map(([id, page]) => (
-        <a key={id} href={page}>
-          Node {id}
-        </a>
-      ))}
-    </p>
-  )
 }
 
 function Voters({ cluster }: { readonly cluster: ClusterView }) {

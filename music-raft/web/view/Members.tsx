@@ -1,8 +1,9 @@
 import { countText } from '../../../common/web/model/time-format.ts'
 import { Badge, Button, Card, Field, Notice } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
-import { about, pageOf } from '../about.ts'
+import { about, pageOf, throughGateway } from '../about.ts'
 import { adminToken } from '../api.ts'
+import { route } from '../failover.ts'
 import type { NodeView } from '../model/node-views.ts'
 import { model, view } from '../store.ts'
 import { AddLearner } from './AddLearner.tsx'
@@ -61,15 +62,11 @@ function countsText(members: readonly NodeView[]): string {
   return `${voters} voters${rest}; ${Math.floor(voters / 2) + 1} are a majority`
 }
 
-/** Whether this page can change the members. The page talks only to its own node, so that node must be the leader. */
+/** Whether this page can change the members. Only its own node takes that from it, so that node must be the leader. */
 function mayChange(): boolean {
   const { leadership } = view.value
-  return leadership.kind === 'leader' && String(leadership.id) === model.asked && !throughGateway()
-}
-
-function throughGateway(): boolean {
-  const gateway = about.value?.gateway
-  return gateway != null && new URL(gateway).origin === location.origin
+  const asksOwn = route.value.kind === 'own' && !throughGateway()
+  return asksOwn && leadership.kind === 'leader' && String(leadership.id) === model.asked
 }
 
 function WhereToChange() {

@@ -3,6 +3,7 @@ import { NodeCommands } from '../../../common/web/view/NodeCommands.tsx'
 import { Badge, Fact } from '../../../common/web/view/parts.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
 import { about, pageOf } from '../about.ts'
+import { ownAnswers, route } from '../failover.ts'
 import type { NodeView } from '../model/node-views.ts'
 import { connection, model, view } from '../store.ts'
 import { NodeName, RoleBadge } from './role.tsx'
@@ -48,7 +49,7 @@ function NodeCard({ node }: { readonly node: NodeView }) {
           node={node.name}
           name={`node ${id}`}
           answers={knowledge === 'live'}
-          disabled={connection.value.kind !== 'live'}
+          disabled={connection.value.kind !== 'live' || !ownAnswers.value}
           canStart={about.value.control}
           canElect={!leads}
           others={view.value.nodes.map(({ name }) => name).filter((name) => name !== node.name)}
@@ -119,7 +120,7 @@ function Trouble({ words, why }: { readonly words: string; readonly why?: string
 function PageLink({ id }: { readonly id: number }) {
   const page = pageOf(id)
   const name = <NodeName id={id} />
-  if (page === null || String(id) === model.asked) return name
+  if (page === null || (String(id) === model.asked && route.value.kind === 'own')) return name
   return (
     <a class="node-link" href={page} aria-label={`Node ${id}, its page`}>
       {name}

@@ -3,9 +3,11 @@ import { Shell } from '../../../common/web/view/Shell.tsx'
 import { TabPanel, Tabs } from '../../../common/web/view/Tabs.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
 import { about, fetchAbout } from '../about.ts'
+import { route } from '../failover.ts'
 import { connection, startListening } from '../store.ts'
 import { watchVotes } from '../voter.ts'
 import { guardUnload } from '../writer.ts'
+import { Detour } from './Detour.tsx'
 import { LeaderBanner } from './LeaderBanner.tsx'
 import { LogBars } from './LogBars.tsx'
 import { Members } from './Members.tsx'
@@ -29,8 +31,9 @@ export function initPage(): void {
   addEventListener('hashchange', () => {
     chosen.value = tabOf(location.hash)
   })
+  void fetchAbout()
   effect(() => {
-    if (connection.value.kind === 'live') void fetchAbout()
+    if (connection.value.kind === 'live' && route.peek().kind !== 'other') void fetchAbout()
   })
   guardUnload()
   watchVotes()
@@ -47,9 +50,10 @@ export function Page() {
       icon="raft"
       tabs={tabs}
       connection={connection.value}
-      records={about.value?.records === true}
+      records={about.value?.records === true && chosen.value !== 'queue'}
       now={now.value}
     >
+      <Detour view={chosen.value} />
       <TabPanel id={chosen.value}>
         {chosen.value === 'cluster' && <Cluster />}
         {chosen.value === 'queue' && <Queue />}

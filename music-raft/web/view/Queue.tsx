@@ -4,6 +4,7 @@ import { throttled } from '../../../common/web/throttled.ts'
 import { Button, Card, UserText } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
 import type { Track } from '../../queue/track.ts'
+import { base } from '../failover.ts'
 import { history, MAX_READ, queue } from '../lists.ts'
 import { view } from '../store.ts'
 import { forgetVotes, vote, votes } from '../voter.ts'
@@ -27,11 +28,12 @@ const refresh = throttled(REFRESH_MS, () => {
 export function Queue() {
   const applied = Math.max(0, ...view.value.nodes.map(({ state }) => state?.lastApplied ?? 0))
   const settled = answered.value
+  // What was read from another node, or under another leader, may not have been confirmed.
+  const source = `${base.value} ${view.value.leadership.kind}`
   useEffect(() => {
-    void applied
-    void settled
+    void [applied, settled, source]
     refresh()
-  }, [applied, settled])
+  }, [applied, settled, source])
   return (
     <div class="queue">
       <NowPlaying />

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { catalogue } from '../../../../common/errors.ts'
 import { type Change, MAX_OPEN, MAX_SETTLED, Outbox, outcomeOf } from '../outbox.ts'
 import { positionOfSong, search } from '../search.ts'
 import { secondsOf, trackOfForm } from '../track-form.ts'
@@ -147,8 +148,28 @@ test('an answer is told in words that name no id', () => {
   const words = (body: unknown) => outcomeOf(200, body).message
   assert.equal(words({ code: 'APPLIED', message: 'track "0c3" has votes: 4' }), '')
   assert.equal(words({ code: 'ALREADY_QUEUED', message: 'track "0c3"' }), 'it is already queued')
-  assert.equal(words({ code: 'STALE_REQUEST', message: 'request 7' }), 'nothing changed')
+  assert.equal(words({ code: 'REQUEST_ID_REUSED', message: 'request 7' }), 'nothing changed')
   assert.equal(words({ id: '' }), 'the queue is empty')
+})
+
+test('no error shows an address or the error of a socket', () => {
+  for (const code of [...Object.keys(catalogue), 'NOTHING_SENT', 'NEW', '']) {
+    if (code === 'INVALID_ARGUMENT') continue
+    const body = { code, message: 'connect ECONNREFUSED 127.0.0.1:15152' }
+    assert.doesNotMatch(outcomeOf(503, body).message, /ECONN|127|^$/, code)
+  }
+})
+
+test('a change whose answer the cluster has forgotten ends as unknown, and the next one is sent', () => {
+  const expired = { code: 'OUTCOME_UNKNOWN', outcome: 'unknown', retryable: false }
+  for (const outcome of [outcomeOf(504, expired), outcomeOf(200, { code: 'STALE_REQUEST' })]) {
+    const outbox = new Outbox()
+    outbox.add(ADD)
+    outbox.add(ADD)
+    outbox.sent(1)
+    outbox.ended(1, outcome)
+    assert.deepEqual([outbox.writes[0]?.state, outbox.next()?.requestId], ['abandoned', 2])
+  }
 })
 
 test('a song is found under any id, but not by a part of its title', () => {

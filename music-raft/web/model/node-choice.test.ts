@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { chooseRoute, type Probe, type Route } from './node-choice.ts'
+
+const OWN: Route = { kind: 'own' }
+const other = (node: number, ownAnswers = false): Route => ({ kind: 'other', node, ownAnswers })
+
+/** For each node from 1: the leader that it names, or why it names none. The page came from node 2. */
+function choose(said: readonly (number | null | 'silent' | 'locked')[], present: Route = OWN) {
+  const probes = said.map((each, at): [number, Probe] => [
+    at + 1,
+    typeof each === 'string' ? { kind: each } : { kind: 'answers', leader: each },
+  ])
+  return chooseRoute(new Map(probes), 2, present)
+}
+
+test('the page stays with its own node, also during an election, and returns to it', () => {
+  assert.deepEqual(choose([1, 1, 1]), OWN)
+  assert.deepEqual(choose(['silent', null, 1]), OWN, 'node 3 still believes in the dead leader')
+  assert.deepEqual(choose([null, null, null]), OWN)
+  assert.deepEqual(choose([1, 1, 1], other(3)), OWN)
+})
+
+test('it leaves a dead node for one that has a leader, and does not move on without a reason', () => {
+  assert.deepEqual(choose([null, 'silent', 4, 4, 4]), other(3))
+  assert.deepEqual(choose([4, 'silent', 4, 4, 4], other(5)), other(5))
+  assert.deepEqual(choose([4, 'silent', 4, 4, 'silent'], other(5)), other(1))
+  assert.deepEqual(choose([2, 'silent', 2]), other(1), 'before the election any node will do')
+})
+
+test('it leaves a node that is cut off from the leader', () => {
+  assert.deepEqual(choose([3, null, 3]), other(1, true))
+  assert.deepEqual(choose([3, 4, 3, 'silent', 3]), other(1, true))
+})
+
+test('if no node answers it, it knows which ones only want the token', () => {
+  assert.deepEqual(choose(['silent', 'silent', 'locked']), { kind: 'none', alive: [3] })
+  assert.deepEqual(choose(['silent', 'silent', 'silent']), { kind: 'none', alive: [] })
+})
