@@ -1,4 +1,4 @@
-import { status } from '@grpc/grpc-js'
+import { type ServiceError, status } from '@grpc/grpc-js'
 import { CodedError, messageOf } from '../errors.ts'
 import type { NamedAddress } from '../process/config.ts'
 import type { Logger } from '../process/logger.ts'
@@ -68,9 +68,10 @@ export class NodeCommands {
       await client.unary('Cause', fault, { deadlineMs: FAULT_TIMEOUT_MS })
     } catch (error) {
       if (hasStatus(error, status.UNIMPLEMENTED)) throw new CodedError('NO_ROUTE')
-      const isSilent =
-        hasStatus(error, status.UNAVAILABLE) || hasStatus(error, status.DEADLINE_EXCEEDED)
-      throw new CodedError('NODE_NOT_MOVED', isSilent ? 'it does not answer' : messageOf(error))
+      // Only a node's own words are passed on. Those of grpc-js name addresses and errors of sockets.
+      const isAnswer =
+        (error as Partial<ServiceError>).metadata?.get('x-error-code')[0] !== undefined
+      throw new CodedError('NODE_NOT_MOVED', isAnswer ? messageOf(error) : 'it does not answer')
     } finally {
       client.close()
     }
