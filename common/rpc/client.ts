@@ -56,6 +56,11 @@ export interface RpcClient<D> {
   reconnect(pauseMs?: number): void
   /** Connects if there is no connection. Resolves with false if that takes longer than `timeoutMs`. */
   ready(timeoutMs: number): Promise<boolean>
+  /**
+   * Connects if there is no connection. Resolves with true if that has neither succeeded nor failed after `timeoutMs`.
+   * A call would wait then.
+   */
+  stillConnecting(timeoutMs: number): Promise<boolean>
   close(): void
 }
 
@@ -242,7 +247,7 @@ export function createClient<D>(
         if (awaited === client) return false // it has not been replaced meanwhile, so the time is over
       }
     },
-    // A caller that sees no connection concludes that its call was not sent. So the draining connections count too.
+    stillConnecting: (timeoutMs) => isStillConnecting(client, Date.now() + timeoutMs),
     connected: () => isConnected(client) || [...draining].some(isConnected),
     reconnect,
     close: () => {
@@ -307,6 +312,17 @@ function isReady(client: grpc.Client, until: number): Promise<boolean> {
   return new Promise((resolve) => {
     client.waitForReady(until, (error) => resolve(error === undefined))
   })
+}
+
+async function isStillConnecting(client: grpc.Client, until: number): Promise<boolean> {
+  const channel = client.getChannel()
+  const { IDLE, CONNECTING } = grpc.connectivityState
+  for (;;) {
+    const state = channel.getConnectivityState(true)
+    if (state !== IDLE && state !== CONNECTING) return false
+    if (Date.now() >= until) return true
+    await new Promise((resolve) => channel.watchConnectivityState(state, until, resolve))
+  }
 }
 
 function callOptions({ deadlineMs }: CallOptions): grpc.CallOptions {

@@ -9,6 +9,7 @@ import { after, afterEach, before, test } from 'node:test'
 import { status } from '@grpc/grpc-js'
 import { needsLinux, needsShell } from '../../test/needs.ts'
 import { run } from './program.ts'
+import { timedId } from './session.ts'
 import { FakeCluster, FakeTerminal } from './test/fake-cluster.ts'
 import { fileOfUser } from './under-npm.ts'
 
@@ -99,6 +100,18 @@ test('exit 3 when the outcome is unknown; repeating as told has one effect', asy
   assert.equal(repeated.code, 0)
   assert.match(repeated.stdout, /^AddTrack response: message: "Queued by Leader"/)
   assert.equal(cluster.applied, applied + 1)
+})
+
+test('a repetition that reaches no leader does not say that the first command had no effect', async () => {
+  cluster.behave = () => ({ answer: { message: 'No Leader Elected Yet' } })
+  const repeat = (id: string) => cli(`${ADD} --timeout 1s --client-id ${id} --request-id 1`)
+  const told = await repeat(timedId(Date.now() - 1000))
+  assert.deepEqual([told.code, told.stdout], [3, ''])
+  assert.doesNotMatch(told.stderr, /no effect/)
+  // A script's own id may be in its first use.
+  const own = await repeat(crypto.randomUUID())
+  assert.equal(own.code, 1)
+  assert.match(own.stderr, /says nothing about an earlier command/)
 })
 
 test('the client goes through the proxy of grpc_proxy, and through no other', async (t) => {

@@ -137,31 +137,28 @@ async function attempt<D, M extends MethodName<D>>(
     leader = wholeNumber(trailers.get('x-leader')[0])
     term = wholeNumber(trailers.get('x-term')[0])
   }
-  if (signal?.aborted === true) return { failure: INTERRUPTED, leader }
   const client = channel(node)
-  const givenUp = new AbortController()
-  const late = setTimeout(() => {
-    if (!client.connected()) givenUp.abort()
-  }, CONNECT_TIMEOUT_MS)
-  const signals = signal === undefined ? [givenUp.signal] : [signal, givenUp.signal]
-  const options = {
-    deadlineMs,
-    metadata,
-    onTrailers,
-    signal: AbortSignal.any(signals),
-  }
+  const until = performance.now() + deadlineMs
+  // This is decided before the call begins. Later the state of the channel proves nothing: a node that stops closes its
+  // connection to new calls (GOAWAY), and still applies those that it has.
+  const isLate = await client.stillConnecting(Math.min(CONNECT_TIMEOUT_MS, deadlineMs))
+  if (signal?.aborted === true) return { failure: INTERRUPTED, leader }
+  if (isLate) return { failure: NOT_CONNECTED, leader }
+  const options = { deadlineMs: Math.max(1, until - performance.now()), metadata, onTrailers }
   try {
-    const answer = await client.unary(rpc, request, options)
+    const answer = await client.unary(
+      rpc,
+      request,
+      signal === undefined ? options : { ...options, signal },
+    )
     const failure = failureIn?.(answer) ?? null
     return failure === null ? { failure, answer, leader, term } : { failure, leader }
   } catch (error) {
-    return { failure: givenUp.signal.aborted ? NOT_CONNECTED : failureOf(error), leader }
-  } finally {
-    clearTimeout(late)
+    return { failure: failureOf(error), leader }
   }
 }
 
-/** The call still waited for a connection, so nothing was sent. */
+/** There was no connection, so the call was not begun. */
 const NOT_CONNECTED: Failure = {
   verdict: 'later',
   status: 'UNAVAILABLE',
@@ -178,14 +175,18 @@ const INTERRUPTED: Failure = {
   unreachable: false,
 }
 
-/** A wrong argument is wrong in every attempt. Any other refusal says nothing about earlier attempts. */
+/**
+ * A wrong argument is wrong in every attempt. Any other refusal says nothing about earlier attempts, also not about
+ * those of an earlier command.
+ */
 function failed(
-  { rpc }: { readonly rpc: string },
+  { rpc, triedAgo = 0 }: { readonly rpc: string; readonly triedAgo?: number },
   failure: Failure,
   ambiguous: Failure | null,
 ): CallFailed {
-  const known = ambiguous === null || failure.status === 'INVALID_ARGUMENT'
-  return known ? new CallFailed(rpc, 'refused', failure) : new CallFailed(rpc, 'unknown', ambiguous)
+  const isProven = (ambiguous === null && triedAgo === 0) || failure.status === 'INVALID_ARGUMENT'
+  if (isProven) return new CallFailed(rpc, 'refused', failure)
+  return new CallFailed(rpc, 'unknown', ambiguous ?? failure)
 }
 
 function wholeNumber(value: string | Buffer | undefined): number | null {

@@ -44,7 +44,7 @@ export async function inSession(
     return await command(session)
   } catch (error) {
     if (!(error instanceof CallFailed)) throw error
-    await explain(session, error)
+    await explain(session, error, identity !== null)
     return error.outcome === 'unknown' ? EXIT.unknown : EXIT.refused
   } finally {
     client.close()
@@ -82,7 +82,12 @@ const ADMIN_RPCS: ReadonlySet<string> = new Set([
   'TransferLeadership',
 ])
 
-async function explain(session: Session, { rpc, outcome, failure }: CallFailed): Promise<void> {
+/** `hasOwnIds`: the user has given the idempotency key, so an earlier command may have used it. */
+async function explain(
+  session: Session,
+  { rpc, outcome, failure }: CallFailed,
+  hasOwnIds: boolean,
+): Promise<void> {
   const { terminal, json } = session
   const { clientId, requestId } = session.identity
   const { status, code, message } = failure
@@ -98,7 +103,7 @@ async function explain(session: Session, { rpc, outcome, failure }: CallFailed):
       clientId,
       requestId,
     })
-  } else if (noLeader) {
+  } else if (noLeader && outcome === 'refused') {
     await terminal.out(`${rpc} response: ${queueResponseText(onlyMessage(message))}`)
   }
   const reason = failure.unreachable
@@ -106,6 +111,7 @@ async function explain(session: Session, { rpc, outcome, failure }: CallFailed):
     : `${code === '' ? status : code}: ${message}`
   if (outcome === 'refused') {
     terminal.err(`music-queue: ${rpc} had no effect · ${reason}\n`)
+    if (hasOwnIds) terminal.err('That says nothing about an earlier command with the same ids.\n')
     return
   }
   let advice = `repeat the command with --client-id ${clientId} --request-id ${requestId}: it takes effect once`

@@ -84,7 +84,9 @@ function verdict(grpcStatus: status, details: string, code: string): Verdict {
   if (code === 'OUTCOME_UNKNOWN') return 'unsure'
   if (code === 'TRANSFER_FAILED' || REFUSALS.has(grpcStatus)) return 'refused'
   if (grpcStatus === status.RESOURCE_EXHAUSTED) {
-    return /message.*(larger|size)/i.test(details) ? 'refused' : 'later'
+    if (/message.*(larger|size)/i.test(details)) return 'refused'
+    // Without a node's code, this is how grpc-js reports a stream that was reset, perhaps after the request arrived.
+    return code === '' ? 'unsure' : 'later'
   }
   return grpcStatus === status.UNAVAILABLE && details.startsWith(NO_LEADER) ? 'later' : 'unsure'
 }

@@ -68,6 +68,11 @@ export class FakeCluster {
     return this.addresses.map((address, index) => ({ id: index + 1, address }))
   }
 
+  /** The node shuts down gracefully: it sends GOAWAY, and still answers the calls that it has. */
+  drain(node: number): void {
+    this.#servers[node - 1]?.tryShutdown(() => undefined)
+  }
+
   stop(): void {
     for (const server of this.#servers) server.forceShutdown()
   }
