@@ -1,6 +1,6 @@
 // Decides which column holds what: by the user's word, then by the headings, then by the values.
 import { MAX_DURATION } from '../queue/validate.ts'
-import { areNames, areSongClocks, areSongNumbers, clockSeconds, most } from './content.ts'
+import { areNames, areSongClocks, areSongNumbers } from './content.ts'
 import {
   type Advice,
   type Column,
@@ -8,39 +8,56 @@ import {
   type Field,
   type ListOptions,
   ListRefused,
-  short,
 } from './decision.ts'
-import { isDuration } from './duration.ts'
-import { hintsAt, isAboutOther, matchOf, plainName, unitIn } from './headings.ts'
+import { areTimesOfPlaying, isDuration } from './duration.ts'
+import { fixesFor } from './guesses.ts'
+import { isAboutOther, type Match, matchOf, plainName, unitIn } from './headings.ts'
+import {
+  columnName,
+  columnOption,
+  columnsText,
+  type Indexes,
+  type Sample,
+  unused,
+  valuesAt,
+} from './sample.ts'
 
-/** The column of each field, from 0. */
-export type Indexes = Partial<Record<Field, number>>
-
-/** The beginning of a table. */
-export interface Sample {
-  /** '' for a column without a name. */
-  readonly headings: readonly string[]
-  /** The values of each column that are not empty. */
-  readonly values: readonly (readonly string[])[]
+interface Choice {
+  readonly at: number
+  /** What else the list may mean: another column, or null for none. Missing if there is no doubt. */
+  readonly rival?: number | null
 }
 
-/** A warning names at most this many columns. */
-const MAX_SUGGESTED = 3
-
 /** Throws ListRefused if the options name no column of the list, or two columns claim a field. */
-export function chooseColumns(sample: Sample, options: ListOptions): Indexes {
+export function chooseColumns(
+  sample: Sample,
+  options: ListOptions,
+): { indexes: Indexes; doubts: Advice[] } {
   const indexes: Indexes = {}
+  const doubts: Advice[] = []
   for (const field of FIELDS) {
     const said = options[field]
     if (said !== undefined && said !== 0) indexes[field] = indexOf(said, field, sample)
   }
   for (const field of FIELDS.filter((each) => options[each] === undefined)) {
     const free = unused(sample, indexes)
-    const at =
+    const choice =
       byHeading(field, free, sample) ?? (field === 'duration' ? byValues(free, sample) : undefined)
-    if (at !== undefined) indexes[field] = at
+    if (choice === undefined) continue
+    indexes[field] = choice.at
+    if (choice.rival !== undefined) doubts.push(doubtAbout(field, choice.at, choice.rival, sample))
   }
-  return indexes
+  return { indexes, doubts }
+}
+
+function doubtAbout(field: Field, at: number, rival: number | null, sample: Sample): Advice {
+  const why =
+    rival === null ? 'only its values suggest that' : `it may be ${columnName(rival, sample)}`
+  const columns = [columnOption(at, sample), rival === null ? 0 : columnOption(rival, sample)]
+  return {
+    reason: `the ${field} is read from ${columnName(at, sample)}, but ${why}`,
+    fixes: columns.map((column) => ({ [field]: column })),
+  }
 }
 
 /** Where the heading is among the headings. An exact one comes first. -1: nowhere. */
@@ -56,35 +73,47 @@ function indexOf(said: Column, field: Field, sample: Sample): number {
   if (headings[at] !== undefined) return at
   throw new ListRefused(
     `the list has no column ${JSON.stringify(said)}. ${columnsText(sample)}`,
-    fixesOf(field, likely(field, sample, {}), sample),
+    fixesFor(field, sample, {}),
     headings,
   )
 }
 
-function byHeading(field: Field, free: readonly number[], sample: Sample): number | undefined {
-  const [best, next] = free
+function byHeading(field: Field, free: readonly number[], sample: Sample): Choice | undefined {
+  const matches = free
     .flatMap((at) => {
       const heading = sample.headings[at] ?? ''
       const match = matchOf(heading, field)
       if (match === null) return []
       const isSure = match.kind === 'name' || (match.kind === 'vague' && field !== 'duration')
-      if (!isSure && !fits(field, sample.values[at] ?? [], match.kind === 'words')) return []
+      if (!isSure && !fits(field, valuesAt(sample, at), match.kind === 'words')) return []
       return [{ at, name: plainName(heading), ...match }]
     })
     .sort((a, b) => a.rank - b.rank)
+  const similar = matches.find(({ kind }) => kind === 'words')
+  const [best, next] = matches.filter(
+    (match) => similar === undefined || !isDisproved(field, match, valuesAt(sample, match.at)),
+  )
+  if (best === undefined) return undefined
   // `Duration` beside `Duration (ms)` says the same twice, but `Min` beside `Sec` is only a part.
-  if (
-    best !== undefined &&
-    next !== undefined &&
-    (best.kind === 'unit' || best.name === next.name)
-  ) {
+  const isPart = best.kind === 'unit' && next?.kind === 'unit'
+  if (next !== undefined && (isPart || best.name === next.name)) {
+    const columns = [...(isPart ? [0] : []), best.at + 1, next.at + 1]
     throw new ListRefused(
       `two columns are named "${field}", or mean it`,
-      [best, next].map(({ at }) => ({ [field]: at + 1 })),
+      columns.map((column) => ({ [field]: column })),
       sample.headings,
     )
   }
-  return best?.at
+  const isOpen = similar !== undefined && (best.kind === 'vague' || best.kind === 'unit')
+  return isOpen ? { at: best.at, rival: similar.at } : { at: best.at }
+}
+
+/** A heading with several meanings gives way to a similar one only if its values show that it means something else. */
+function isDisproved(field: Field, { kind }: Match, values: readonly string[]): boolean {
+  if (kind === 'name' || kind === 'words') return false
+  if (field === 'duration') return !fits(field, values, true) || areTimesOfPlaying(values)
+  // `Track` can head the numbers of the tracks.
+  return values.every((value) => field === 'title' && /^\d{1,3}$/.test(value))
 }
 
 /** Whether the values bear out a heading that could mean something else. */
@@ -95,97 +124,13 @@ function fits(field: Field, values: readonly string[], needsMost: boolean): bool
 }
 
 /** The only column of `3:45`, or of milliseconds under a heading in any language. */
-function byValues(free: readonly number[], { headings, values }: Sample): number | undefined {
+function byValues(free: readonly number[], { headings, values }: Sample): Choice | undefined {
   const found = free.filter((at) => {
     const [heading = '', column = []] = [headings[at], values[at]]
     if (isAboutOther(heading)) return false
-    if (unitIn(heading) === 'milliseconds') return areSongNumbers(column, 1000, MAX_DURATION)
+    if (unitIn(heading) === 'milliseconds') return areSongNumbers(column, 1000, [10, MAX_DURATION])
     return areSongClocks(column)
   })
-  return found.length === 1 ? found[0] : undefined
-}
-
-/** The columns that no field has, without those that have neither name nor values. */
-export function unused({ headings, values }: Sample, indexes: Indexes): number[] {
-  const used = Object.values(indexes)
-  return [...headings.keys()].filter(
-    (at) => !used.includes(at) && (headings[at] !== '' || values[at]?.length !== 0),
-  )
-}
-
-/** The unused columns that could hold the field, the likeliest first. */
-function likely(field: Field, sample: Sample, indexes: Indexes): number[] {
-  const scoreOf = (at: number): number => {
-    const [heading = '', values = []] = [sample.headings[at], sample.values[at]]
-    if (isAboutOther(heading)) return 0
-    const hint = hintsAt(heading, field) ? 2 : 0
-    if (field === 'id') return hint
-    const areIds = hint === 0 && values.every((value) => /^\S*\d$/.test(value))
-    if (field !== 'duration') return areNames(values) && !areIds ? 1 + hint : 0
-    if (most(values, (value) => clockSeconds(value) >= 0)) return 3 + hint
-    if (areSongNumbers(values, 1000) || areSongNumbers(values, 1)) return 1 + hint
-    return most(values, isDuration) ? hint : 0
-  }
-  return unused(sample, indexes)
-    .map((at) => ({ at, score: scoreOf(at) }))
-    .filter(({ score }) => score > 0)
-    .sort((a, b) => b.score - a.score)
-    .slice(0, MAX_SUGGESTED)
-    .map(({ at }) => at)
-}
-
-/** Options that name the likeliest column for each field that has none. */
-export function guessedOptions(sample: Sample, found: Indexes): ListOptions {
-  const indexes = { ...found }
-  const options: Partial<Record<Field, Column>> = {}
-  for (const field of ['title', 'artist', 'duration'] as const) {
-    if (indexes[field] !== undefined) continue
-    const [at = field === 'title' ? unused(sample, indexes)[0] : undefined] = likely(
-      field,
-      sample,
-      indexes,
-    )
-    if (at === undefined) continue
-    indexes[field] = at
-    options[field] = columnOption(at, sample)
-  }
-  return options
-}
-
-/** Warns of artists and durations that no column was found for, while columns are left. */
-export function missingColumns(sample: Sample, indexes: Indexes, options: ListOptions): Advice[] {
-  if (unused(sample, indexes).length === 0) return []
-  return (['artist', 'duration'] as const)
-    .filter((field) => indexes[field] === undefined && options[field] === undefined)
-    .map((field) => {
-      const columns = likely(field, sample, indexes)
-      const names = columns.map((at) => columnName(at, sample)).join(' or ')
-      const guess = names === '' ? 'No other column looks like it' : `It may be ${names}`
-      return {
-        reason: `no column was found for the ${field}, so the songs have none. ${guess}`,
-        fixes: [...fixesOf(field, columns, sample), { [field]: 0 }],
-      }
-    })
-}
-
-function fixesOf(field: Field, columns: readonly number[], sample: Sample): ListOptions[] {
-  return columns.map((at) => ({ [field]: columnOption(at, sample) }))
-}
-
-/** The heading, if it names only this column and every shell leaves it alone between quotation marks. */
-function columnOption(at: number, { headings }: Sample): Column {
-  const heading = headings[at] ?? ''
-  const isPlain = /^\p{L}[\p{L}\p{M}\p{N} _.,:'’()（）/-]{0,60}$/u.test(heading)
-  return isPlain && headings.indexOf(heading) === at ? heading : at + 1
-}
-
-export function columnName(at: number, { headings }: Sample): string {
-  return headings[at] ? JSON.stringify(short(headings[at])) : `column ${at + 1}`
-}
-
-export function columnsText({ headings, values }: Sample): string {
-  const names = headings.map(
-    (name, at) => `${at + 1} ${JSON.stringify(name || (values[at]?.[0] ?? ''))}`,
-  )
-  return `The columns are ${short(names.join(', '), 300)}`
+  const [at] = found
+  return at !== undefined && found.length === 1 ? { at, rival: null } : undefined
 }

@@ -9,6 +9,28 @@ export function median(numbers: readonly number[]): number {
   return numbers.toSorted((a, b) => a - b)[Math.floor((numbers.length - 1) / 2)] ?? 0
 }
 
+/** An empty cell, as databases, statistics programs and players write it. */
+export function isMissing(value: string): boolean {
+  return /^(?:|[(<]?(?:null|nil|none|undefined|unknown|#?n\/?a|nan|nat)[)>]?|\\N|[-–—?]+(?::[-?]+)*)$/i.test(
+    value,
+  )
+}
+
+/** Whether the values number the rows from 0 or 1. A few may be left out, and a list that was appended begins anew. */
+export function areRowNumbers(values: readonly string[]): boolean {
+  const numbers = values.filter((value) => /^\d+$/.test(value)).map(Number)
+  const count = ([first = 2, ...rest]: readonly number[]) => {
+    const steps = rest.map((number, at) => {
+      const before = rest[at - 1] ?? first
+      return number === first && before > first ? 1 : number - before
+    })
+    const gaps = steps.filter((step) => step !== 1)
+    return first <= 1 && gaps.every((step) => step > 0) && gaps.length * 5 <= steps.length
+  }
+  if (numbers.length * 2 <= values.length) return false
+  return count(numbers) || count(numbers.toSorted((a, b) => a - b))
+}
+
 /** A number, a time or a date. */
 export function isNumeric(value: string): boolean {
   return /^-?\d[\d:.,/ -]*$/.test(value)
@@ -36,14 +58,14 @@ export function areSongClocks(values: readonly string[]): boolean {
   return usual >= 30 && usual < 7 * 60 && !(grows && seconds.length > 3)
 }
 
-/** Whether the values are numbers, and the usual one is the length of a song in this unit: at most `longest` seconds. */
+/** Whether the values are numbers, and the usual one lies in this range of seconds when it is read in this unit. */
 export function areSongNumbers(
   values: readonly string[],
   perSecond: number,
-  longest = 1200,
+  [shortest, longest]: readonly [number, number] = [10, 1200],
 ): boolean {
   if (!most(values, (value) => /^\d+(?:[.,]\d+)*$/.test(value))) return false
   const digits = values.map((value) => value.replace(/[.,](?=\d{3}\b)/g, ''))
   const usual = median(digits.map((value) => Number.parseFloat(value) || 0)) / perSecond
-  return usual >= 10 && usual <= longest
+  return usual >= shortest && usual <= longest
 }

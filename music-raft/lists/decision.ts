@@ -38,11 +38,11 @@ export interface ListOptions extends Readonly<Partial<Record<Field, Column | und
 /** A doubt about a list. */
 export interface Advice {
   readonly reason: string
-  /** Each of them settles it, when it is added to the options. The likeliest comes first. */
+  /** Each of them settles it, when it is added to the options. The first is safe to follow. */
   readonly fixes: readonly ListOptions[]
 }
 
-/** How a list is read. It holds for all rows. */
+/** How a list is read. */
 export interface Decision {
   /** `lines`: each line is `A - B`. */
   readonly format: 'table' | 'm3u' | 'lines'
@@ -51,7 +51,9 @@ export interface Decision {
   readonly headings: readonly string[]
   /** The number of the column of each field, from 1. */
   readonly columns: Readonly<Partial<Record<Field, number>>>
-  /** null: no text is divided into artist and title. */
+  /** The list has a column of ids that merely count its rows, so other lists have the same ids. It may be unused. */
+  readonly countsRows: boolean
+  /** null: no text is divided into artist and title. An entry of a playlist can prove another order for itself. */
   readonly order: Order | null
   /** The unit of durations that are plain numbers. */
   readonly durations: Unit

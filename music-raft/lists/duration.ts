@@ -1,4 +1,5 @@
 import { InvalidRequest, MAX_DURATION } from '../queue/validate.ts'
+import { isMissing } from './content.ts'
 import { type Advice, ListRefused, type Unit } from './decision.ts'
 
 /** How the durations of one list are read. */
@@ -53,7 +54,10 @@ export function warningsAbout(values: readonly string[]): Advice[] {
   const long = values.find((value) => Number(value) > LONG_SONG)
   if (long === undefined) return []
   return [
-    { reason: `${long} is read as seconds. It may be milliseconds`, fixes: units('milliseconds') },
+    {
+      reason: `${long} is read as seconds. It may be milliseconds`,
+      fixes: units('seconds', 'milliseconds'),
+    },
   ]
 }
 
@@ -100,15 +104,20 @@ export function checkPlausible(values: readonly string[]): void {
       units('minutes', 'seconds'),
     )
   }
-  const clocks = lengths.map((value) => value.replace(/^\d:/, '0$&'))
-  const isOfDaytime = clocks.every((value) => /^(?:0[7-9]|1\d|2[0-3])(?::\d\d){1,2}$/.test(value))
-  const isInOrder = [clocks, clocks.toReversed()].map(String).includes(String(clocks.toSorted()))
-  if (clocks.length > 1 && isOfDaytime && isInOrder) {
+  if (areTimesOfPlaying(lengths)) {
     throw new ListRefused(`the durations, such as ${lengths[0]}, look like times of day`, [
       { duration: 0 },
       ...units('seconds'),
     ])
   }
+}
+
+/** Times of the day, in their order. */
+export function areTimesOfPlaying(values: readonly string[]): boolean {
+  const clocks = values.map((value) => value.replace(/^\d:/, '0$&'))
+  const isOfDaytime = clocks.every((value) => /^(?:0[7-9]|1\d|2[0-3])(?::\d\d){1,2}$/.test(value))
+  const isInOrder = [clocks, clocks.toReversed()].map(String).includes(String(clocks.toSorted()))
+  return clocks.length > 1 && isOfDaytime && isInOrder
 }
 
 /** The seconds, rounded down. Throws InvalidRequest if the text is no duration, or could be two. */
@@ -120,7 +129,7 @@ export function secondsIn(text: string, durations: Durations): number {
     .normalize('NFKC')
     .toLowerCase()
     .replace(/(?<!\d)\s|\s(?!\d)|\s(?=\d{3}\b)/g, '')
-  if (/^[-–—]?$/.test(value)) return 0
+  if (isMissing(value)) return 0
   const clock = /^(?:(\d+):)?(\d+)[:'’]([0-5]\d)(?:[.,]\d+)?(?:"|min)?$/.exec(value)
   if (clock !== null) return ofClock(value, toSeconds(clock), durations)
   const words = /^(?:pt)?(?=\d)(?:(\d+)h)?(?:(\d+)m(?:in)?)?(?:(\d+)(?:\.\d+)?s(?:ec)?)?$/.exec(

@@ -18,7 +18,9 @@ const NAMES: Readonly<Record<Field, readonly string[]>> = {
     艺人名称`),
   duration: listed(`duration, track duration, song duration, length, track length, song length,
     total time, track time, playtime, play time, running time, runtime, dauer, lange, laenge,
-    spielzeit, spieldauer, duree, duracion, durata, duracao, duur`),
+    spielzeit, spieldauer, duree, duracion, durata, duracao, duur,
+    Track-Dauer, Durée du titre, Duración de la canción, Durata della traccia, Nummerduur,
+    Duração da faixa, Låtlängd, Parça Süresi, Διάρκεια κομματιού, トラックの長さ, مدة الأغنية, 曲目时长`),
 }
 
 /** `name` can be who wished for the song, `track` its number, and `time` when it was played. */
@@ -69,7 +71,7 @@ const UNIT_ENDINGS: readonly (readonly [Unit | null, RegExp])[] = [
 /** How well a heading names a field. */
 export interface Match {
   readonly kind: 'name' | 'words' | 'vague' | 'unit'
-  /** The lowest is the best. */
+  /** The lowest is the best. Every exact heading ranks before one that is only similar. */
   readonly rank: number
 }
 
@@ -82,12 +84,13 @@ export function matchOf(heading: string, field: Field): Match | null {
   const { length } = NAMES[field]
   if (NAMES[field].includes(bare)) return { kind: 'name', rank: NAMES[field].indexOf(bare) }
   const vague = VAGUE_NAMES[field].indexOf(bare)
-  if (vague !== -1) return { kind: 'vague', rank: length + 1 + vague }
-  if (bare === '') return { kind: 'unit', rank: length + 1 + VAGUE_NAMES[field].length }
+  if (vague !== -1) return { kind: 'vague', rank: length + vague }
+  const exact = length + VAGUE_NAMES[field].length
+  if (bare === '') return { kind: 'unit', rank: exact }
   const words = (field === 'artist' ? bare.replace(/ ?1$/, '') : bare).split(' ')
   const means = (word: string) => WORDS[field].test(word)
   const isMeant = words.some(means) && words.every((word) => means(word) || FILLERS.has(word))
-  return isMeant ? { kind: 'words', rank: length } : null
+  return isMeant ? { kind: 'words', rank: exact + 1 } : null
 }
 
 export function hintsAt(heading: string, field: Field): boolean {

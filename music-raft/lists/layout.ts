@@ -1,6 +1,6 @@
 // Finds out what divides the rows of a table, and which row is its heading.
 import { findHeading } from './columns.ts'
-import { isNumeric, median, most } from './content.ts'
+import { isMissing, isNumeric, median, most } from './content.ts'
 import { FIELDS, type Field, type ListOptions } from './decision.ts'
 import { matchOf } from './headings.ts'
 import { alignedRecords, type CsvRecord, recordsOf } from './records.ts'
@@ -117,8 +117,10 @@ function withoutKnownHeading(division: Division, options: ListOptions): Layout {
   const rest = filled(division.rows.slice(at + 1))
   const names = (name: string) =>
     FIELDS.some((field) => options[field] === name || matchOf(name, field)?.kind === 'name')
-  const isAboveNumbers = (name: string, column: number) =>
-    name !== '' && !isNumeric(name) && most(rest, ({ fields }) => isNumeric(fields[column] ?? ''))
+  const isAboveNumbers = (name: string, column: number) => {
+    const values = rest.map(({ fields }) => fields[column] ?? '').filter((each) => !isMissing(each))
+    return !isMissing(name) && !isNumeric(name) && most(values, isNumeric)
+  }
   if (options.heading !== false && first.length <= MAX_COLUMNS && first.length > 0) {
     if (first.some(isAboveNumbers)) return below(division, at, 'likely')
     if (!first.some(isNumeric)) return below(division, at, first.some(names) ? 'likely' : 'unsure')

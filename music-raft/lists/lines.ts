@@ -3,22 +3,20 @@ import { most } from './content.ts'
 import { type ListOptions, type Order, short } from './decision.ts'
 import { durationsLike } from './duration.ts'
 import { matchOf } from './headings.ts'
-import { areNumbered, divided, doubtAbout, hasDash, orderHinted, orderText } from './names.ts'
+import { divided, doubtAboutOrder, hasDash, orderHinted, orderText } from './names.ts'
+import { doubtsAboutNumbers, numberRemover, OF_LINE, withNext } from './numbers.ts'
 import { type ListText, linesOf, sampleLines } from './text.ts'
 import type { Entry, Reading } from './track.ts'
 
 const BULLET = /^[-*•] +/
-/** `1.`, `01 -`, `1)`, or the place in a mix, such as `[12:30]`. */
-const NUMBER =
-  /^(?:[[(]?\d+(?::\d\d){1,2}[\])]? +(?:[-–—] )?|#?\d{1,5}(?:[.):] *| [-–—] |\s+))(?=\S)/
-const SURE_NUMBER = /^\d{1,5}[.)] +/
 const LENGTH = /\s(?:[-–—] )?[[(]?(\d{1,2}(?::[0-5]\d){1,2})[\])]?$/
 
 /** Whether most lines are `A - B`, and no rows of a table. In a name, a space follows a comma. */
 export function areNameLines(lines: readonly string[]): boolean {
   const texts = lines.filter((line) => !isRemark(line))
   const names = texts.map((line) => line.replace(BULLET, '')).filter(hasDash)
-  const isRow = (line: string) => /[\t;|]|,\S/.test(line.replace(NUMBER, '').replace(LENGTH, ''))
+  const isRow = (line: string) =>
+    /[\t;|]|,\S/.test(line.replace(OF_LINE.any, '').replace(LENGTH, ''))
   return names.length * 2 > texts.length && !most(names, isRow)
 }
 
@@ -31,28 +29,34 @@ export function readLines(text: ListText, options: ListOptions): Reading {
     .slice(skipped)
     .filter((line) => !isRemark(line))
     .map(unwrapped)
-  const number = areNumbered(sample.filter(hasDash), NUMBER) ? NUMBER : SURE_NUMBER
   const hasLengths = sample.filter((line) => LENGTH.test(line)).length * 2 > sample.length
   const partsOf = (line: string) => {
-    const name = line.replace(number, '')
-    const length = hasLengths ? LENGTH.exec(name) : null
-    return { name: name.slice(0, length?.index).trim(), duration: length?.[1] ?? '' }
+    const length = hasLengths ? LENGTH.exec(line) : null
+    return { name: line.slice(0, length?.index).trim(), duration: length?.[1] ?? '' }
   }
   const parts = sample.map(partsOf)
-  const hinted = orderHinted(parts.map(({ name }) => name))
+  const written = parts.map(({ name }) => name)
+  const ofSample = numberRemover(written, OF_LINE)
+  const names = written.map((name, at) => ofSample(name, written[at + 1] ?? ''))
+  const hinted = orderHinted(names)
   const said = options.order ?? headed
-  const order = said ?? hinted ?? 'artist-title'
+  const order = said ?? 'artist-title'
   const durations = durationsLike(
     parts.map(({ duration }) => duration),
     options.durations ?? null,
     null,
   )
-  async function* entries(): AsyncGenerator<Entry> {
+  async function* songLines() {
     let line = 0
     for await (const each of linesOf(text.chunks)) {
       line += 1
-      if (line <= skipped || isRemark(each)) continue
-      const { name, duration } = partsOf(unwrapped(each.trim()))
+      if (line > skipped && !isRemark(each)) yield { line, ...partsOf(unwrapped(each.trim())) }
+    }
+  }
+  async function* entries(): AsyncGenerator<Entry> {
+    const unnumbered = numberRemover(written, OF_LINE)
+    for await (const [{ line, duration, ...entry }, next] of withNext(songLines())) {
+      const name = unnumbered(entry.name, next?.name ?? '')
       const song = hasDash(name)
         ? { ...divided(name, order), duration }
         : 'it has no " - " between artist and title'
@@ -67,13 +71,17 @@ export function readLines(text: ListText, options: ListOptions): Reading {
       encoding: text.encoding,
       headings: [],
       columns: {},
+      countsRows: false,
       order,
       durations: durations.unit,
       summary: [
         `${text.encoding}, ${orderText(order)} on each line`,
         ...(above.length === 0 ? [] : [`left out above the songs: ${short(above.join(', '))}`]),
       ],
-      warnings: isSure ? [] : [doubtAbout(order, 'the list does not say which comes first')],
+      warnings: [
+        ...(isSure ? [] : [doubtAboutOrder(hinted)]),
+        ...doubtsAboutNumbers(written, names),
+      ],
     },
     durations,
     entries: entries(),

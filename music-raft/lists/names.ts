@@ -1,6 +1,6 @@
 // Texts of the form `A - B`: which part is the artist?
 import { most } from './content.ts'
-import type { Advice, Order } from './decision.ts'
+import { type Advice, ORDERS, type Order } from './decision.ts'
 
 export interface Song {
   readonly artist: string
@@ -31,7 +31,7 @@ export function divided(name: string, order: Order): Song {
   return order === 'artist-title' ? { artist: left, title: right } : { artist: right, title: left }
 }
 
-/** The order that the names suggest: artists come again, and titles have versions. null: they do not show it. */
+/** The order that the names suggest: artists come again, and titles have versions. It is no proof: covers repeat their titles. */
 export function orderHinted(names: readonly string[]): Order | null {
   const distinct = [...new Set(names.filter(hasDash))]
   const hintsFor = (order: Order) => {
@@ -54,15 +54,14 @@ export function orderText(order: Order): string {
   return order === 'artist-title' ? '"Artist - Title"' : '"Title - Artist"'
 }
 
-export function doubtAbout(order: Order, why: string): Advice {
+/** The list is read plainly, although nothing proves that. The first fix leaves it so. */
+export function doubtAboutOrder(hinted: Order | null): Advice {
+  const why =
+    hinted === 'title-artist'
+      ? 'the names suggest that the title may come first'
+      : 'the list does not say which comes first'
   return {
-    reason: `every name is read as ${orderText(order)}, but ${why}`,
-    fixes: [{ order }, { order: order === 'artist-title' ? 'title-artist' : 'artist-title' }],
+    reason: `every name is read as ${orderText('artist-title')}, but ${why}`,
+    fixes: ORDERS.map((order) => ({ order })),
   }
-}
-
-/** Whether the names begin with their numbers in the list. Several songs of 50 Cent do not. */
-export function areNumbered(names: readonly string[], number: RegExp): boolean {
-  const numbers = new Set(names.flatMap((name) => number.exec(name)?.[0] ?? []))
-  return numbers.size > 1 && most(names, (name) => number.test(name))
 }

@@ -1,12 +1,36 @@
+// The history that Serato exports begins with a row that describes the whole session.
 import { clockSeconds } from './content.ts'
 import { plainName } from './headings.ts'
+import type { CsvRecord } from './records.ts'
 
 const DATE = /\d{1,4}([./-]) ?\d\d?\1 ?\d{2,4}/
 const TIME = /^\d\d?[:.]\d\d[:.]\d\d\b/
 
-/** Whether the first row describes the whole session, as in the history that Serato exports. */
-export function isSession(
+/** The first of the rows, if it is the session. `lines` are those of the file. */
+export function sessionIn(
   headings: readonly string[],
+  rows: readonly CsvRecord[],
+  lines: readonly string[],
+): CsvRecord | undefined {
+  const [first, second, third] = rows
+  if (first === undefined || second === undefined) return undefined
+  const names = headings.map(plainName)
+  const isRuled = (line: number) => /^-{3,}$/.test(lines[line - 1] ?? '')
+  // As text, it stands between two ruled lines. Other tables have such a line below every row.
+  const isSetOff =
+    isRuled(first.line - 1) &&
+    isRuled(first.line + 1) &&
+    (third === undefined || !isRuled(second.line + 1))
+  const isHistory =
+    names.includes('name') &&
+    (names.some((name) => /^(?:start time|playtime|deck)$/.test(name)) ||
+      first.fields[names.indexOf('artist')] === '')
+  const fields = rows.map((row) => row.fields)
+  return (isSetOff && isHistory) || hasValuesOfSession(names, fields) ? first : undefined
+}
+
+function hasValuesOfSession(
+  names: readonly string[],
   [first, ...songs]: readonly (readonly string[])[],
 ): boolean {
   if (first === undefined || songs.length === 0) return false
@@ -17,8 +41,13 @@ export function isSession(
   const hasDay = (value: string) => DATE.test(value) && /\d[:.]\d\d/.test(value.replace(DATE, ''))
   const isTime = (value: string) => TIME.test(value) && !hasDay(value)
   if (first.some((value, at) => hasDay(value) && allAre(at, isTime))) return true
-  const column = (name: string) => headings.map(plainName).indexOf(name)
-  if (column('start time') === -1 || first[column('artist')]) return false
+  const column = (name: string) => names.indexOf(name)
+  // However a date is spelled, it adds a day and a year to the numbers of the time.
+  const numbersIn = (value = '') => value.match(/\p{Nd}+/gu)?.length ?? 0
+  const start = numbersIn(first[column('start time')])
+  const lacksDay = (value: string) => numbersIn(value) >= 2 && numbersIn(value) + 2 <= start
+  if (column('name') !== -1 && allAre(column('start time'), lacksDay)) return true
+  if (column('start time') === -1 || first.length === 0 || first[column('artist')]) return false
   if (DATE.test(first[column('name')] ?? '')) return true
   if (others(column('deck')).length > 0) return !first[column('deck')]
   const played = others(column('playtime')).reduce((sum, time) => sum + clockSeconds(time), 0)

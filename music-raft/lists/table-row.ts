@@ -1,7 +1,8 @@
 // Tells the songs of a table from its other rows.
-import type { Indexes } from './columns.ts'
+
 import type { Field } from './decision.ts'
 import type { CsvRecord } from './records.ts'
+import type { Indexes } from './sample.ts'
 import type { Entry, Texts } from './track.ts'
 
 /** A row that sums up a list has one of these words, and besides them only numbers and what they count. */

@@ -1,15 +1,6 @@
 // Lists with columns.
-import {
-  chooseColumns,
-  columnName,
-  columnsText,
-  guessedOptions,
-  type Indexes,
-  missingColumns,
-  type Sample,
-  unused,
-} from './columns.ts'
-import { most } from './content.ts'
+import { chooseColumns } from './columns.ts'
+import { areRowNumbers, most } from './content.ts'
 import { type Advice, FIELDS, type ListOptions, ListRefused, ORDERS, short } from './decision.ts'
 import {
   checkPlausible,
@@ -18,27 +9,34 @@ import {
   nativeDurations,
   warningsAbout,
 } from './duration.ts'
+import { guessedOptions, missingColumns } from './guesses.ts'
 import { matchOf, unitIn } from './headings.ts'
 import { type Layout, usualWidth } from './layout.ts'
 import { divided, hasDash, orderText } from './names.ts'
-import type { CsvRecord } from './records.ts'
-import { isSession } from './session.ts'
+import {
+  columnName,
+  columnOption,
+  columnsText,
+  type Indexes,
+  type Sample,
+  sampleOf,
+  unused,
+  valuesAt,
+} from './sample.ts'
+import { sessionIn } from './session.ts'
 import { isNothing, songOf } from './table-row.ts'
-import type { ListText } from './text.ts'
+import { type ListText, sampleLines } from './text.ts'
 import type { Entry, Reading } from './track.ts'
 
 export function readTable(text: ListText, layout: Layout, options: ListOptions): Reading {
   const { headings } = layout
-  const all = layout.rows.filter(({ fields }) => !isNothing(fields, headings))
-  const session = isSession(
-    headings,
-    all.map(({ fields }) => fields),
+  const all = layout.rows.filter(
+    ({ fields, problem }) => problem !== '' || !isNothing(fields, headings),
   )
-    ? all[0]
-    : undefined
-  const rows = all.filter((row) => row !== session)
+  const session = sessionIn(headings, all, sampleLines(text))
+  const rows = all.filter((row) => row !== session && row.problem === '')
   const sample = sampleOf(headings, rows)
-  const indexes = chooseColumns(sample, options)
+  const { indexes, doubts } = chooseColumns(sample, options)
   checkTitles(layout, sample, indexes, options)
   const durations = durationsOf(layout, sample, indexes, options)
   const order = indexes.artist === undefined ? (options.order ?? null) : null
@@ -55,6 +53,7 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
       else yield { line, song: { ...song, ...divided(song.title ?? '', order) } }
     }
   }
+  const ids = indexes.id ?? headings.findIndex((heading) => matchOf(heading, 'id') !== null)
   const leftOut = unused(sample, indexes).map((at) => headings[at] || `column ${at + 1}`)
   return {
     decision: {
@@ -62,6 +61,7 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
       encoding: text.encoding,
       headings,
       columns: Object.fromEntries(Object.entries(indexes).map(([field, at]) => [field, at + 1])),
+      countsRows: areRowNumbers(valuesAt(sample, ids)),
       order,
       durations: durations.unit,
       summary: [
@@ -75,6 +75,7 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
       ],
       warnings: [
         ...doubtsAbout(layout, sample, indexes, options),
+        ...doubts,
         ...missingColumns(sample, indexes, options),
         ...(durations.isNative ? warningsAbout(valuesAt(sample, indexes.duration)) : []),
       ],
@@ -82,18 +83,6 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
     durations,
     entries: entries(),
   }
-}
-
-function sampleOf(headings: readonly string[], rows: readonly CsvRecord[]): Sample {
-  const values = headings.map((): string[] => [])
-  for (const { fields } of rows) {
-    for (const [at, field] of fields.entries()) if (field !== '') values[at]?.push(field)
-  }
-  return { headings, values }
-}
-
-function valuesAt({ values }: Sample, at = -1): readonly string[] {
-  return values[at] ?? []
 }
 
 /** Throws ListRefused unless it is clear where the titles are. A list of ids needs none. */
@@ -117,7 +106,7 @@ function checkTitles(layout: Layout, sample: Sample, indexes: Indexes, options: 
   if (heading === 'likely' && title !== undefined && matchOf(name, 'title')?.kind !== 'vague')
     return
   if (heading === 'known' || heading === 'likely') {
-    const fixes = [guessedOptions(sample, others)]
+    const fixes = guessedOptions(sample, others)
     throw new ListRefused(
       `no heading says which column has the titles. ${columnsText(sample)}`,
       fixes,
@@ -129,13 +118,26 @@ function checkTitles(layout: Layout, sample: Sample, indexes: Indexes, options: 
     headings.map(() => ''),
     songs,
   )
-  const fixes: ListOptions[] = [{ heading: false, ...guessedOptions(unnamed, {}) }]
-  if (heading === 'unsure') fixes.push(guessedOptions(sample, {}))
+  const asSong = guessedOptions(unnamed, {}).map((fix) => ({ heading: false, ...fix }))
+  // With the numbers of the columns, the next load warns that it has left out the first line.
+  const asHeading =
+    heading === 'unsure' ? guessedOptions(sample, {}).map((fix) => byNumbers(fix, headings)) : []
+  // A heading does not come again among the values below it, but an artist does.
+  const isSong = headings.some((name, at) => valuesAt(sample, at).includes(name))
+  const fixes = isSong ? [...asSong, ...asHeading] : [...asHeading, ...asSong]
   const doubt = heading === 'unsure' ? 'missing or unknown' : 'missing'
   throw new ListRefused(
     `no line of the file names its columns: the heading is ${doubt}. ${columnsText(unnamed)}`,
     fixes,
     headings,
+  )
+}
+
+function byNumbers(options: ListOptions, headings: readonly string[]): ListOptions {
+  const numberOf = (column: unknown) =>
+    typeof column === 'string' ? headings.indexOf(column) + 1 : column
+  return Object.fromEntries(
+    Object.entries(options).map(([field, column]) => [field, numberOf(column)]),
   )
 }
 
@@ -175,15 +177,18 @@ function doubtsAbout(
 ): Advice[] {
   const doubts: Advice[] = []
   if (layout.heading === 'unsure') {
+    // A column that is named by its heading settles that there is one.
+    const title = columnOption(indexes.title ?? -1, sample)
     const line = JSON.stringify(short(layout.headings.join(', ')))
     doubts.push({
       reason: `${line} is read as the heading, but it may be a song`,
-      fixes: [{ heading: false }],
+      fixes: [...(typeof title === 'string' ? [{ title }] : []), { heading: false }],
     })
   }
   const isOpen =
     indexes.artist === undefined && options.artist === undefined && options.order === undefined
-  if (isOpen && most(valuesAt(sample, indexes.title), hasDash)) {
+  const haveDashes = most(valuesAt(sample, indexes.title), hasDash)
+  if (isOpen && haveDashes) {
     doubts.push({
       reason: 'the titles have the form "A - B", so they may include the artist',
       fixes: [...ORDERS.map((order) => ({ order })), { artist: 0 }],
@@ -191,7 +196,7 @@ function doubtsAbout(
   }
   if (indexes.artist !== undefined && options.order !== undefined) {
     const reason = `the order is not used, because ${columnName(indexes.artist, sample)} has the artists`
-    doubts.push({ reason, fixes: [{ artist: 0 }] })
+    doubts.push({ reason, fixes: haveDashes ? [{ artist: 0 }] : [] })
   }
   return doubts
 }

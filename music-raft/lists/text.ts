@@ -134,8 +134,20 @@ function encodingOf(bytes: Uint8Array): string {
   if (found !== null) return found
   throw new ListRefused(
     'the text is not UTF-8. Save the list as "CSV UTF-8", or name its encoding: windows-1252 is for Western Europe, windows-1250 for Central Europe, and windows-1251 for Cyrillic',
-    ['windows-1252', 'windows-1250', 'windows-1251', 'macintosh'].map((encoding) => ({ encoding })),
+    likeliestEncodings(bytes).map((encoding) => ({ encoding })),
   )
+}
+
+/** What hardly any word has: two scripts, a capital after a small letter, a sign among letters, or three accents in a row. */
+const ODD =
+  /[a-z]\p{Script=Cyrillic}|\p{Script=Cyrillic}[a-z]|\p{Ll}(?![A-Z])\p{Lu}|\p{L}[^\0-\x7f\p{L}’]|[^\0-\x7f\p{L}’]\p{L}|(?:(?![\0-\x7f])\p{Script=Latin}){3}/gu
+
+/** The text does not look Western, so Windows-1250 comes first if it reads as well as Windows-1252. */
+function likeliestEncodings(bytes: Uint8Array): string[] {
+  return ['windows-1250', 'windows-1252', 'windows-1251', 'macintosh']
+    .map((encoding) => ({ encoding, odd: read(bytes, encoding).match(ODD)?.length ?? 0 }))
+    .sort((a, b) => a.odd - b.odd)
+    .map(({ encoding }) => encoding)
 }
 
 /** null: the letters do not show it. */

@@ -239,14 +239,14 @@ async function loadFile(session: Session, options: LoadOptions): Promise<number>
   const { client, terminal, json } = session
   const result = await load(client, terminal, options)
   if (result === null) return EXIT.done
-  const { rows, added, alreadyQueued, refused, stopped } = result
-  if (json) await printJson(session, { ok: stopped === null && refused === 0, ...result })
+  const { ok, rows, added, alreadyQueued, refused, stopped } = result
+  if (json) await printJson(session, result)
   else {
     await terminal.out(
       `${rows} rows: ${added} added, ${alreadyQueued} already queued, ${refused} refused\n`,
     )
   }
-  if (stopped === null) return refused === 0 ? EXIT.done : EXIT.refused
+  if (stopped === null) return ok ? EXIT.done : EXIT.refused
   const { reason, next, isUnsure } = stopped
   const unsure = isUnsure ? ' Whether some of the next rows were added is not known.' : ''
   terminal.err(

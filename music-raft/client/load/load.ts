@@ -16,6 +16,7 @@ import { visible } from '../table.ts'
 import { type Terminal, UsageError } from '../terminal.ts'
 import { fileSource } from './file.ts'
 import { ProgressBar } from './progress.ts'
+import { QueuedSongs } from './queued-songs.ts'
 
 export interface LoadOptions extends ListOptions {
   /** A path; `-` is standard input. */
@@ -40,10 +41,14 @@ interface LoadResult {
   /** Rows that are finished. */
   rows: number
   added: number
-  /** Rows whose id was in the queue already. Nothing changed. */
+  /** Rows whose song was in the queue already. Nothing changed. */
   alreadyQueued: number
-  /** Rows that are no valid track. Each one is reported at once. */
+  /** Rows that are no valid track, or whose id belongs to another song. Each one is reported at once. */
   refused: number
+  /** The refused rows whose id belongs to another song in the queue. */
+  idTaken: number
+  /** The exit code is 0. An id that is taken does not change that, unless the ids only count the rows. */
+  ok: boolean
   /** null: it did not end before the end of the file. */
   stopped: Stopped | null
 }
@@ -81,7 +86,7 @@ export async function load(
     }
     terminal.err(explained(list.decision, first, dryRun))
     if (dryRun) return null
-    const run = new Load(client, new ProgressBar(terminal, size), from)
+    const run = new Load(client, new ProgressBar(terminal, size), from, list.decision)
     for (const row of first) await run.take(row)
     await run.takeAll(list.rows)
     return run.end()
@@ -122,7 +127,15 @@ function isFromSystem(error: unknown): error is Error {
 }
 
 class Load {
-  readonly #result: LoadResult = { rows: 0, added: 0, alreadyQueued: 0, refused: 0, stopped: null }
+  readonly #result: LoadResult = {
+    ok: false,
+    rows: 0,
+    added: 0,
+    alreadyQueued: 0,
+    refused: 0,
+    idTaken: 0,
+    stopped: null,
+  }
   readonly #client: QueueClient
   readonly #bar: ProgressBar
   readonly #clientId = randomUUID()
@@ -132,11 +145,13 @@ class Load {
   readonly #from: number
   #next: number
   #named = 0
-  /** The song of each id in the queue. null: no id of this list was found there. */
-  #queued: Map<string, string> | null = null
+  readonly #decision: Decision
+  readonly #queued: QueuedSongs
   #bytes = 0
 
-  constructor(client: QueueClient, bar: ProgressBar, from: number) {
+  constructor(client: QueueClient, bar: ProgressBar, from: number, decision: Decision) {
+    this.#decision = decision
+    this.#queued = new QueuedSongs(client)
     this.#client = client
     this.#bar = bar
     this.#from = from
@@ -179,24 +194,37 @@ class Load {
     this.#requests += 1
     const identity = { clientId: this.#clientId, requestId: this.#requests }
     try {
-      const { answer } = await this.#client.addTracks(
-        rows.map(({ track }) => track),
-        identity,
-      )
+      const tracks = await this.#tracksOf(rows)
+      const { answer } = await this.#client.addTracks(tracks, identity)
       if (answer.code !== 'APPLIED') return this.#stop(answer.message, false)
-      for (const [at, row] of rows.entries()) {
-        if (answer.codes[at] === 'QUEUE_FULL') {
-          return this.#stop(`the queue is full (${answer.total} tracks)`, false)
-        }
-        if (answer.codes[at] === 'APPLIED') this.#result.added += 1
-        else this.#result.alreadyQueued += 1
+      const full = answer.codes.indexOf('QUEUE_FULL')
+      const codes = full === -1 ? answer.codes : answer.codes.slice(0, full)
+      this.#result.added += codes.filter((code) => code === 'APPLIED').length
+      const others = await this.#queued.othersUnder(tracks, codes)
+      for (const [at, row] of rows.slice(0, codes.length).entries()) {
+        const other = others[at] ?? null
+        if (other !== null) this.#leaveOut(row, other)
+        else if (codes[at] !== 'APPLIED') this.#result.alreadyQueued += 1
         this.#done(row)
       }
-      await this.#nameOthers(rows, answer.codes)
+      if (full !== -1) this.#stop(`the queue is full (${answer.total} tracks)`, false)
     } catch (error) {
       if (!(error instanceof CallFailed)) throw error
       this.#stop(error.message, error.outcome === 'unknown')
     }
+  }
+
+  /** A list that is loaded again without its row numbers finds the songs that were queued under them. */
+  async #tracksOf(rows: readonly TrackRow[]): Promise<readonly NewTrack[]> {
+    const tracks = rows.map(({ track }) => track)
+    const { countsRows, columns } = this.#decision
+    return countsRows && columns.id === undefined ? this.#queued.underQueuedIds(tracks) : tracks
+  }
+
+  #leaveOut(row: TrackRow, other: NewTrack): void {
+    this.#result.refused += 1
+    this.#result.idTaken += 1
+    this.#name(row, `left out: its id ${short(row.track.id)} is already queued as ${songIn(other)}`)
   }
 
   #stop(reason: string, isUnsure: boolean): void {
@@ -204,35 +232,15 @@ class Load {
   }
 
   end(): LoadResult {
+    const { refused, idTaken, stopped } = this.#result
+    const { countsRows, columns } = this.#decision
+    const lostToNumbers = idTaken > 0 && countsRows && columns.id !== undefined
     this.#bar.end(this.#progress())
-    return this.#result
-  }
-
-  /**
-   * Names the rows whose id belongs to another song in the queue. The queue is read when the first id is found in it, and
-   * from then on this load knows what it holds.
-   */
-  async #nameOthers(rows: readonly TrackRow[], codes: readonly string[]): Promise<void> {
-    const isQueued = (_: TrackRow, at: number) => codes[at] === 'ALREADY_QUEUED'
-    if (this.#queued === null && !rows.some(isQueued)) return
-    this.#queued ??= await this.#readQueue()
-    for (const [at, row] of rows.entries()) {
-      const { id } = row.track
-      if (codes[at] === 'APPLIED') this.#queued.set(id, songIn(row.track))
-      const song = this.#queued.get(id) ?? ''
-      if (!isQueued(row, at) || song === '' || song === songIn(row.track)) continue
-      this.#name(row, `left out: its id ${short(id)} is already queued as ${song}`)
+    if (lostToNumbers) {
+      const reason = 'The ids only count the rows, and other songs in the queue have the same ids'
+      this.#bar.say(adviceText({ reason, fixes: [{ id: 0 }] }))
     }
-  }
-
-  async #readQueue(): Promise<Map<string, string>> {
-    const songs = new Map<string, string>()
-    for (let offset = 0; ; ) {
-      const { answer } = await this.#client.getQueue({ offset })
-      for (const track of answer.queue) songs.set(track.id, songIn(track))
-      offset += answer.queue.length
-      if (!answer.more || answer.queue.length === 0) return songs
-    }
+    return { ...this.#result, ok: stopped === null && refused === idTaken && !lostToNumbers }
   }
 
   #name({ number, line }: Row, what: string): void {

@@ -141,9 +141,40 @@ test('a load first says how it understands the list; a dry run stops there', asy
 test('a song whose id is queued under another title is named', async () => {
   await writeFile(file, 'id,title,artist\na1,Blue,Me\na1,Red,You\na1,Blue,Me\n')
   const { code, stdout, stderr } = await load()
-  assert.deepEqual([code, stdout], [0, '3 rows: 1 added, 2 already queued, 0 refused\n'])
+  assert.deepEqual([code, stdout], [0, '3 rows: 1 added, 1 already queued, 1 refused\n'])
   const names = [...stderr.matchAll(/^row .*$/gm)].map(([line]) => line)
   assert.deepEqual(names, ['row 2 (line 3) left out: its id a1 is already queued as Blue / Me'])
+})
+
+test('songs that lose to the row numbers of another list are refused, and the advice queues each once', async () => {
+  const numbered = (titles: readonly string[]) =>
+    `id,title,artist\n${titles.map((title, at) => `${at + 1},${title},Me\n`).join('')}`
+  await writeFile(file, numbered(names(0, 600)))
+  assert.equal((await load()).code, 0)
+  const again = await load()
+  assert.deepEqual(
+    [again.code, again.stdout],
+    [0, '600 rows: 0 added, 600 already queued, 0 refused\n'],
+  )
+
+  await writeFile(file, numbered(['t0', 't5', ...names(600, 1300)]))
+  const { code, stdout, stderr } = await load('--json')
+  const counts = { rows: 702, added: 102, alreadyQueued: 1, refused: 599, idTaken: 599 }
+  assert.deepEqual([code, JSON.parse(stdout)], [1, { ok: false, ...counts, stopped: null }])
+  const [, advice = ''] = /only count the rows.* Say (.*)$/m.exec(stderr) ?? []
+  assert.equal(advice, '--id-column 0')
+  const mended = await load(...advice.split(' '))
+  assert.deepEqual(
+    [mended.code, mended.stdout],
+    [0, '702 rows: 598 added, 104 already queued, 0 refused\n'],
+  )
+  assert.deepEqual(cluster.tracks.map(({ title }) => title).sort(), names(0, 1300).sort())
+})
+
+test('a song whose id is taken is not counted as queued when the queue then is full', async () => {
+  await writeFile(file, 'id,title\na,Blue\na,Red\nb,Grey\nc,Tin\n')
+  cluster.maxTracks = 2
+  assert.equal((await load()).stdout, '3 rows: 2 added, 0 already queued, 1 refused\n')
 })
 
 test('thousands of bad rows take no more than a screen', async () => {

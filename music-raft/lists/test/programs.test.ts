@@ -64,10 +64,12 @@ test('the M3U export of iTunes and Music has the title first, in every entry', a
     '/Music/Media/Me/First/01 Blue.m4a',
     '#EXTINF:183,Red - Live - You',
     '/Music/Media/Compilations/Summer/2-03 Track 03.m4a',
+    '#EXTINF:225,Blue - Me',
+    '/Music/Media/Compilations/Summer/2-04 Blue.m4a',
     '#EXTINF:100,Who? - ',
     '/Music/Media/Unknown Artist/Unknown Album/Who_.mp3',
   ].join('\r')
-  assert.deepEqual(await songs(list), [BLUE, 'Red - Live / You / 183', 'Who? /  / 100'])
+  assert.deepEqual(await songs(list), [BLUE, 'Red - Live / You / 183', BLUE, 'Who? /  / 100'])
   assert.deepEqual((await open(list)).decision.warnings, [])
 })
 

@@ -1,0 +1,193 @@
+// The plain reading stands unless the file proves another.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { isSameSong } from '../clash.ts'
+import { adviceText, ListRefused } from '../decision.ts'
+import { open, songs } from './read.ts'
+
+async function warnings(...file: Parameters<typeof open>): Promise<string> {
+  return (await open(...file)).decision.warnings.map(adviceText).join('\n')
+}
+
+const entry = (name: string, path: string) => `#EXTINF:200,${name}\n${path}.mp3\n`
+const turned = (title: string) => entry(`${title} - Me`, `/Me/First/01 ${title}`)
+const OPEN = entry('Left - Right', 'track')
+
+test('paths turn the other entries round only if most show that, and none the opposite', async () => {
+  const [blue, red, grey] = [turned('Blue'), turned('Red'), turned('Grey')]
+  for (const [list, last] of [
+    [blue + red, 'Left / Right / 200'],
+    [blue, 'Right / Left / 200'],
+    [blue + red + OPEN, 'Right / Left / 200'],
+    [blue + red + grey + entry('You - Tin', '/You/First/02 Tin'), 'Right / Left / 200'],
+    [blue + red + grey + entry('You - Tin', '/dl/You - Tin'), 'Right / Left / 200'],
+  ] as const) {
+    const read = await songs(list + OPEN)
+    assert.deepEqual([read[0], read.at(-1)], ['Blue / Me / 200', last], list)
+    assert.equal(/--order/.test(await warnings(list + OPEN)), last.startsWith('Right'), list)
+  }
+})
+
+test('an entry proves its own order also far behind the beginning of the list', async () => {
+  const read = await songs(OPEN.repeat(3000) + turned('Blue'))
+  assert.deepEqual(read.slice(-2), ['Right / Left / 200', 'Blue / Me / 200'])
+})
+
+test('names that come again turn nothing round, and give a warning', async () => {
+  const names = ['Ann', 'Bob', 'Cid', 'Dee'].map((artist) => `${artist} - Bells`)
+  for (const list of [names.join('\n'), names.map((name) => entry(name, 'track')).join('')]) {
+    assert.match((await songs(list))[0] ?? '', /^Bells \/ Ann/)
+    assert.match(
+      await warnings(list),
+      /may come first\. Say --order artist-title or --order title-/,
+    )
+  }
+  assert.equal(
+    await warnings(names.map((name) => name.replace(/(.*) - (.*)/, '$2 - $1')).join('\n')),
+    '',
+  )
+})
+
+// Each: what stands before `Larks - Blue` in each name, what stays of it, and whether that gives a warning.
+for (const [forms, written, kept, isInDoubt] of [
+  ['file line tags', '40 |12 |3 ', '40 |12 |3 ', true],
+  ['file line tags', '40 |40 |', '40 |40 |', false],
+  ['file line tags', '07 |2-03 |7. ', '||', false],
+  ['file line tags', '1 |2 |3 ', '||', false],
+  ['file line tags', '08 |09 |10 |11 ||||||', '|||||||||', false],
+  ['file line tags', '01 |2 |04 |50 ', '|2 ||50 ', true],
+  ['file line tags', '1 |2 |50 |3 |4 ', '||50 ||', true],
+  ['file line tags', '1. 50 |2. 21 ', '50 |21 ', false],
+  ['file line tags', '[06] |(7) |[1:02:03] - |[0??] |[A1] |[9] 50 ', '|||||50 ', false],
+  ['file line tags', '[x] |(the) ', '[x] |(the) ', false],
+  ['file line', '11 |12 |13 ', '||', false],
+  ['tags', '2 |3 |4 ', '2 |3 |4 ', true],
+  ['file', '03 |||', '|||', false],
+  ['line tags', '03 |||', '03 |||', true],
+] as const) {
+  test(`the numbers ${written} become ${kept}`, async () => {
+    const names = written.split('|').map((number) => `${number}Larks - Blue`)
+    const lists: Record<string, string[]> = {
+      file: names.map((name) => `${name}.mp3`),
+      line: names,
+      tags: names.map((name) => `#EXTINF:0,${name}\ntrack.mp3`),
+    }
+    for (const form of forms.split(' ')) {
+      const list = lists[form]?.join('\n') ?? assert.fail(form)
+      const expected = kept.split('|').map((number) => `Blue / ${number}Larks / 0`)
+      assert.deepEqual(await songs(list), expected, form)
+      assert.equal(/the number in/.test(await warnings(list)), isInDoubt, form)
+    }
+  })
+}
+
+test('a number after the artist stays, unless it has a zero or counts', async () => {
+  assert.deepEqual(await songs('Me - 22 - Live.mp3'), ['22 - Live / Me / 0'])
+  assert.match(await warnings('Me - 22 - Live.mp3'), /the number in "Me - 22 - Live"/)
+  for (const list of ['Me - 04 - Blue.mp3', 'Me - 11 - Blue.mp3\nMe - First - 12 - Blue.mp3']) {
+    assert.deepEqual([...new Set(await songs(list))], ['Blue / Me / 0'])
+  }
+})
+
+test('an exact heading beats a similar one, unless its values mean something else', async () => {
+  for (const [list, doubt] of [
+    ['Title,Lead Singer,Album Artist,Length\nBlue,Ann,Me,225', /artist .* may be "Lead Singer"/],
+    ['Len,Title,Artist,Time\n4,Blue,Me,3:45', /duration .* may be "Len"/],
+    ['Len,Title,Artist,Seconds\n4,Blue,Me,225', /duration .* may be "Len"/],
+    ['Music Title,Name,Artist,Length\nOther,Blue,Me,225', /title .* may be "Music Title"/],
+    ['Title,Lead Singer,Artist,Len,Length\nBlue,Ann,Me,4,225', /^$/],
+    ['Track,Song Titles,Album Artist,Main Artist,Length\n1,Blue,,Me,225', /^$/],
+    ['Time,Title,Artist,dur\n14:05,Blue,Me,225\n14:09,Red,Me,183', /^$/],
+    ['Title,Artist,Pace\nBlue,Me,3:45', /only its values.* Pace or --duration-column 0$/],
+  ] as const) {
+    assert.equal((await songs(list))[0], 'Blue / Me / 225', list)
+    assert.match(await warnings(list), doubt)
+  }
+})
+
+test('a duration that a program marks as missing is an empty one', async () => {
+  for (const heading of ['id,title,duration', 'x,Title,dur', 'x,Title,Kesto']) {
+    for (const missing of [
+      'NULL',
+      'null',
+      '\\N',
+      'NA',
+      'NaN',
+      'N/A',
+      '#N/A',
+      'None',
+      '<NA>',
+      '--:--',
+    ]) {
+      const list = `${heading}\na,NULL,${missing}\nb,Red,${missing}\nc,Blue,3:45`
+      assert.deepEqual(await songs(list), ['NULL /  / 0', 'Red /  / 0', 'Blue /  / 225'], list)
+    }
+  }
+})
+
+test('the tags of VirtualDJ name a song, unless #EXTINF or the file says more', async () => {
+  const list = [
+    '#EXTVDJ:<artist>40 - Me</artist><title>07 Blue</title><remix>Live</remix><songlength>5.123</songlength>',
+    'netsearch://dz1',
+    '#EXTINF:183,You - Red',
+    '#EXTVDJ:<artist>Other</artist><title>Other</title>',
+    'netsearch://dz2',
+    '#EXTVDJ:<title>Grey</title><songlength>61.0</songlength>',
+    'C:\\Her - Grey.mp3',
+    '#EXTVDJ:<title>Tin</title>',
+  ]
+  assert.deepEqual(await songs(list.join('\r\n')), [
+    '07 Blue (Live) / 40 - Me / 5',
+    'Red / You / 183',
+    'Grey / Her / 61',
+    'Tin /  / 0',
+  ])
+})
+
+test('the session of Serato is found by its ruled lines, or by a date in any spelling', async () => {
+  const ruled = (...rows: string[]) => rows.join('\n---------\n')
+  for (const list of [
+    ruled('name    artist', 'Party', 'Blue    Me\nRed     You'),
+    ruled(
+      'name    artist    deck',
+      'A long name of a party',
+      'Blue    Me        1\nRed     You       2',
+    ),
+    'name,artist,start time\nParty,DJ,5 janv. 2024 20 h 00\nBlue,Me,20 h 01\nRed,You,20 h 05',
+  ]) {
+    assert.deepEqual(await songs(list), ['Blue / Me / 0', 'Red / You / 0'], list)
+  }
+  const grid = ruled('name,artist,deck', 'Blue,Me,1', 'Red,You,2', 'Grey,Her,1')
+  assert.equal((await songs(grid)).length, 3)
+})
+
+test('the first encoding that a refusal offers is the one that reads best', async () => {
+  for (const [bytes, title] of [
+    ['Dvo\xf8\xe1k', 'Dvořák'],
+    ['Ma\xb3gorzata', 'Małgorzata'],
+    ['\xca\xf3\xea\xf3\xf8\xea\xe0', 'Кукушка'],
+  ]) {
+    const list = Buffer.from(`title\n${bytes}`, 'latin1')
+    const refusal = await open(list).catch((error: unknown) => error)
+    assert(refusal instanceof ListRefused)
+    assert.deepEqual(await songs(list, refusal.fixes[0]), [`${title} /  / 0`])
+  }
+})
+
+test('ids count the rows if they go up in ones from 0 or 1', async () => {
+  const countsRows = async (ids: string) =>
+    (await open(`id,title\n${ids.replaceAll(' ', ',Blue\n')},Blue`)).decision.countsRows
+  for (const ids of ['1', '0 1', '001 002', '3 1 2', '1 2 1 2', '1 2 3 4 5 7', '1 2 Total']) {
+    assert.equal(await countsRows(ids), true, ids)
+  }
+  for (const ids of ['2 3', '1 1', '1 2 2', '1 5 9', 'a1 a2', '1 a b']) {
+    assert.equal(await countsRows(ids), false, ids)
+  }
+})
+
+test('tracks are the same song unless their titles or their artists differ', () => {
+  const same = (title: string, artist: string) =>
+    isSameSong({ title: 'Été', artist: 'Me' }, { title, artist })
+  assert(same('e\u0301té', 'ME') && same('Été', '') && same('', '') && same('Me - Été', ''))
+  assert(!same('Red', 'Me') && !same('Été', 'You'))
+})
