@@ -42,7 +42,7 @@ function packageOfNpx(root: string): string {
 }
 
 /** The text as one word of a shell. */
-function quoted(text: string): string {
+export function quoted(text: string): string {
   if (/^[\w@+:./-]+$/.test(text)) return text
   return process.platform === 'win32' ? `"${text}"` : `'${text.replaceAll("'", "'\\''")}'`
 }

@@ -1,9 +1,11 @@
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
+import { errnoOf } from '../common/disk/storage-errors.ts'
 import { messageOf } from '../common/errors.ts'
 import { partsIn, readParts, recordingsIn } from '../common/recording/folder.ts'
 import { COMMANDS, type Failure, type NodeProcess } from './node-process.ts'
@@ -33,6 +35,8 @@ export interface NodeStatus {
 
 /** A command can wait for a port (75 s) or for a node that stops (10 s). */
 const RESPONSE_TIMEOUT_MS = 90_000
+/** Any program may listen on the port. */
+const PROBE_TIMEOUT_MS = 2000
 
 /**
  * Accepts commands for the nodes that `start` runs, over HTTP on 127.0.0.1:
@@ -46,15 +50,25 @@ const RESPONSE_TIMEOUT_MS = 90_000
  *
  * Each request must contain the secret in the data folder, which neither web pages nor other users of this machine can
  * read. Every `start` makes a new secret. It writes the file after it has got the port, so an old file that a
- * killed `start` has left does no harm.
+ * killed `start` has left does no harm. If somebody deletes the data folder, the nodes' memory is all that is left, so a
+ * request without the secret makes `start` write the file again.
  */
 export async function serveControl(
   address: ControlAddress,
   secret: string,
   controlled: Controlled,
 ): Promise<void> {
+  const writeSecret = async () => {
+    await mkdir(address.dataFolder, { recursive: true })
+    await writeFile(secretFile(address), secret, { mode: 0o600, flag: 'wx' }).catch(
+      (error: unknown) => {
+        if (errnoOf(error) !== 'EEXIST') throw error
+      },
+    )
+  }
   const server = createServer(async (request, response) => {
     const isAuthorized = request.headers.authorization === `Bearer ${secret}`
+    if (!isAuthorized) await writeSecret().catch(() => undefined)
     if (isAuthorized && (await sendParts(request, response, address, controlled))) return
     const { status, body } = isAuthorized ? await answer(request, controlled) : UNAUTHORIZED
     response.writeHead(status, { 'content-type': 'application/json', connection: 'close' })
@@ -62,9 +76,8 @@ export async function serveControl(
   })
   server.listen(address.port, '127.0.0.1')
   await once(server, 'listening')
-  await mkdir(address.dataFolder, { recursive: true })
   await rm(secretFile(address), { force: true })
-  await writeFile(secretFile(address), secret, { mode: 0o600 })
+  await writeSecret()
 }
 
 interface ControlResponse {
@@ -131,22 +144,41 @@ export async function askControl(
   method: 'GET' | 'POST',
   path: string,
 ): Promise<readonly NodeStatus[] | null> {
-  const secret = await readFile(secretFile(address), 'utf8').catch(() => null)
+  const secret = await readSecret(address)
   if (secret === null) return null
-  const headers = { authorization: `Bearer ${secret}` }
-  const signal = AbortSignal.timeout(RESPONSE_TIMEOUT_MS)
-  // An agent of its own, because the usual one may go through a proxy.
-  const options = { method, headers, signal, agent: false }
-  const response = await new Promise<IncomingMessage | null>((resolve, reject) => {
-    request(`http://127.0.0.1:${address.port}${path}`, options, resolve)
-      .on('error', (error) => (signal.aborted ? reject(error) : resolve(null)))
-      .end()
-  })
+  const response = await send(address, method, path, secret, RESPONSE_TIMEOUT_MS)
   if (response === null) return null
   const body = (await json(response)) as ControlResponse['body']
   if (response.statusCode === 401) return null
   if ('error' in body) throw new Error(body.error)
   return body
+}
+
+async function readSecret(address: ControlAddress): Promise<string | null> {
+  if (!existsSync(secretFile(address))) {
+    const refusal = await send(address, 'GET', '/nodes', '', PROBE_TIMEOUT_MS).catch(() => null)
+    refusal?.destroy()
+  }
+  return readFile(secretFile(address), 'utf8').catch(() => null)
+}
+
+/** Null: nobody listens. */
+function send(
+  { port }: ControlAddress,
+  method: string,
+  path: string,
+  secret: string,
+  timeoutMs: number,
+): Promise<IncomingMessage | null> {
+  const headers = { authorization: `Bearer ${secret}` }
+  const signal = AbortSignal.timeout(timeoutMs)
+  // An agent of its own, because the usual one may go through a proxy.
+  const options = { method, headers, signal, agent: false }
+  return new Promise((resolve, reject) => {
+    request(`http://127.0.0.1:${port}${path}`, options, resolve)
+      .on('error', (error) => (signal.aborted ? reject(error) : resolve(null)))
+      .end()
+  })
 }
 
 /** Stops those of these nodes that a `start` runs. */

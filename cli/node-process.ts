@@ -92,7 +92,8 @@ export class NodeProcess {
    */
   async stop(): Promise<boolean> {
     const child = this.#running()
-    if (this.#paused) this.#resume(child)
+    // Another program may have paused it too.
+    if (process.platform !== 'win32') this.#resume(child)
     if (child.connected) child.disconnect()
     const late = setTimeout(() => {
       this.#options.print(`does not stop within ${STOP_TIMEOUT_MS} ms and is killed`)

@@ -1,33 +1,72 @@
 import { messageOf } from '../../common/errors.ts'
 import { containerCommands } from '../../common/operator/container-commands.ts'
-import { Refusal, type Step } from '../../common/operator/maintenance.ts'
+import { type Alternative, Refusal, type Step } from '../../common/operator/maintenance.ts'
 import { CLUSTER_NAMES, type DeployedCluster } from './deployment.ts'
 
 /** A next step as people read it: a command, or a sentence. */
 export type Advice = { readonly command: string } | { readonly text: string }
 
+/** What to do in place of the usual advice. See `Alternative`. */
+export interface AlternativeAdvice {
+  readonly when: string
+  readonly next: readonly Advice[]
+}
+
 export function adviceFor(cluster: DeployedCluster, steps: readonly Step[]): readonly Advice[] {
   return steps.flatMap((step): readonly Advice[] => {
     if (step.do === 'manual') return [{ text: step.text }]
     const commands = asAdvice(cluster.commands(step))
+    if (step.do === 'restart' && commands.length === 0) {
+      return [{ text: `End the process of ${step.nodes.join(', ')}, and start it again.` }]
+    }
     return step.do === 'wait' ? [{ text: 'Wait a moment, and look again:' }, ...commands] : commands
   })
 }
 
-export function asAdvice(commands: readonly string[]): readonly Advice[] {
+export function alternativesFor(
+  cluster: DeployedCluster,
+  alternatives: readonly Alternative[],
+): readonly AlternativeAdvice[] {
+  return alternatives.map(({ when, steps }) => ({ when, next: adviceFor(cluster, steps) }))
+}
+
+export function asAdvice(commands: readonly string[]): readonly { readonly command: string }[] {
   return commands.map((command) => ({ command }))
 }
 
-export function linesOf(advice: readonly Advice[]): readonly string[] {
-  return advice.map((each) => ('command' in each ? `    $ ${each.command}` : `    ${each.text}`))
+/**
+ * Commands that follow each other are one line, joined by `&&`. So a pasted block ends at its first failure, and a
+ * command that asks a question does not take the next command for the answer.
+ */
+export function linesOf(
+  advice: readonly Advice[],
+  alternatives: readonly AlternativeAdvice[] = [],
+): readonly string[] {
+  const lines: string[] = []
+  for (const [index, each] of advice.entries()) {
+    const followsCommand = 'command' in (advice[index - 1] ?? {})
+    if ('text' in each) lines.push(`    ${each.text}`)
+    else lines.push(followsCommand ? `${lines.pop()} && ${each.command}` : `    $ ${each.command}`)
+  }
+  for (const { when, next } of alternatives) {
+    lines.push(`    Or, ${when.replace(/^./, (first) => first.toLowerCase())}:`)
+    lines.push(...linesOf(next).map((line) => `  ${line}`))
+  }
+  return lines
 }
 
 /** A command has failed or was refused, and this is what to do. */
 export class AdvisedError extends Error {
   readonly advice: readonly Advice[]
-  constructor(message: string, advice: readonly Advice[]) {
+  readonly alternatives: readonly AlternativeAdvice[]
+  constructor(
+    message: string,
+    advice: readonly Advice[],
+    alternatives: readonly AlternativeAdvice[] = [],
+  ) {
     super(message)
     this.advice = advice
+    this.alternatives = alternatives
   }
 }
 
@@ -38,22 +77,19 @@ export function advised(
   otherwise: readonly Advice[],
 ): AdvisedError {
   if (error instanceof AdvisedError) return error
-  const steps = error instanceof Refusal ? error.next : []
+  const { next = [], alternatives = [] } = error instanceof Refusal ? error : {}
   return new AdvisedError(
     messageOf(error),
-    steps.length > 0 ? adviceFor(cluster, steps) : otherwise,
+    next.length > 0 ? adviceFor(cluster, next) : otherwise,
+    alternativesFor(cluster, alternatives),
   )
 }
 
-/** For a cluster whose ports belong to nodes with other data. `words` are for `votelab` in a container of `node`. */
-export function runsElsewhere(
-  { kind }: DeployedCluster,
-  words: string,
-  node?: string,
-): AdvisedError {
+/** For a cluster whose ports belong to nodes with other data. `words` are for `votelab` in a container. */
+export function runsElsewhere({ kind }: DeployedCluster, words: string): AdvisedError {
   const compose = containerCommands({ STARTED_BY: 'compose' })
   const first = kind === 'music' ? 'raft-node1' : 'http-node1'
-  const commands = node === undefined ? compose?.run(first, words) : compose?.repair(node, words)
+  const commands = compose?.run(first, words)
   return new AdvisedError(`${CLUSTER_NAMES[kind]} runs on this machine, but not with these data.`, [
     { text: 'If it was started with --data, give the same folder here. If it runs in containers:' },
     ...asAdvice(commands ?? []),

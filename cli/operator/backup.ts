@@ -1,154 +1,180 @@
-import { createReadStream, createWriteStream, existsSync, rmSync } from 'node:fs'
-import { mkdtemp, open, rename, rm, stat } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { syncDirectory } from '../../common/disk/durable-file.ts'
 import { messageOf } from '../../common/errors.ts'
-import { FILE_NAMES, packBoth, unpackedBackup } from '../../common/operator/backup-file.ts'
+import { FILE_NAMES, unpackedBackup } from '../../common/operator/backup-file.ts'
+import { writeBackup } from '../../common/operator/backup-writer.ts'
+import type { Omission } from '../../common/operator/maintenance.ts'
+import { quoted } from '../command-formatter.ts'
 import { AdvisedError, advised, asAdvice } from './advice.ts'
+import { leftoversIn, PartialFile, whyNotWritten, writeOutput } from './backup-target.ts'
 import { CLUSTER_NAMES, type DeployedCluster, type Deployment, enter } from './deployment.ts'
-import { megabytes, verifyBackup } from './read-backup.ts'
+import { verifyBackup } from './read-backup.ts'
+import { megabytes } from './sizes.ts'
 import type { Terminal } from './terminal.ts'
+
+export interface BackupRequest {
+  readonly file: string | undefined
+  /** Leave out the pictures that have no sound copy. */
+  readonly skipDamaged: boolean
+}
+
+/** One run of the command. */
+interface Job extends BackupRequest {
+  readonly deployment: Deployment
+  readonly terminal: Terminal
+  /** The clusters that are in use. */
+  readonly clusters: readonly DeployedCluster[]
+  readonly isOutput: boolean
+  readonly omissions: Omission[]
+}
+
+const OUTPUT = 'the standard output'
 
 /** Saves the clusters that are in use. The file gets its name only when it is complete and verified. */
 export async function backup(
   deployment: Deployment,
   terminal: Terminal,
-  given: string | undefined,
+  request: BackupRequest,
 ): Promise<number> {
-  const used = deployment.clusters.filter(({ usage }) => usage !== 'unused')
-  const [first] = used
+  const clusters = deployment.clusters.filter(({ usage }) => usage !== 'unused')
+  const [first] = clusters
   if (first === undefined)
     throw new Error('No cluster runs or has data here, so there is nothing to save.')
-  const isOutput = given === '-' || (given === undefined && deployment.isContainer)
+  const isOutput = request.file === '-' || (request.file === undefined && deployment.isContainer)
   if (isOutput && terminal.stdout.isTTY) {
     throw new Error(
       'A backup cannot go to a terminal: add "> FILE", and give docker the option -T.',
     )
   }
+  const job: Job = { ...request, deployment, terminal, clusters, isOutput, omissions: [] }
+  const time = new Date().toISOString().slice(0, 19).replaceAll(':', '-')
+  const name =
+    clusters.length === 1 ? FILE_NAMES[first.kind].replace('.', `-${time}.`) : `votelab-${time}.tar`
+
+  if (!isOutput) terminal.say(await toFile(job, resolve(deployment.cwd, request.file ?? name)))
+  else if (clusters.length === 1) terminal.warn(await oneToOutput(job, first))
+  else terminal.warn(await bothToOutput(job, join(tmpdir(), name)))
+
   for (const { kind, usage } of deployment.clusters) {
     if (usage === 'unused') terminal.warn(`Not in the backup: the ${kind}, which has no data here.`)
   }
-  if (isOutput && used.length === 1) {
-    terminal.warn(`The backup is verified. It holds ${await toOutput(first, terminal)}.`)
-    return 0
-  }
-  const time = new Date().toISOString().slice(0, 19).replaceAll(':', '-')
-  const name =
-    used.length === 1 ? FILE_NAMES[first.kind].replace('.', `-${time}.`) : `votelab-${time}.tar`
-  const target = isOutput ? null : resolve(deployment.cwd, given ?? name)
-  if (target !== null && existsSync(target)) {
+  for (const { what } of job.omissions) terminal.warn(`Not in the backup: ${what}.`)
+  return 0
+}
+
+async function toFile(job: Job, target: string): Promise<string> {
+  if (existsSync(target)) {
     throw new Error(`${target} exists, and a backup replaces no file: choose another name.`)
   }
-  if (target !== null && !existsSync(dirname(target)))
-    throw new Error(`There is no folder ${dirname(target)}.`)
-  const folder = await mkdtemp(`${target ?? join(tmpdir(), name)}.partial-`)
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => {
-      rmSync(folder, { recursive: true, force: true })
-      process.kill(process.pid, signal)
-    })
-  }
-  try {
-    const file = await toFolder(used, terminal, folder)
-    const contents = await verifyBackup(file, used, terminal)
-    const { size } = await stat(file)
-    if (target === null) await pipeline(createReadStream(file), terminal.stdout, { end: false })
-    else await publish(file, target)
-    const summary = `${target ?? 'The backup'} (${megabytes(size)}) is verified. It holds ${contents}.`
-    if (target === null) terminal.warn(summary)
-    else terminal.say(summary)
-    return 0
-  } finally {
-    await rm(folder, { recursive: true, force: true })
-  }
+  if (!existsSync(dirname(target))) throw new Error(`There is no folder ${dirname(target)}.`)
+  return `${target} ${await throughFile(job, target, (file) => file.publish(target))}`
 }
 
-/** Resolves with the path of the backup. */
-async function toFolder(
-  clusters: readonly DeployedCluster[],
-  terminal: Terminal,
-  folder: string,
+/** A tar file names the size of a part before its bytes, so both halves pass through a temporary file. */
+async function bothToOutput(job: Job, temporary: string): Promise<string> {
+  const send = (file: PartialFile) =>
+    writeOutput(job.terminal.stdout, file.read()).catch(notWrittenTo(OUTPUT))
+  return `The backup ${await throughFile(job, temporary, send)}`
+}
+
+/** Writes the backup beside `path`, reads it back, and only then delivers it. Resolves with what it holds. */
+async function throughFile(
+  job: Job,
+  path: string,
+  deliver: (file: PartialFile) => Promise<void>,
 ): Promise<string> {
-  let path = ''
-  for (const cluster of clusters) {
-    path = join(folder, FILE_NAMES[cluster.kind])
-    try {
-      await pipeline(download(cluster, terminal), createWriteStream(path, { mode: 0o600 }))
-    } catch (error) {
-      throw failed(
-        cluster,
-        error,
-        clusters.find((each) => each !== cluster),
-      )
-    }
+  const { clusters, terminal } = job
+  terminal.warn(...(await leftoversIn(dirname(path))))
+  try {
+    await using file = await PartialFile.beside(path)
+    const parts = clusters.map((each) => ({ kind: each.kind, bytes: download(job, each) }))
+    const size = await writeBackup(file.handle, parts)
+    const contents = await verifyBackup(file.read(), clusters, terminal)
+    await deliver(file)
+    return `(${megabytes(size)}) is verified. It holds ${contents}.`
+  } catch (error) {
+    return notWrittenTo(path)(error)
   }
-  if (clusters.length === 1) return path
-  const both = join(folder, 'both.tar')
-  await pipeline(
-    packBoth((kind) => join(folder, FILE_NAMES[kind])),
-    createWriteStream(both, { mode: 0o600 }),
-  )
-  return both
-}
-
-async function publish(file: string, target: string): Promise<void> {
-  await using handle = await open(file, 'r+')
-  await handle.sync()
-  await handle.close()
-  await rename(file, target)
-  await syncDirectory(dirname(target))
 }
 
 /**
  * A container has no space for a copy, so the backup is verified as it passes. Its last bytes are held back until then,
  * so that a file that has failed is visibly cut off.
  */
-async function toOutput(cluster: DeployedCluster, terminal: Terminal): Promise<string> {
-  const output = new PassThrough()
-  const written = pipeline(output, terminal.stdout, { end: false })
+async function oneToOutput(job: Job, cluster: DeployedCluster): Promise<string> {
+  const { maintenance } = await enter(cluster, job.terminal)
+  const copy = new PassThrough()
   let last: Buffer = Buffer.alloc(0)
-  async function* passing() {
-    for await (const chunk of download(cluster, terminal)) {
+  async function* passing(): AsyncGenerator<Buffer> {
+    for await (const chunk of download(job, cluster)) {
       const before = last
-      await new Promise((resolve) => output.write(before, resolve))
+      await new Promise((resolve) => copy.write(before, resolve))
       last = chunk
       yield chunk
     }
   }
+  // The reader of the backup would take an error of the download for damage, so the first error is taken from here.
+  const checked = new PassThrough()
+  const downloaded = pipeline(passing, checked, { end: false }).then(() => checked.end())
   const verified = async () => {
-    const { maintenance } = await enter(cluster, terminal)
-    const contents = await maintenance.verify(await unpackedBackup(passing(), cluster.kind))
-    output.end(last)
+    const contents = await maintenance.verify(await unpackedBackup(checked, cluster.kind))
+    await downloaded
+    copy.end(last)
     return contents
   }
-  const [contents] = await Promise.all([verified(), written]).catch((error: unknown) => {
-    throw failed(cluster, error)
-  })
-  return contents
+  const [contents] = await Promise.all([
+    verified(),
+    downloaded,
+    writeOutput(job.terminal.stdout, copy).catch(notWrittenTo(OUTPUT)),
+  ])
+  return `The backup is verified. It holds ${contents}.`
 }
 
-async function* download(cluster: DeployedCluster, terminal: Terminal): AsyncGenerator<Buffer> {
-  const { maintenance, inventory } = await enter(cluster, terminal)
-  let bytes = 0
-  for await (const chunk of await maintenance.backup(inventory)) {
-    bytes += chunk.length
-    inventory.progress(`saved ${megabytes(bytes)}`)
-    yield chunk
+/** The gzipped backup of one half. Throws AdvisedError. */
+async function* download(job: Job, cluster: DeployedCluster): AsyncGenerator<Buffer> {
+  const failure = `No backup was made, because the ${cluster.kind} could not be saved:`
+  try {
+    const { maintenance, inventory } = await enter(cluster, job.terminal)
+    let bytes = 0
+    for await (const chunk of await maintenance.backup(inventory, (it) => job.omissions.push(it))) {
+      bytes += chunk.length
+      inventory.progress(`saved ${megabytes(bytes)}`)
+      yield chunk
+    }
+  } catch (error) {
+    const { advice } = advised(cluster, error, asAdvice(cluster.commands({ do: 'wait' })))
+    const others = job.clusters.filter((each) => each !== cluster)
+    const alternatives = others.map((other) => ({
+      when: `To save only the ${other.kind}`,
+      next: asAdvice(other.again(`backup --cluster ${CLUSTER_NAMES[other.kind]}`)),
+    }))
+    throw new AdvisedError(`${failure} ${messageOf(error)}`, advice, alternatives)
   }
+  const damaged = job.omissions.find(({ cause }) => cause === 'damaged')
+  if (damaged === undefined || job.skipDamaged) return
+  const again = job.isOutput ? [] : cluster.again(`${wordsOf(job, cluster)} --skip-damaged`)
+  throw new AdvisedError(`No backup was made, because it would lack ${damaged.what}.`, [
+    { text: 'To save the rest, add --skip-damaged to the command.' },
+    ...asAdvice(again),
+  ])
 }
 
-function failed(cluster: DeployedCluster, error: unknown, other?: DeployedCluster): AdvisedError {
-  const { advice } = advised(cluster, error, asAdvice(cluster.commands({ do: 'wait' })))
-  const alone =
-    other === undefined
-      ? []
-      : [
-          { text: `Or save only the ${other.kind}:` },
-          ...asAdvice(other.again(`backup --cluster ${CLUSTER_NAMES[other.kind]}`)),
-        ]
-  const message = `No backup was made, because the ${cluster.kind} could not be saved: ${messageOf(error)}`
-  return new AdvisedError(message, [...advice, ...alone])
+function wordsOf({ file, deployment }: Job, { kind }: DeployedCluster): string {
+  const isChosen = deployment.clusters.length === 1 && !deployment.isContainer
+  return [
+    'backup',
+    ...(file === undefined ? [] : [quoted(file)]),
+    ...(isChosen ? ['--cluster', CLUSTER_NAMES[kind]] : []),
+  ].join(' ')
+}
+
+/** The clusters are not to blame for an error of the target, so it gets no advice about them. */
+function notWrittenTo(place: string): (error: unknown) => never {
+  return (error) => {
+    const why = whyNotWritten(error, place)
+    throw why === null ? error : new Error(`No backup was made. ${why}`)
+  }
 }

@@ -14,6 +14,7 @@ interface Options extends Selection {
   readonly verify?: true
   readonly json?: true
   readonly dryRun?: true
+  readonly skipDamaged?: true
   readonly yes?: true
   readonly iUnderstand?: true
   readonly from?: string
@@ -43,9 +44,11 @@ export function addOperatorCommands(program: Command, context: () => Context): v
     .description('save the running clusters in one file, and verify it')
     .argument('[file]', 'a new file, or - for standard output, which is the default in a container')
     .addOption(clusterOption())
+    .option('--skip-damaged', 'leave out the pictures that have no sound copy')
     .action(async (file: string | undefined, options: Options) => {
       const { backup } = await import('./backup.ts')
-      await run(options, (...given) => backup(...given, file))
+      const { skipDamaged = false } = options
+      await run(options, (...given) => backup(...given, { file, skipDamaged }))
     })
   program
     .command('restore')

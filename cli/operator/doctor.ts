@@ -1,16 +1,29 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
 import { isMarkedByOther } from '../../common/disk/restore-marker.ts'
 import { messageOf } from '../../common/errors.ts'
 import { type Finding, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
-import { type Advice, adviceFor, linesOf, runsElsewhere } from './advice.ts'
+import {
+  type Advice,
+  type AlternativeAdvice,
+  adviceFor,
+  alternativesFor,
+  linesOf,
+  runsElsewhere,
+} from './advice.ts'
 import { CLUSTER_NAMES, type DeployedCluster, type Deployment, enter } from './deployment.ts'
+import { bytesBelow, megabytes } from './sizes.ts'
 import type { Terminal } from './terminal.ts'
 
 /** The nodes begin to warn at the same time. */
 const MIN_CERTIFICATE_MS = 30 * 86_400_000
 
-type AdvisedFinding = Omit<Finding, 'next'> & { readonly next: readonly Advice[] }
+interface AdvisedFinding extends Omit<Finding, 'next' | 'alternatives'> {
+  readonly next: readonly Advice[]
+  readonly alternatives: readonly AlternativeAdvice[]
+}
 
 /** What `doctor --json` prints. */
 export interface DoctorReport {
@@ -42,8 +55,11 @@ export async function doctor(
     terminal.say(
       `${cluster.kind}: ${faults === 0 ? health : `${faults} fault${faults === 1 ? '' : 's'}`}`,
     )
-    for (const { severity, text, next } of findings) {
-      terminal.say(`  ${severity === 'fault' ? 'FAULT' : 'note:'} ${text}`, ...linesOf(next))
+    for (const { severity, text, next, alternatives } of findings) {
+      terminal.say(
+        `  ${severity === 'fault' ? 'FAULT' : 'note:'} ${text}`,
+        ...linesOf(next, alternatives),
+      )
     }
     if (faults > 1)
       terminal.say('  Mend the first fault, then look again: it may cause the others.')
@@ -59,12 +75,21 @@ export async function doctor(
 /** People may use only one half. */
 async function unused(cluster: DeployedCluster, isOtherUsed: boolean): Promise<AdvisedFinding> {
   const nodes = (await cluster.nodes()).map(({ name }) => name)
-  return {
+  return withAdvice(cluster, {
     severity: isOtherUsed ? 'note' : 'fault',
     code: 'no-data',
     nodes,
-    text: 'No node runs or has data here; leave out the restore to begin an empty cluster.',
-    next: adviceFor(cluster, [{ do: 'restore' }, { do: 'start', nodes }]),
+    text: 'No node runs or has data here.',
+    next: [{ do: 'restore' }, { do: 'start', nodes }],
+    alternatives: [{ when: 'To begin an empty cluster', steps: [{ do: 'start', nodes }] }],
+  })
+}
+
+function withAdvice(cluster: DeployedCluster, finding: Finding): AdvisedFinding {
+  return {
+    ...finding,
+    next: adviceFor(cluster, finding.next),
+    alternatives: alternativesFor(cluster, finding.alternatives ?? []),
   }
 }
 
@@ -75,14 +100,24 @@ async function examine(
 ): Promise<readonly AdvisedFinding[]> {
   if (cluster.usage === 'elsewhere') {
     const { message, advice } = runsElsewhere(cluster, verify ? 'doctor --verify' : 'doctor')
-    return [{ severity: 'fault', code: 'other-data', nodes: [], text: message, next: advice }]
+    return [
+      {
+        severity: 'fault',
+        code: 'other-data',
+        nodes: [],
+        text: message,
+        next: advice,
+        alternatives: [],
+      },
+    ]
   }
   const nodes = await cluster.nodes()
   const findings = unfinishedRestore(nodes)
   if (findings.length === 0) {
     findings.push(...expiringCertificates(nodes), ...(await diagnose(cluster, terminal, verify)))
   }
-  return findings.map((finding) => ({ ...finding, next: adviceFor(cluster, finding.next) }))
+  findings.push(...(await keptContent(nodes)))
+  return findings.map((finding) => withAdvice(cluster, finding))
 }
 
 /** One half that cannot be examined must not hide the findings of the other. */
@@ -108,6 +143,26 @@ function unfinishedRestore(all: readonly InventoryNode[]): Finding[] {
   const text = `The restore of a backup is not finished on ${nodes.join(', ')}.`
   const next = [{ do: 'restore' }, { do: 'start', nodes: all.map(({ name }) => name) }] as const
   return [{ severity: 'fault', code: 'restore-unfinished', nodes, text, next }]
+}
+
+/** A repair keeps the old content of a disk, and only a person knows when it is no longer needed. */
+async function keptContent(all: readonly InventoryNode[]): Promise<Finding[]> {
+  const findings: Finding[] = []
+  for (const { name, env } of all.filter(isLocal)) {
+    const directory = env['DATA_DIR'] ?? ''
+    const kept: string[] = []
+    for (const entry of await readdir(directory).catch(() => [])) {
+      const path = join(directory, entry)
+      if (entry.startsWith('before-')) kept.push(`${path} (${megabytes(await bytesBelow(path))})`)
+    }
+    if (kept.length === 0) continue
+    const text = `${name} keeps what its disk held before a repair: ${kept.join(', ')}.`
+    const next = [
+      { do: 'manual', text: 'Delete that when you are sure that nothing is missing.' },
+    ] as const
+    findings.push({ severity: 'note', code: 'old-content', nodes: [name], text, next })
+  }
+  return findings
 }
 
 function expiringCertificates(all: readonly InventoryNode[]): Finding[] {

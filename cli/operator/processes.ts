@@ -46,16 +46,28 @@ async function processCluster(
   const nodeOf = async (member: Member, status?: NodeStatus): Promise<InventoryNode> => {
     const { gRPC, HTTP, HTTPS } = member.ports
     const web = HTTP ?? HTTPS
+    const folder = join(data, member.name)
     return {
       name: member.name,
       grpc: `${reachable(host)}:${gRPC}`,
       http: web === undefined ? null : `${HTTP ? 'http' : 'https'}://${reachable(host)}:${web}`,
       env: { ...environment, ...member.env, HOST: host },
-      exitCode: await exitCodeOf(join(data, member.name), status),
+      exitCode: await exitCodeOf(folder, status),
+      // Somebody may have started by hand a node that `start` knows as dead.
+      ...(status && { hasProcess: status.state !== 'dead' || (await isLocked(folder)) }),
     }
   }
   const start = (nodes: readonly string[]) =>
     called(supervised === null ? `start ${name}` : `nodes start ${nodes.join(' ')}`)
+  const restart = (nodes: readonly string[]) => {
+    if (supervised === null) return []
+    // `nodes start` resumes a paused node, which keeps its memory that way.
+    const running = supervised
+      .filter((node) => nodes.includes(node.name) && ['running', 'starting'].includes(node.state))
+      .map((node) => node.name)
+    const stop = running.length === 0 ? [] : [called(`nodes stop ${running.join(' ')}`)]
+    return [...stop, start(nodes)]
+  }
   return {
     kind,
     usage,
@@ -78,6 +90,8 @@ async function processCluster(
           return [start(step.nodes)]
         case 'stop':
           return [called(`nodes stop ${step.nodes.join(' ')}`)]
+        case 'restart':
+          return restart(step.nodes)
         case 'repair':
           return [called(`repair ${step.node}${step.from ? ` --from ${step.from}` : ''}`)]
         case 'restore':

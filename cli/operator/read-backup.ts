@@ -1,16 +1,16 @@
-import { createReadStream } from 'node:fs'
 import { openBackup } from '../../common/operator/backup-file.ts'
 import { type DeployedCluster, enter } from './deployment.ts'
+import { megabytes } from './sizes.ts'
 import type { Terminal } from './terminal.ts'
 
 /** Reads the parts of a file that belong to these clusters, checks them, and says what they hold. */
 export async function verifyBackup(
-  path: string,
+  file: AsyncIterable<Buffer>,
   clusters: readonly DeployedCluster[],
   terminal: Terminal,
 ): Promise<string> {
   const contents: string[] = []
-  const { parts } = await openBackup(withProgress(createReadStream(path), 'verified', terminal))
+  const { parts } = await openBackup(withProgress(file, 'verified', terminal))
   for await (const { kind, content } of parts) {
     const cluster = clusters.find((each) => each.kind === kind)
     if (cluster !== undefined)
@@ -30,8 +30,4 @@ async function* withProgress(
     terminal.progress(`${verb} ${megabytes(bytes)}`)
     yield chunk
   }
-}
-
-export function megabytes(bytes: number): string {
-  return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`
 }

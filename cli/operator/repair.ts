@@ -43,7 +43,7 @@ async function repairNode(
   request: RepairRequest,
 ): Promise<void> {
   const { supervisor } = cluster
-  if (cluster.usage === 'elsewhere') throw runsElsewhere(cluster, wordsOf(request), request.node)
+  if (cluster.usage === 'elsewhere') throw runsElsewhere(cluster, 'doctor')
   let plan = await planOf(cluster, terminal, request)
   if (plan.actions.length === 0) {
     terminal.say(`${request.node} needs no repair.`)
@@ -52,13 +52,17 @@ async function repairNode(
   }
   show(plan, terminal, request)
   if (request.dryRun) return terminal.say('Nothing was changed.')
-  if (plan.stop.length > 0 && supervisor === null) {
-    throw new AdvisedError(`Nothing was changed, because ${plan.stop.join(', ')} must not run.`, [
+  const canStop = plan.stop.length === 0 || supervisor !== null
+  if (canStop || plan.saveState !== undefined) await confirm(cluster, plan, terminal, request)
+  const saved = (await plan.saveState?.()) ?? []
+  terminal.say(...saved)
+  if (!canStop) {
+    const begin = saved.length === 0 ? 'Nothing was changed' : 'The repair is not finished'
+    throw new AdvisedError(`${begin}, because ${plan.stop.join(', ')} must not run.`, [
       ...adviceFor(cluster, [{ do: 'stop', nodes: plan.stop }]),
       ...asAdvice(cluster.again(wordsOf(request))),
     ])
   }
-  await confirm(cluster, plan, terminal, request)
   if (plan.stop.length > 0) {
     const accepted = plan
     await supervisor?.stop(accepted.stop)

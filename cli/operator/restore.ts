@@ -43,7 +43,9 @@ export async function restore(
   if (clusters.length === 0) throw wrongHalf(backup.kinds, deployment.clusters[0]?.kind ?? 'music')
   // A pipe can be read only once. A damaged file is refused before any disk is touched.
   const contents =
-    path !== null && found?.isFile() ? await verifyBackup(path, clusters, terminal) : null
+    path !== null && found?.isFile()
+      ? await verifyBackup(createReadStream(path), clusters, terminal)
+      : null
 
   await using markers = new RestoreMarkers()
   for (const cluster of clusters) {
@@ -72,15 +74,18 @@ export async function restore(
 
 async function checkEmpty(cluster: DeployedCluster, terminal: Terminal): Promise<void> {
   const { maintenance, inventory } = await enter(cluster, terminal)
-  await maintenance.checkRestore(inventory).catch((error: unknown) => {
+  // The nodes that answer at its addresses have other data, so they do not stand in the way of a practice restore.
+  const nodes = inventory.nodes.map((node) =>
+    cluster.usage === 'elsewhere' ? { ...node, hasProcess: false } : node,
+  )
+  await maintenance.checkRestore({ ...inventory, nodes }).catch((error: unknown) => {
     if (!(error instanceof Refusal)) throw error
-    throw new AdvisedError(`Nothing was restored. ${error.message}`, [
-      ...adviceFor(cluster, error.next),
-      {
-        text: `To give up all that the ${cluster.kind} hold${cluster.kind === 'music' ? 's' : ''} now, delete it first:`,
-      },
-      ...asAdvice(cluster.erase),
-    ])
+    const when = `To give up all that the ${cluster.kind} hold${cluster.kind === 'music' ? 's' : ''} now`
+    const erase = asAdvice(cluster.erase)
+    const message = `Nothing was restored. ${error.message}`
+    throw error.next.length === 0
+      ? new AdvisedError(message, [{ text: `${when}, delete it first:` }, ...erase])
+      : new AdvisedError(message, adviceFor(cluster, error.next), [{ when, next: erase }])
   })
 }
 
@@ -109,7 +114,10 @@ async function sayNext(
   clusters: readonly DeployedCluster[],
   terminal: Terminal,
 ): Promise<void> {
-  terminal.say(isContainer ? 'When every node is restored, start them:' : 'Now start the nodes:')
+  if (clusters.some(({ usage }) => usage === 'elsewhere')) {
+    terminal.say('Nodes with other data use the same ports. When those are stopped, start these:')
+  } else
+    terminal.say(isContainer ? 'When every node is restored, start them:' : 'Now start the nodes:')
   const [first] = clusters
   if (first && clusters.length > 1 && clusters.every(({ supervisor }) => supervisor === null)) {
     terminal.say(...linesOf(asAdvice(first.again('start'))))

@@ -1,6 +1,7 @@
 import { becomeOwner } from '../../common/disk/become-owner.ts'
 import { messageOf } from '../../common/errors.ts'
 import { containerCommands } from '../../common/operator/container-commands.ts'
+import { limitNameLookups } from '../../common/process/name-lookups.ts'
 import { AdvisedError, linesOf } from './advice.ts'
 import { containerDeployment } from './container.ts'
 import type { Context, Deployment, Selection } from './deployment.ts'
@@ -14,6 +15,7 @@ export async function run(
   action: (deployment: Deployment, terminal: Terminal) => Promise<number>,
 ): Promise<never> {
   const { process, environment } = context
+  limitNameLookups(process.env)
   const terminal = new Terminal(process)
   const docker = containerCommands(environment)
   let code = 1
@@ -28,7 +30,8 @@ export async function run(
         : containerDeployment(context, selection, docker)
     code = await action(deployment, terminal)
   } catch (error) {
-    terminal.warn(messageOf(error), ...linesOf(error instanceof AdvisedError ? error.advice : []))
+    const lines = error instanceof AdvisedError ? linesOf(error.advice, error.alternatives) : []
+    terminal.warn(messageOf(error), ...lines)
   }
   // Attempts to reach nodes that are down would keep the process alive.
   for (const stream of [process.stdout, process.stderr]) {

@@ -7,7 +7,7 @@ const PROGRESS_INTERVAL_MS = { terminal: 100, log: 5000 }
 /** The person or script that runs a command. */
 export class Terminal {
   readonly stdin: NodeJS.ReadStream
-  readonly stdout: NodeJS.WriteStream
+  readonly stdout: NodeJS.Process['stdout']
   readonly #stderr: NodeJS.WriteStream
   #progressAt = performance.now()
   #showsProgress = false

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { writeFile } from 'node:fs/promises'
+import { open, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
@@ -8,7 +8,8 @@ import { test } from 'node:test'
 import { gzipSync } from 'node:zlib'
 import { type Headers, pack } from 'tar-stream'
 import { temporaryFolder } from '../../test/leftovers.ts'
-import { type Kind, openBackup, packBoth, unpackedBackup } from './backup-file.ts'
+import { KINDS, type Kind, openBackup, unpackedBackup } from './backup-file.ts'
+import { writeBackup } from './backup-writer.ts'
 
 async function tarOf(header: Headers & { readonly pax?: object }): Promise<Buffer> {
   const tar = pack()
@@ -22,11 +23,14 @@ const plain = {
   pictures: await tarOf({ name: 'pictures.tar.gz', pax: { comment: '{}' } }),
   music: Buffer.concat([Buffer.from([0, 0, 0, 2, 0x10, 7]), randomBytes(200_000)]),
 }
-const folder = temporaryFolder('backup-file-')
-for (const [kind, bytes] of Object.entries(plain)) {
-  await writeFile(join(folder, kind), gzipSync(bytes))
-}
-const both = await buffer(packBoth((kind) => join(folder, kind)))
+const path = join(temporaryFolder('backup-file-'), 'both')
+const written = await open(path, 'w')
+await writeBackup(
+  written,
+  KINDS.map((kind) => ({ kind, bytes: Readable.from(chunks(gzipSync(plain[kind]))) })),
+)
+await written.close()
+const both = await readFile(path)
 
 function* chunks(bytes: Buffer) {
   for (let at = 0; at < bytes.length; at += 700) yield bytes.subarray(at, at + 700)
@@ -40,6 +44,19 @@ test('a backup is read whether it is packed or not, alone or with the other half
     for (const file of [plain[kind], packed, gzipSync(packed), both, gzipSync(both)]) {
       assert.ok(plain[kind].equals(await read(file, kind)))
     }
+  }
+})
+
+test('a backup is read behind the lines that npm has printed before it', async () => {
+  const banner = (words: string) => `\n> votelab@1.0.0 backup\n> node cli/program.mjs ${words}\n\n`
+  const long = banner(`backup - --data /${'föl der/'.repeat(200)}`)
+  for (const before of [banner('backup -'), long, long + long, long.replaceAll('\n', '\r\n')]) {
+    for (const kind of KINDS) {
+      for (const file of [plain[kind], gzipSync(plain[kind]), both]) {
+        assert.ok(plain[kind].equals(await read(Buffer.concat([Buffer.from(before), file]), kind)))
+      }
+    }
+    await assert.rejects(read(Buffer.from(before), 'music'), /is empty/)
   }
 })
 

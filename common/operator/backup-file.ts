@@ -1,8 +1,6 @@
-import { createReadStream } from 'node:fs'
-import { stat } from 'node:fs/promises'
 import { pipeline, Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { extract, pack } from 'tar-stream'
+import { extract } from 'tar-stream'
 import { errnoOf } from '../disk/storage-errors.ts'
 import { messageOf } from '../errors.ts'
 import { Refusal } from './maintenance.ts'
@@ -34,13 +32,16 @@ export interface Backup {
   readonly parts: AsyncIterable<BackupPart> | readonly BackupPart[]
 }
 
-const TAR_BLOCK_BYTES = 512
+export const TAR_BLOCK_BYTES = 512
 /** The first part of a snapshot holds a hash and a counter. */
 const MAX_SNAPSHOT_HEADER_BYTES = 16
+/** An empty line, lines that begin with "> ", and an empty line. A script that calls another one has two of them. */
+const NPM_BANNER = /^(\r?\n(> [^\n]*\n)+\r?\n)+/
+const MAX_BANNER_BYTES = 8192
 
 /** Recognizes a backup of any release by its first bytes, gzipped or not. Rejects with `Refusal` if it is none. */
 export async function openBackup(file: Bytes): Promise<Backup> {
-  const { head, bytes } = await unpacked(file)
+  const { head, bytes } = await unpacked(await withoutBanner(file))
   if (head.length === 0) throw new Refusal('The file is empty, so it is no backup.')
   if (isTar(head) && head.toString('latin1').startsWith(`${FILE_NAMES.pictures}\0`)) {
     return { kinds: KINDS, parts: partsOf(bytes) }
@@ -65,24 +66,6 @@ export function wrongHalf(found: readonly Kind[], wanted: Kind): Refusal {
   return new Refusal(
     `The file is a backup of the ${found.join(' and the ')}, not of the ${wanted}.`,
   )
-}
-
-/** The backup of both halves. `pathOf` gives the gzipped file of each. */
-export function packBoth(pathOf: (kind: Kind) => string): Readable {
-  const tar = pack()
-  const fill = async () => {
-    for (const kind of KINDS) {
-      const { size } = await stat(pathOf(kind))
-      await new Promise<void>((resolve, reject) => {
-        const header = { name: FILE_NAMES[kind], size, mode: 0o600 }
-        const entry = tar.entry(header, (error) => (error ? reject(error) : resolve()))
-        createReadStream(pathOf(kind)).on('error', reject).pipe(entry.on('error', reject))
-      })
-    }
-    tar.finalize()
-  }
-  fill().catch((error: Error) => tar.destroy(error))
-  return streamOf(tar)
 }
 
 function kindOf(head: Buffer): Kind | null {
@@ -125,6 +108,20 @@ async function* partsOf(bytes: Bytes): AsyncGenerator<BackupPart> {
   if (missing.length > 0) throw damaged(`it ends before the ${missing[0]}`)
 }
 
+/** `npm run backup -- - > FILE` puts the lines of npm before the backup. No backup begins with a line break. */
+async function withoutBanner(file: Bytes): Promise<Bytes> {
+  const first = await peek(file, 1)
+  if (!/[\r\n]/.test(first.head.toString('latin1'))) return first.bytes
+  const { head, bytes } = await peek(first.bytes, MAX_BANNER_BYTES)
+  let toSkip = NPM_BANNER.exec(head.toString('latin1'))?.[0].length ?? 0
+  return (async function* () {
+    for await (const chunk of bytes) {
+      yield chunk.subarray(toSkip)
+      toSkip = 0 // the first chunk holds all of the head
+    }
+  })()
+}
+
 /** Removes gzip, if it is there. A download or a tool may have added a second layer. */
 async function unpacked(file: Bytes): Promise<{ readonly head: Buffer; readonly bytes: Bytes }> {
   let found = await peek(file)
@@ -135,11 +132,14 @@ async function unpacked(file: Bytes): Promise<{ readonly head: Buffer; readonly 
   return found
 }
 
-/** The first two tar blocks, and all bytes from the beginning. */
-async function peek(source: Bytes): Promise<{ readonly head: Buffer; readonly bytes: Bytes }> {
+/** The first bytes, and all bytes from the beginning. */
+async function peek(
+  source: Bytes,
+  length = 2 * TAR_BLOCK_BYTES,
+): Promise<{ readonly head: Buffer; readonly bytes: Bytes }> {
   const iterator = source[Symbol.asyncIterator]()
   let read: Buffer = Buffer.alloc(0)
-  while (read.length < 2 * TAR_BLOCK_BYTES) {
+  while (read.length < length) {
     const next = await iterator.next()
     if (next.done) break
     read = Buffer.concat([read, next.value])
@@ -148,7 +148,7 @@ async function peek(source: Bytes): Promise<{ readonly head: Buffer; readonly by
     yield read
     yield* { [Symbol.asyncIterator]: () => iterator }
   }
-  return { head: read.subarray(0, 2 * TAR_BLOCK_BYTES), bytes: bytes() }
+  return { head: read.subarray(0, length), bytes: bytes() }
 }
 
 /** Turns what zlib and tar say about a bad file into a sentence. Errors of the system stay as they are. */

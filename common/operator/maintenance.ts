@@ -8,10 +8,10 @@ export interface Maintenance {
   /** Asks all nodes and looks at the local disks of those that are down. Changes nothing, and creates no folder. */
   diagnose(inventory: Inventory, options: { readonly verify: boolean }): Promise<readonly Finding[]>
   /**
-   * The gzipped backup of the running cluster, as `GET /backup` sends it. Rejects, or the stream fails, if the backup
-   * would be partial.
+   * The gzipped backup of the running cluster, as `GET /backup` sends it. Before the stream ends, `onOmission` has
+   * heard of all that it lacks.
    */
-  backup(inventory: Inventory): Promise<Readable>
+  backup(inventory: Inventory, onOmission: (omission: Omission) => void): Promise<Readable>
   /** Reads an unpacked backup to its end, checks it, and says what it holds: "51 pictures". Rejects if it is damaged. */
   verify(backup: Readable): Promise<string>
   /** Rejects with `Refusal` if a node runs or a local disk holds data. Changes nothing. */
@@ -24,6 +24,14 @@ export interface Maintenance {
   restore(inventory: Inventory, backup: Readable): Promise<string>
   /** Changes nothing, and also works while `node` runs. Rejects with `Refusal` if no repair is possible now. */
   planRepair(inventory: Inventory, node: LocalNode, options: RepairOptions): Promise<RepairPlan>
+}
+
+/** Something that a backup lacks. */
+export interface Omission {
+  /** A backup without damaged pictures needs the operator's consent. */
+  readonly cause: 'node-not-read' | 'damaged'
+  /** It follows the words "Not in the backup:". */
+  readonly what: string
 }
 
 /** While a data directory holds a file of this name, no node starts on it. It does not count as data. */
@@ -53,7 +61,10 @@ export interface InventoryNode {
    * foreign one. Null: unknown.
    */
   readonly exitCode: number | null
-  /** Whether `votelab start` has a process for it, which may hang. Absent: unknown. */
+  /**
+   * Whether it has a process, which may hang. False: whoever answers at its addresses is another node, so nobody is
+   * asked there. Absent: unknown.
+   */
   readonly hasProcess?: boolean
 }
 

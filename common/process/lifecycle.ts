@@ -7,6 +7,7 @@ import { compileEarlyOnceBusy } from './compile-early.ts'
 import { ConfigError } from './config-error.ts'
 import { writeLivenessFile } from './liveness.ts'
 import type { Logger } from './logger.ts'
+import { limitNameLookups } from './name-lookups.ts'
 
 /** A running node. */
 export interface RunningNode {
@@ -30,13 +31,6 @@ const INSECURE_WARNING =
   'anybody who can reach the ports of this process can use it: set TLS_CERT, TLS_KEY and TLS_CA, or LOCAL_PORTS=true if only this machine can reach them'
 /** If the shutdown takes longer than this, the process exits anyway. It loses nothing by that. */
 const SHUTDOWN_TIMEOUT_MS = 9_000
-
-/**
- * Node.js resolves only a few host names at a time. By default, a name that the name server does not answer takes ten
- * seconds, and grpc-js asks again and again for the name of a node that is gone. The names of the other nodes would
- * have to wait.
- */
-const RESOLVER_OPTIONS = 'timeout:1 attempts:1'
 
 /** The settings that decide who can reach a node, and where it reports liveness. */
 interface ExposureConfig {
@@ -64,7 +58,7 @@ export async function runUntilStopped({
   flush,
   start,
 }: LifecycleOptions): Promise<void> {
-  process.env['RES_OPTIONS'] ??= RESOLVER_OPTIONS
+  limitNameLookups(process.env)
   const exit = (code: number): never => {
     flush()
     return process.exit(code)

@@ -76,7 +76,10 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     assert.equal(code, 1)
     assert.match(stderr, /two clusters: \S+ \(node 1\) and \S+ \(nodes 2, 3\)/)
     const operator = new Operator(cluster)
-    await assert.rejects(maintenance.backup(operator.inventory()), /several clusters/)
+    await assert.rejects(
+      maintenance.backup(operator.inventory(), () => undefined),
+      /several clusters/,
+    )
     await operator.heal()
     assert(operator.seen.has('two-clusters'))
     await assertWhole(cluster, ['song-0', 'song-1'])
@@ -89,7 +92,9 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
       (await cluster.leader()).call('queue', 'VoteTrack', { id: 'before', up: true }, { sent })
     await vote()
     const operator = new Operator(cluster, { inContainers: true })
-    const file = gunzipSync(await buffer(await maintenance.backup(operator.inventory())))
+    const file = gunzipSync(
+      await buffer(await maintenance.backup(operator.inventory(), () => undefined)),
+    )
     const { stateHash } = await (await cluster.leader()).status()
     await assert.rejects(maintenance.checkRestore(operator.inventory()), /stopped nodes/)
     await loseDisks(...cluster.nodes)

@@ -18,7 +18,7 @@ const [COORDINATOR, ONE, TWO, THREE] = NODES
 
 async function backupOf(cluster: OperatedCluster): Promise<Buffer> {
   await cluster.ready()
-  return gunzipSync(await buffer(await maintenance.backup(cluster.inventory())))
+  return gunzipSync(await buffer(await maintenance.backup(cluster.inventory(), () => undefined)))
 }
 
 // They wait more than they work.

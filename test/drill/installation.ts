@@ -12,7 +12,7 @@ import { removeFolder, temporaryFolder, watchProcess } from '../leftovers.ts'
 import { freePort } from '../ports.ts'
 import { protectTest } from '../protected.ts'
 
-const MAIN = join(import.meta.dirname, '../../cli/main.js')
+export const MAIN = join(import.meta.dirname, '../../cli/main.js')
 
 export interface Outcome {
   readonly code: number | null

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict'
 import { createHash, randomBytes } from 'node:crypto'
-import { createWriteStream, readFileSync } from 'node:fs'
+import { createReadStream, createWriteStream, readFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { test } from 'node:test'
 import { pack } from 'tar-stream'
-import { packBoth } from '../../common/operator/backup-file.ts'
+import { KINDS } from '../../common/operator/backup-file.ts'
+import { writeBackup } from '../../common/operator/backup-writer.ts'
 import { encodeSnapshot } from '../../music-raft/server/wire/queue-snapshot.ts'
 import { backupEntry } from '../../picture-2pc/shell/backup-entry.ts'
 import { needsLinux } from '../needs.ts'
@@ -54,10 +56,12 @@ test('a restore of 10,000 pictures and 100,000 songs takes less memory than the 
   await using at = await Installation.create()
   await writePictures(join(at.folder, 'pictures'))
   await writeMusic(join(at.folder, 'music'))
-  await pipeline(
-    packBoth((kind) => join(at.folder, kind)),
-    createWriteStream(join(at.folder, 'both')),
+  const both = await open(join(at.folder, 'both'), 'w')
+  await writeBackup(
+    both,
+    KINDS.map((kind) => ({ kind, bytes: createReadStream(join(at.folder, kind)) })),
   )
+  await both.close()
   const { child, done } = at.spawn(['restore', 'both'])
   let peak = 0
   const watch = setInterval(() => {

@@ -51,7 +51,9 @@ export class Operator {
       }
       const { code, text } = await this.#at.run(words)
       if (word === 'restore' && code === 0) this.restored.add(cluster)
-      const printed = [...text.matchAll(/^ +\$ (.+)$/gm)].map(([, each = '']) => each)
+      const printed = [...text.matchAll(/^ {4}\$ (.+)$/gm)].flatMap(([, each = '']) =>
+        each.split(' && '),
+      )
       if (printed.some((each) => each.includes('--i-understand'))) {
         assert.match(text, /What may be lost:\n {2}! /)
         this.accepted.add(cluster)

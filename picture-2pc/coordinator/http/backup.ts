@@ -9,6 +9,12 @@ import { checkSameOrigin } from '../../../common/http/same-origin.ts'
 import type { StatusResponse__Output } from '../../../protos/types/StatusResponse.ts'
 import type { CoordinatorRecord } from '../../protocol/coordinator-io.ts'
 import { backupEntry, requestEntries } from '../../shell/backup-entry.ts'
+import {
+  encodeOmissions,
+  MAX_NAMED_PICTURES,
+  OMISSIONS_TRAILER,
+  type Omissions,
+} from '../../shell/backup-omissions.ts'
 import { type PictureChunk, readPicture } from '../../shell/read-picture.ts'
 import { toCodedError } from '../../shell/reason.ts'
 import { holdingOf, shortfallOf } from '../../shell/shortfall.ts'
@@ -26,7 +32,8 @@ const ONE_NODE = '/backup?node=NODE saves what one node has'
 /**
  * `GET /backup`: all pictures as one file, while the cluster is online. What was committed before the request is in
  * it. A picture that changes meanwhile is in it as it was before or after the change. With `?node=`: what that
- * participant holds. With `?requests=true`, the remembered idempotency keys follow the pictures.
+ * participant holds. With `?requests=true`, the remembered idempotency keys follow the pictures. With
+ * `?omissions=true`, a picture without a sound copy is left out, and a trailer says what the backup lacks.
  */
 export function sendBackup({ participants, keys, log }: HttpDependencies) {
   return async (request: Request, response: Response) => {
@@ -34,6 +41,7 @@ export function sendBackup({ participants, keys, log }: HttpDependencies) {
     const node = single('node', request.query['node'])
     // The keys are taken first, so that the backup has the effect of each.
     const requests = single('requests', request.query['requests']) === 'true' ? keys.records() : []
+    const mayOmit = single('omissions', request.query['omissions']) === 'true'
     const gone = new AbortController()
     response.once('close', () => gone.abort())
     const asked = await settled(participants, node)
@@ -43,14 +51,29 @@ export function sendBackup({ participants, keys, log }: HttpDependencies) {
       response.end()
       return
     }
+    const unread = (node === null ? participants.names : []).filter(
+      (name) => !asked.names.includes(name),
+    )
+    const omissions: Omissions = { nodes: unread, pictures: [], pictureCount: 0 }
+    const omit = (name: string, error: unknown) => {
+      if (!mayOmit) throw error
+      log.error(`GET /backup leaves out a picture: ${messageOf(error)}`)
+      omissions.pictureCount += 1
+      if (omissions.pictures.length < MAX_NAMED_PICTURES) omissions.pictures.push(name)
+    }
     const tar = pack()
-    const filling = fill(tar, participants, asked, requests, gone.signal).catch(
-      (error: unknown) => {
+    const finish = (unreachable: readonly string[]) => {
+      omissions.nodes.push(...unreachable)
+      if (mayOmit) response.addTrailers({ [OMISSIONS_TRAILER]: encodeOmissions(omissions) })
+      tar.finalize()
+    }
+    const filling = fill(tar, participants, asked, requests, omit, gone.signal)
+      .then(finish)
+      .catch((error: unknown) => {
         if (gone.signal.aborted) return
         log.error(`GET /backup broke off: ${messageOf(error)}`)
         tar.destroy(error as Error)
-      },
-    )
+      })
     // If this fails, the client has gone, or it sees that the file is not complete.
     await pipeline(tar, createGzip(GZIP), response).catch(() => undefined)
     await filling
@@ -128,32 +151,37 @@ async function statusWhenSettled(client: PictureClient) {
   return status
 }
 
+/** Resolves with the participants that did not list all their pictures. `omit` hears of pictures without a sound copy. */
 async function fill(
   tar: Pack,
   participants: HttpDependencies['participants'],
   asked: Asked,
   requests: readonly CoordinatorRecord[],
+  omit: (name: string, error: unknown) => void,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<readonly string[]> {
+  const unreachable = new Set<string>()
   let after = ''
   do {
     const page = await nextPictures(participants, { after, limit: 1000 }, asked.names)
     checkEnough(asked, page.unreachable)
+    for (const name of page.unreachable) unreachable.add(name)
     for (const [name, { nodes }] of page.pictures) {
-      await add(tar, name, readPicture(participants.sources(nodes), name, signal), signal)
+      await add(tar, name, readPicture(participants.sources(nodes), name, signal), omit, signal)
     }
     after = page.complete
   } while (after !== '' && !signal.aborted)
   for (const { entry, bytes } of requestEntries(requests)) {
     await once(tar.entry(entry, bytes), 'close', { signal })
   }
-  tar.finalize()
+  return [...unreachable]
 }
 
 async function add(
   tar: Pack,
   name: string,
   chunks: AsyncIterable<PictureChunk>,
+  omit: (name: string, error: unknown) => void,
   signal: AbortSignal,
 ): Promise<void> {
   let entry: ReturnType<Pack['entry']> | null = null
@@ -167,8 +195,9 @@ async function add(
       if (!entry.write(data)) await once(entry, 'drain', { signal })
     }
   } catch (error) {
-    // The picture was deleted meanwhile.
-    if (entry === null && toCodedError(error).code === 'PICTURE_NOT_FOUND') return
+    const { code } = toCodedError(error)
+    if (entry === null && code === 'PICTURE_NOT_FOUND') return // it was deleted meanwhile
+    if (entry === null && code === 'DAMAGED_PICTURE') return omit(name, error)
     throw error
   }
   entry?.end()

@@ -1,0 +1,20 @@
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { test } from 'node:test'
+import { needsLinux } from '../../test/needs.ts'
+import { asAdvice, linesOf } from './advice.ts'
+
+test('a pasted block ends at its first failure', { skip: needsLinux }, () => {
+  const block = linesOf(asAdvice(['echo first', 'false', 'echo third']))
+  const input = block.map((line) => line.replace('$ ', '')).join('\n')
+  assert.equal(spawnSync('sh', { input, encoding: 'utf8' }).stdout, 'first\n')
+})
+
+test('an alternative stands apart from the steps', () => {
+  const alternative = { when: 'To begin anew', next: asAdvice(['start']) }
+  assert.deepEqual(linesOf(asAdvice(['restore', 'start']), [alternative]), [
+    '    $ restore && start',
+    '    Or, to begin anew:',
+    '      $ start',
+  ])
+})

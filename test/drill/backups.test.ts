@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict'
+import { execFileSync, spawn } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { closeSync, existsSync, openSync } from 'node:fs'
+import { cp, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { after, before, test } from 'node:test'
+import { eventually } from '../child.ts'
+import { mountDisk, whyNoDisks } from '../disk-mount.ts'
+import { Installation, MAIN } from './installation.ts'
+import { missing, write } from './users.ts'
+
+// These tests share one installation.
+let at: Installation
+const skip = (await whyNoDisks()) ?? false
+const LARGE_BYTES = 5_000_000
+const file = (name: string) => join(at.folder, name)
+const partials = async () => (await readdir(at.folder)).filter((name) => /\.partial-/.test(name))
+
+async function upload(name: string, bytes: Buffer, query = ''): Promise<void> {
+  const body = new FormData()
+  body.set('file', new Blob([bytes]), name)
+  assert.ok((await at.fetch('http-node1', `/upload${query}`, { method: 'POST', body })).ok)
+}
+
+/** Runs `backup … > path`. */
+async function redirected(path: string, ...words: readonly string[]) {
+  const output = openSync(path, 'a')
+  const child = spawn(process.execPath, [MAIN, 'backup', '-', '--data', at.data, ...words], {
+    stdio: ['ignore', output, 'pipe'],
+  })
+  closeSync(output)
+  assert(child.stderr)
+  const [said, [code]] = await Promise.all([text(child.stderr), once(child, 'close')])
+  return { code, text: said }
+}
+
+/** A backup that has begun its file, and waits for the paused coordinator. */
+async function waiting(name: string) {
+  const begun = (await partials()).length
+  const backup = at.spawn(['backup', name])
+  await eventually('the backup has begun', async () => (await partials()).length > begun)
+  return backup
+}
+
+before(async () => {
+  at = await Installation.create()
+  await at.start()
+  for (const cluster of ['2pc', 'raft'] as const) await write(at, cluster, 'one')
+  await upload('large', randomBytes(LARGE_BYTES))
+})
+after(() => at[Symbol.asyncDispose]())
+
+test('a backup behind the banner of npm is restored into another folder while the clusters run', async () => {
+  await writeFile(file('bannered'), '\n> votelab@1.0.0 backup\n> node cli/program.mjs backup -\n\n')
+  assert.match((await redirected(file('bannered'))).text, /is verified/)
+  const practice = file('practice')
+  await mkdir(practice)
+  await cp(join(at.data, 'ports.json'), join(practice, 'ports.json'))
+  const restore = (...more: string[]) =>
+    at.succeed('restore', 'bannered', '--data', practice, ...more)
+  assert.match(await restore('--dry-run'), /can take the backup, which holds 2 pictures/)
+  assert.match(await restore(), /restored 2 pictures.*restored 1 queued.*use the same ports/s)
+  assert.deepEqual(await missing(at, 'raft', ['one']), [])
+})
+
+test('a backup needs only its own size, and a full target is not blamed on the clusters', {
+  skip,
+}, async () => {
+  await using disk = await mountDisk(6)
+  const target = join(disk.path, 'both.tar')
+  await at.succeed('backup', target)
+  assert.equal(
+    execFileSync('tar', ['tf', target], { encoding: 'utf8' }),
+    'pictures.tar.gz\nmusic.gz\n',
+  )
+  const failures: { code: unknown; text: string }[] = [await at.run(['backup', `${target}2`])]
+  assert.deepEqual(await readdir(disk.path), ['both.tar'])
+  for (const words of [[], ['--cluster', '2pc']]) {
+    failures.push(await redirected(`${target}3`, ...words))
+    await rm(`${target}3`)
+  }
+  for (const { code, text } of failures) {
+    assert.equal(code, 1)
+    assert.match(text, /No backup was made\. There is no room for it/)
+    assert.doesNotMatch(text, /doctor|ENOSPC|verified/)
+  }
+})
+
+test('of two overlapping backups with one name only one stays, and a killed one is named by the next', async () => {
+  await at.order('pause', ['http-node1'])
+  const killed = await waiting('killed.tar')
+  killed.child.kill('SIGKILL')
+  await killed.done
+  const both = [await waiting('same.tar'), await waiting('same.tar')]
+  await at.order('start', ['http-node1'])
+  const outcomes = await Promise.all(both.map(({ done }) => done))
+  assert.deepEqual(outcomes.map(({ code }) => code).sort(), [0, 1])
+  assert.match(
+    outcomes.map(({ text }) => text).join(),
+    /same\.tar exists, and a backup replaces no file/,
+  )
+  for (const { text } of outcomes) {
+    assert.match(text, /was killed has left \S+killed\.tar\.partial-/)
+    assert.doesNotMatch(text, /same\.tar\.partial-/)
+  }
+  assert.equal((await partials()).length, 1)
+})
+
+test('a backup names the participant that it could not read', async () => {
+  await upload('alone', Buffer.from('only here'), '?node=grpc-node3')
+  await at.order('kill', ['grpc-node3'])
+  const said = await at.succeed('backup', 'without-3.tar')
+  assert.match(
+    said,
+    /holds 2 pictures.*Not in the backup: the pictures that are only on grpc-node3/s,
+  )
+  await at.order('start', ['grpc-node3'])
+  await eventually('all are read', async () => {
+    const { text } = await at.run(['backup', '-', '--cluster', '2pc'])
+    return /holds 3 pictures/.test(text) && !/Not in the backup/.test(text)
+  })
+})
+
+test('a picture without a sound copy is named, and the printed command saves the rest', async () => {
+  for (const name of await readdir(at.data, { recursive: true })) {
+    const path = join(at.data, name)
+    if ((await stat(path).catch(() => null))?.size !== LARGE_BYTES) continue
+    await writeFile(path, (await readFile(path)).fill(0, 10, 20))
+  }
+  const refused = await at.run(['backup', 'rest.tar'])
+  assert.equal(refused.code, 1)
+  assert.match(
+    refused.text,
+    /would lack "large".*\n.*\n +\$ npm run backup -- --data \S+ rest\.tar --skip-damaged\n/,
+  )
+  assert.ok(!existsSync(file('rest.tar')))
+  assert.match((await redirected(file('cut'), '--cluster', '2pc')).text, /"large".*--skip-damaged/s)
+  assert.match((await at.run(['restore', 'cut', '--dry-run'])).text, /cut off|is empty/)
+  const said = await at.succeed('backup', 'rest.tar', '--skip-damaged')
+  assert.match(said, /holds 2 pictures.*Not in the backup: "large"/s)
+})
+
+test('the commands still reach the nodes after the secret in their data folder was deleted', async () => {
+  await rm(join(at.data, 'control-raft'))
+  assert.match(await at.succeed('nodes'), /raft-node1 +running/)
+})
