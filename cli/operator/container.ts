@@ -30,13 +30,13 @@ export function containerDeployment(
     (each) => ({ ...each, env: each.name === own ? environment : null, exitCode: null }),
   )
   const names = nodes.map(({ name }) => name)
-  const hasGateway = kind === 'music' && environment['STARTED_BY'] === 'compose'
+  const hasGateway = kind === 'music' && docker.engine === 'compose'
   const deployed: DeployedCluster = {
     kind,
     usage: 'here',
     supervisor: null,
     nodes: async () => nodes,
-    erase: docker.erase(names),
+    erase: [docker.erase(names)],
     again: (words) =>
       words.startsWith('repair') ? docker.repair(own, words) : docker.run(own, words),
     commands: (step) => {
@@ -48,23 +48,29 @@ export function containerDeployment(
         case 'stop':
           return [docker.stop(step.nodes)]
         case 'restart':
-          return docker.restart(step.nodes)
+          return [docker.stop(step.nodes), docker.start(step.nodes)]
         case 'repair': {
           const words = `repair ${step.node}${step.from ? ` --from ${step.from}` : ''}`
           return step.keepRunning ? docker.run(step.node, words) : docker.repair(step.node, words)
         }
         case 'inspect':
           return docker.run(step.node, 'doctor')
-        case 'restore':
-          return names.map(docker.restore)
+        case 'restore': {
+          // A disk that is restored already refuses, which ends the block. So it goes on where a restore was interrupted.
+          const at = names.indexOf(own)
+          return [...names.slice(at), ...names.slice(0, at)].map(docker.restore)
+        }
         case 'certificates':
           return ['npm run certificates']
-        case 'client':
-          return [docker.exec(own, `music-queue ${step.words.join(' ')}`)]
+        case 'client': {
+          // The first stack files did not set the variable.
+          const endpoints = environment['QUEUE_ENDPOINTS']
+            ? []
+            : ['--endpoints', nodes.map(({ grpc }) => grpc).join()]
+          return docker.run(own, ['client', ...endpoints, ...step.words].join(' '))
+        }
         default:
-          return environment['STARTED_BY'] === 'compose'
-            ? docker.run(own, 'doctor')
-            : [docker.exec(own, 'votelab doctor')]
+          return docker.run(own, 'doctor')
       }
     },
   }
@@ -100,7 +106,7 @@ function listed(text = '') {
   )
 }
 
-/** What the compose files and the stack files set. A swarm has no command that runs a program with these settings. */
+/** What the compose files and the stack files set, for a `docker run` that has only the volume. */
 function usualSettings(node: string): NodeJS.ProcessEnv {
   const id = /^raft-node([1-5])$/.exec(node)?.[1]
   if (id !== undefined) {

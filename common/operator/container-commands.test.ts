@@ -2,18 +2,22 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { containerCommands } from './container-commands.ts'
 
-test('in a swarm, a repair names the rollback as the way to start its own node', () => {
-  const node = { NODE_ID: '3', STARTED_BY: 'swarm' }
-  const beside = containerCommands(node) ?? assert.fail()
-  assert.equal(beside.start(['raft-node3']), 'docker service scale music_raft-node3=1')
+test('in a swarm, a repair is a job between a stop and a start, and asks nothing', () => {
+  const swarm = containerCommands({ STARTED_BY: 'swarm' }) ?? assert.fail()
+  assert.deepEqual(swarm.repair('grpc-node3', 'repair grpc-node3'), [
+    'operating/swarm.sh stop pictures_grpc-node3',
+    'operating/swarm.sh run pictures_grpc-node3 votelab repair grpc-node3 --yes',
+    'operating/swarm.sh start pictures_grpc-node3',
+  ])
+  assert.deepEqual(swarm.run('raft-node1', 'repair raft-node1 --i-understand'), [
+    'operating/swarm.sh run music_raft-node1 votelab repair raft-node1 --i-understand',
+  ])
+})
 
-  const [update = '', , rollback] = beside.repair('raft-node3', 'repair raft-node3')
-  const STARTED_BY = /--env-add STARTED_BY=(\S+)/.exec(update)?.[1]
-  const repairing = containerCommands({ ...node, STARTED_BY }) ?? assert.fail()
-  assert.equal(repairing.start(['raft-node3']), rollback)
-  assert.equal(repairing.start(['raft-node1']), 'docker service scale music_raft-node1=1')
-  assert.equal(
-    repairing.start(['raft-node1', 'raft-node3']),
-    'docker service rollback music_raft-node3 && docker service scale music_raft-node1=1',
-  )
+test('a swarm is recognized also with the settings of earlier releases', () => {
+  const engineOf = (environment: NodeJS.ProcessEnv) => containerCommands(environment)?.engine
+  assert.equal(engineOf({ STARTED_BY: 'swarm-update' }), 'swarm')
+  assert.equal(engineOf({ STARTED_BY: 'compose', TLS_CERT: '/run/secrets/node.pem' }), 'swarm')
+  assert.equal(engineOf({ STARTED_BY: 'compose', TLS_CERT: '/certificates/node.pem' }), 'compose')
+  assert.equal(engineOf({ TLS_CERT: '/run/secrets/node.pem' }), undefined)
 })
