@@ -8,6 +8,7 @@ import { transferService } from '../shell/chunk-encoding.ts'
 import { coordinatorLogFormatter } from '../shell/log-formatter.ts'
 import type { Source } from '../shell/read-picture.ts'
 import type { PictureClient } from '../shell/wire.ts'
+import { failFast } from './fail-fast.ts'
 import { ParticipantLink } from './participant-link.ts'
 
 /** The connections to the participants, in the configured order. */
@@ -25,6 +26,8 @@ export class Participants {
   /** Votes and decisions have connections of their own, so that nothing that clients do with other calls can end them. */
   readonly #linkClients: ReadonlyMap<NodeName, PictureClient>
   readonly #links: ReadonlyMap<NodeName, ParticipantLink>
+  /** The participants whose link has failed and is not connected again. Calls for clients do not wait for them. */
+  readonly #lost = new Set<NodeName>()
 
   constructor(
     node: NodeName,
@@ -54,10 +57,12 @@ export class Participants {
   open(changed: (name: NodeName, failure: Error | null) => void): void {
     for (const [name, link] of this.#links) {
       link.open((failure) => {
-        // The participant may have come back at another address. The other connections would not notice it.
-        if (failure === null) {
+        // The other connections would notice late that the participant hangs, and never that it has another address now.
+        if (failure === null || !this.#lost.has(name)) {
           for (const clients of this.#besideLinks) clients.get(name)?.reconnect(0)
         }
+        if (failure === null) this.#lost.delete(name)
+        else this.#lost.add(name)
         changed(name, failure)
       })
     }
@@ -73,14 +78,17 @@ export class Participants {
     return this.#clients.get(name)
   }
 
-  /** The same as `client`, but throws CodedError UNKNOWN_NODE if there is no participant of this name. */
+  /**
+   * The same as `client`, but its calls fail fast while the participant is known to be down. Throws CodedError
+   * UNKNOWN_NODE if there is no participant of this name.
+   */
   named(name: string): PictureClient {
-    return this.#find(this.#clients, name)
+    return this.#forReads(this.#clients, name)
   }
 
   /** The participants of these names, to read a picture from. Throws like `named`. */
   sources(names: readonly string[]): readonly Source[] {
-    return names.map((name) => ({ name, client: this.#find(this.#downloadClients, name) }))
+    return names.map((name) => ({ name, client: this.#forReads(this.#downloadClients, name) }))
   }
 
   /**
@@ -101,6 +109,18 @@ export class Participants {
     const client = clients.get(name)
     if (client !== undefined) return client
     throw new CodedError('UNKNOWN_NODE', `the participants are ${this.names.join(', ')}`)
+  }
+
+  #forReads(clients: ReadonlyMap<NodeName, PictureClient>, name: string): PictureClient {
+    const client = this.#find(clients, name)
+    return this.#lost.has(name) ? failFast(client) : client
+  }
+
+  /** The order in which to ask for something that any participant can answer. */
+  connectedFirst(): readonly NodeName[] {
+    return this.connected()
+      .toSorted(([, one], [, other]) => Number(other) - Number(one))
+      .map(([name]) => name)
   }
 
   /** Whether each participant can be reached now. */

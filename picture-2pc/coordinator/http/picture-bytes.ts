@@ -69,7 +69,7 @@ async function answer(
   response: Response,
   disposition: Disposition,
 ): Promise<void> {
-  const asked = askedFor(participants.names, request)
+  const asked = askedFor(participants.connectedFirst(), request)
   const gone = new AbortController()
   response.once('close', () => gone.abort())
   response.set('cache-control', 'no-cache')

@@ -22,7 +22,7 @@ export function showThumbnail({ participants, log, stopping }: HttpDependencies)
     response.once('close', () => gone.abort())
     response.set('cache-control', 'private, no-cache')
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-      const names = node === null ? connectedFirst(participants) : [node]
+      const names = node === null ? participants.connectedFirst() : [node]
       const { sha256, sources } = await locate(participants, filename, names)
       // A participant of an older version does not tell the hash.
       if (sha256.length === 0) return redirectToOriginal(response, filename, node)
@@ -38,14 +38,6 @@ export function showThumbnail({ participants, log, stopping }: HttpDependencies)
     }
     throw new CodedError('OVERLOADED', 'the picture changes faster than its thumbnail is made')
   }
-}
-
-/** A gallery asks for many thumbnails, and not each of them should wait for a participant that is known to be down. */
-function connectedFirst(participants: Participants): readonly string[] {
-  return participants
-    .connected()
-    .toSorted(([, one], [, other]) => Number(other) - Number(one))
-    .map(([name]) => name)
 }
 
 /**
