@@ -6,9 +6,13 @@ import { AdmissionQueue, MAX_OVERTAKES, type Ticket } from './admission-queue.ts
 const STALL = { minBytes: 100, ms: 800 }
 
 /** A queue on a mocked clock. `enter` adds a client whose progress the function tells. */
-function start(t: TestContext, capacity: number, connectionCapacity = Infinity) {
+function start(t: TestContext, capacity: number, connectionCapacity = Infinity, maxCreditMs = 0) {
   t.mock.timers.enable({ apis: ['setInterval'] })
-  const queue = new AdmissionQueue({ capacity, connectionCapacity, stall: STALL })
+  const queue = new AdmissionQueue({
+    capacity,
+    connectionCapacity,
+    stall: { ...STALL, maxCreditMs },
+  })
   const evicted: string[] = []
   const enter = (connection: string, progress: () => number | null = () => 0) =>
     queue.enter({ connection, transfer: { progress, evict: () => evicted.push(connection) } })
@@ -56,6 +60,25 @@ test('only a stalled holder is evicted, and only if a waiter can use its permit'
   assert.notEqual(client.state, 'waiting')
   assert.equal(evicted.length, 1)
 })
+
+for (const [burst, pauseMs] of [
+  [500, 5 * STALL.ms],
+  [100_000, 10 * STALL.ms],
+] as const) {
+  test(`a burst of ${burst} bytes earns a pause of ${pauseMs} ms, again and again`, (t) => {
+    const { enter, pass, evicted } = start(t, 1, Infinity, 10 * STALL.ms)
+    let bytes = 0
+    enter('bursts', () => bytes)
+    enter('waits')
+    for (let round = 0; round < 20; round += 1) {
+      bytes += burst
+      pass(pauseMs)
+    }
+    assert.deepEqual(evicted, [])
+    pass(STALL.ms + 100)
+    assert.deepEqual(evicted, ['bursts'])
+  })
+}
 
 test('whatever is asked for and whoever stalls, the limits hold and overtaking is bounded', () => {
   const request = fc.record({ weight: fc.integer({ min: 1, max: 4 }), connection: fc.nat(2) })

@@ -12,8 +12,15 @@ export interface AdmissionLimits {
   readonly connectionCapacity?: number
   readonly maxWaiting?: number
   readonly maxWaitMs?: number
-  /** A holder that moves less than `minBytes` within `ms` is evicted, if a waiter needs its permit. */
-  readonly stall?: { readonly minBytes: number; readonly ms: number }
+  readonly stall?: StallLimits
+}
+
+/** A holder that moves less than `minBytes` within `ms` is evicted, if a waiter needs its permit. */
+export interface StallLimits {
+  readonly minBytes: number
+  readonly ms: number
+  /** For progress that shows in bursts: bytes beyond `minBytes` earn time at the same rate, up to this much. */
+  readonly maxCreditMs?: number
 }
 
 export interface AdmissionRequest {
@@ -50,7 +57,7 @@ interface Entry extends Ticket {
   reject(error: CodedError): void
   timeout: NodeJS.Timeout | undefined
   overtaken: number
-  /** The progress when it was last sufficient, and the checks since then. */
+  /** The progress when it was last sufficient, and the checks since then. Below zero, the holder has credit. */
   bytes: number
   slowChecks: number
 }
@@ -182,10 +189,7 @@ export class AdmissionQueue {
     if (stall === undefined || entry.transfer === undefined) return
     entry.bytes = entry.transfer.progress() ?? 0
     this.#evictable.push(entry)
-    this.#checking ??= setInterval(
-      () => this.#evictStalled(stall.minBytes),
-      stall.ms / STALL_CHECKS,
-    ).unref()
+    this.#checking ??= setInterval(() => this.#evictStalled(stall), stall.ms / STALL_CHECKS).unref()
   }
 
   #dequeue(entry: Entry): void {
@@ -201,14 +205,16 @@ export class AdmissionQueue {
   }
 
   /** Evicts as many stalled holders as the waiters need, beginning with the one that has been stalled longest. */
-  #evictStalled(minBytes: number): void {
+  #evictStalled({ minBytes, ms, maxCreditMs = 0 }: StallLimits): void {
+    const maxCredit = (maxCreditMs / ms) * STALL_CHECKS
     for (const holder of this.#evictable) {
       const bytes = holder.transfer?.progress() ?? null
-      if (bytes !== null && bytes - holder.bytes < minBytes) holder.slowChecks += 1
-      else {
-        holder.bytes = bytes ?? holder.bytes
-        holder.slowChecks = 0
-      }
+      const moved = bytes === null ? 0 : bytes - holder.bytes
+      if (bytes !== null) holder.slowChecks += 1
+      if (bytes !== null && moved < minBytes) continue
+      const earned = (moved / minBytes) * STALL_CHECKS
+      holder.bytes += moved
+      holder.slowChecks = Math.max(-maxCredit, Math.min(0, holder.slowChecks - earned))
     }
     const stalled = this.#evictable.filter(({ slowChecks }) => slowChecks >= STALL_CHECKS)
     for (const holder of stalled.sort((a, b) => b.slowChecks - a.slowChecks)) {

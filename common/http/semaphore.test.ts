@@ -10,6 +10,7 @@ import type { CodedError } from '../errors.ts'
 import {
   downloadProgress,
   limitConcurrency,
+  type Permit,
   TransferSemaphore,
   type TransferSemaphoreOptions,
   uploadProgress,
@@ -37,7 +38,7 @@ test('clients that do not read their answers keep nobody out, however many there
   app.get(
     '/',
     limitConcurrency(
-      new TransferSemaphore({ capacity: 2, ...downloadProgress }),
+      new TransferSemaphore({ capacity: 2, ...downloadProgress, maxCreditMs: 0 }),
       (_request, response) => void response.end(LARGE),
     ),
   )
@@ -52,6 +53,49 @@ test('clients that do not read their answers keep nobody out, however many there
     assert.equal(answer.status, 200)
     await answer.body?.cancel()
   }
+})
+
+/** Reads a response at this many KiB a second, in small steps, so that only the kernel holds unread bytes. */
+function steadyReader(t: TestContext, port: number, rate: number): void {
+  const began = performance.now()
+  let bytes = 0
+  const callback = (count: number) => {
+    bytes += count
+    setTimeout(() => socket.resume(), began + (bytes / 1024 / rate) * 1000 - performance.now())
+    return false
+  }
+  const socket = connect({
+    port,
+    host: '127.0.0.1',
+    onread: { buffer: Buffer.alloc(2048), callback },
+  })
+  socket.on('error', () => undefined)
+  socket.write(`GET /?${rate} HTTP/1.1\r\nhost: localhost\r\n\r\n`)
+  t.after(() => socket.destroy())
+}
+
+test('while others wait, steady readers of 17 KiB a second and more go on, and slower ones are evicted', async (t) => {
+  const rates = [17, 28, 100, 4]
+  const semaphore = new TransferSemaphore({ capacity: rates.length, ...downloadProgress })
+  const admitted: string[] = []
+  const evicted: string[] = []
+  const port = await serving(t, (request, response) => {
+    const [, rate = 'none'] = request.url?.split('?') ?? []
+    const send = async ({ revoked }: Permit) => {
+      admitted.push(rate)
+      for (let sent = 0; sent < 128; sent += 1) response.write(LARGE.subarray(0, 256 * 1024))
+      await revoked.catch(() => evicted.push(rate))
+    }
+    semaphore.withPermit(request, send).then(
+      () => response.destroy(),
+      () => response.destroy(),
+    )
+  })
+  for (const rate of rates) steadyReader(t, port, rate)
+  await eventually('all have begun', () => admitted.length === rates.length)
+  for (let waiter = 0; waiter < 10; waiter += 1) stalled(t, port)
+  await eventually('two were evicted, one after the other', () => evicted.length >= 2, 90_000)
+  assert.deepEqual(evicted, ['4', 'none'])
 })
 
 /** A server with one permit. Requests that get it wait for `open`, and then read their bodies. */

@@ -3,6 +3,7 @@ import type { IncomingMessage as Request } from 'node:http'
 import type { RequestHandler } from 'express'
 import { AdmissionQueue } from '../admission-queue.ts'
 import { CodedError } from '../errors.ts'
+import { bytesDelivered } from './bytes-delivered.ts'
 
 /** While others wait, a transfer that is slower than 16 KiB a second is evicted. */
 const STALL = { minBytes: 32 * 1024, ms: 2000 }
@@ -19,8 +20,10 @@ export interface Permit {
 export interface TransferSemaphoreOptions {
   /** At most this many transfers are in flight. */
   readonly capacity: number
-  /** How many bytes the client has sent or read. */
-  bytesTransferred(request: Request): number
+  /** How many bytes the client has sent or read. Null: not known yet. */
+  bytesTransferred(request: Request): number | null
+  /** How long a client may seem to pause after it was faster than it must be, milliseconds. */
+  readonly maxCreditMs: number
   /** Whether the transfer waits for the client now, and not for this server. */
   waitsForClient(request: Request): boolean
   /** How many requests may wait for a permit. */
@@ -42,9 +45,10 @@ export class TransferSemaphore {
   readonly #options: TransferSemaphoreOptions
 
   constructor(options: TransferSemaphoreOptions) {
-    const { capacity, maxWaiting = MAX_WAITING, stopping } = options
+    const { capacity, maxWaiting = MAX_WAITING, maxCreditMs, stopping } = options
     this.#options = options
-    this.#queue = new AdmissionQueue({ capacity, maxWaiting, maxWaitMs: MAX_WAIT_MS, stall: STALL })
+    const stall = { ...STALL, maxCreditMs }
+    this.#queue = new AdmissionQueue({ capacity, maxWaiting, maxWaitMs: MAX_WAIT_MS, stall })
     stopping?.addEventListener('abort', () => {
       for (const abort of this.#aborts) abort(new CodedError('STOPPING'))
     })
@@ -88,20 +92,25 @@ export class TransferSemaphore {
   }
 }
 
+type Progress = Pick<
+  TransferSemaphoreOptions,
+  'bytesTransferred' | 'waitsForClient' | 'maxCreditMs'
+>
+
 /** The progress of a client that sends a body. While a part of it lies unread here, the server is the slow one. */
-export const uploadProgress: Pick<TransferSemaphoreOptions, 'bytesTransferred' | 'waitsForClient'> =
-  {
-    bytesTransferred: ({ socket }) => socket.bytesRead,
-    waitsForClient: ({ complete, readableLength }) => !complete && readableLength === 0,
-  }
+export const uploadProgress: Progress = {
+  bytesTransferred: ({ socket }) => socket.bytesRead,
+  waitsForClient: ({ complete, readableLength }) => !complete && readableLength === 0,
+  // A client that limits its rate, as curl can, sends 64 KiB and then pauses.
+  maxCreditMs: 4000,
+}
 
 /** The progress of a client that reads a response. */
-export const downloadProgress: Pick<
-  TransferSemaphoreOptions,
-  'bytesTransferred' | 'waitsForClient'
-> = {
-  bytesTransferred: ({ socket }) => socket.bytesWritten - socket.writableLength,
+export const downloadProgress: Progress = {
+  bytesTransferred: ({ socket }) => bytesDelivered(socket),
   waitsForClient: ({ socket }) => socket.writableLength > 0,
+  // TCP asks for more only when the client has read a good part of its receive buffer, which can be hundreds of KiB.
+  maxCreditMs: 30_000,
 }
 
 /** Answers requests only with a permit. Each keeps its permit until the client has read the response. */

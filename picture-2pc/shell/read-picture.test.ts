@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { test } from 'node:test'
+import { status } from '@grpc/grpc-js'
 import { CodedError } from '../../common/errors.ts'
 import { readPicture, type Source } from './read-picture.ts'
 
@@ -14,7 +15,7 @@ interface Answer {
   readonly step?: number
   /** After this many bytes, it fails with `error`. */
   readonly until?: number
-  readonly error?: CodedError
+  readonly error?: Error
   /** The hash that it tells. */
   readonly sha256?: Buffer
 }
@@ -67,6 +68,25 @@ test('the next participant goes on at the byte where one breaks off', async () =
     )
     assert.equal(text, '0123456789', `after ${until} bytes`)
   }
+})
+
+test('a call that reaches its deadline is made again, as long as each brings new bytes', async () => {
+  const error = Object.assign(new Error('late'), {
+    code: status.DEADLINE_EXCEEDED,
+    details: 'late',
+  })
+  const readInCalls = async (...ends: number[]) => {
+    const calls = ends.map((until) => source('node1', { until, error }).client)
+    const serverStream = () => calls.shift()?.serverStream('DownloadStream', {}, { deadlineMs: 1 })
+    const sources = [{ name: 'node1', client: { serverStream } as unknown as Source['client'] }]
+    let text = ''
+    for await (const { data } of readPicture(sources, 'a.png', new AbortController().signal)) {
+      text += data.toString()
+    }
+    return text
+  }
+  assert.equal(await readInCalls(2, 5, 8, 10), '0123456789')
+  await assert.rejects(readInCalls(2, 5, 5, 10), { code: 'UNREACHABLE' })
 })
 
 test('bytes of two different pictures are never mixed', async () => {

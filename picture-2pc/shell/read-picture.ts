@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto'
+import { status } from '@grpc/grpc-js'
 import { CodedError } from '../../common/errors.ts'
+import { hasStatus } from '../../common/rpc/client.ts'
 import { widenWindow } from '../../common/rpc/flow-control.ts'
 import type { DownloadChunk__Output } from '../../protos/types/DownloadChunk.ts'
 import { LARGE_CHUNK_BYTES, TRANSFER_MS, TRANSFER_WINDOW_BYTES } from './limits.ts'
@@ -39,7 +41,10 @@ export async function* readPicture(
   let picture: PictureChunk['picture'] | null = null
   let done = 0
   let failure = new CodedError('PICTURE_NOT_FOUND', filename)
-  for (const { name, client } of sources) {
+  const toAsk = [...sources]
+  for (let source = toAsk.shift(); source !== undefined; source = toAsk.shift()) {
+    const { name, client } = source
+    const doneBefore = done
     let last: PictureChunk | null = null
     try {
       let position = 0
@@ -62,6 +67,8 @@ export async function* readPicture(
     } catch (error) {
       const { code, detail } = toCodedError(error)
       if (code === 'PICTURE_NOT_FOUND') continue
+      // A slow reader needs longer for a large picture than one call may take.
+      if (done > doneBefore && hasStatus(error, status.DEADLINE_EXCEEDED)) toAsk.unshift(source)
       failure = new CodedError(code, `${filename} on ${name}${detail === '' ? '' : `: ${detail}`}`)
       // A participant of an older version notices corruption only at the end. Then the bytes before it may be wrong
       // too.
