@@ -1,6 +1,11 @@
 import { fieldsOf, parsed, textOf, textsOf } from '../../common/web/model/json.ts'
-import { type RequestState, stateOfAnswer, unknown } from './model/answers.ts'
+import { type RequestState, type Result, stateOfAnswer, unknown } from './model/answers.ts'
 import { type ListPage, type Picture, pageOf } from './model/shelf.ts'
+
+/** A request ends when nothing has moved for this long. The coordinator lets one wait for up to a minute. */
+const IDLE_MS = 90_000
+/** The coordinator answers `/readyz` within a second. */
+const READY_MS = 5000
 
 /** The answer of `GET /about`, which does not change while the coordinator runs. */
 export interface About {
@@ -93,6 +98,17 @@ export async function transactions(limit: number): Promise<readonly unknown[]> {
   return Array.isArray(all) ? all : []
 }
 
+/** Whether the coordinator and all participants answer, so that a transaction can commit. */
+export async function allAnswer(): Promise<boolean> {
+  try {
+    const { ready, participants } = fieldsOf(await (await get('readyz', 'GET', READY_MS)).json())
+    const answers = (state: unknown) => state === 'connected' || state === 'disk full'
+    return ready === true && Object.values(fieldsOf(participants)).every(answers)
+  } catch {
+    return false
+  }
+}
+
 /** The address of a picture's bytes, for an <img>. */
 export function pictureUrl(picture: Picture): string {
   return `picture/${versioned(picture)}`
@@ -124,32 +140,41 @@ export function downloadUrl(name: string, node: string | null): string {
 }
 
 /**
- * Sends a change, and calls `progress` with each new state of the request. The last one is final. This uses
- * XMLHttpRequest, because fetch() does not say how much of a body was sent.
+ * Sends a change once, and calls `progress` with each new state until it has ended. This uses XMLHttpRequest, because
+ * fetch() does not say how much of a body was sent.
  */
-export function change(asked: Change, progress: (state: RequestState) => void): void {
+export function change(asked: Change, progress: (state: RequestState) => void): Promise<Result> {
   const request = new XMLHttpRequest()
   const { method, url } = target(asked)
   request.open(method, url)
   // Without a transaction there is no idempotency key, so a retry is a new request.
   if (asked.nodes === null) request.setRequestHeader('idempotency-key', asked.key)
   if (asked.kind === 'upload' && !asked.mayReplace) request.setRequestHeader('if-none-match', '*')
+  let idle: ReturnType<typeof setTimeout> | undefined
+  const moved = (state: RequestState) => {
+    clearTimeout(idle)
+    idle = setTimeout(() => request.abort(), IDLE_MS)
+    progress(state)
+  }
   request.upload.onprogress = ({ loaded, total }) => {
-    progress(loaded < total ? { kind: 'sending', sent: loaded, total } : { kind: 'waiting' })
+    moved(loaded < total ? { kind: 'sending', sent: loaded, total } : { kind: 'waiting' })
   }
-  request.upload.onload = () => progress({ kind: 'waiting' })
-  request.onload = () => progress(stateOfAnswer(request.status, parsed(request.responseText)))
-  request.onerror = () => progress(unknown('the connection broke'))
-  request.onabort = request.onerror
+  request.upload.onload = () => moved({ kind: 'waiting' })
+  const result = new Promise<Result>((resolve) => {
+    request.onload = () => resolve(stateOfAnswer(request.status, parsed(request.responseText)))
+    request.onerror = () => resolve(unknown('the connection broke'))
+    request.onabort = () => resolve(unknown('no answer came'))
+  })
   if (asked.file === null) {
-    progress({ kind: 'waiting' })
+    moved({ kind: 'waiting' })
     request.send()
-    return
+  } else {
+    moved({ kind: 'sending', sent: 0, total: asked.file.size })
+    const form = new FormData()
+    form.append('file', asked.file, asked.filename)
+    request.send(form)
   }
-  progress({ kind: 'sending', sent: 0, total: asked.file.size })
-  const form = new FormData()
-  form.append('file', asked.file, asked.filename)
-  request.send(form)
+  return result.finally(() => clearTimeout(idle))
 }
 
 function target({ kind, filename, nodes }: Change): { method: string; url: string } {
@@ -183,9 +208,13 @@ async function json(url: string): Promise<unknown> {
   return response.json()
 }
 
-async function get(url: string, method: 'GET' | 'HEAD' = 'GET'): Promise<Response> {
+async function get(
+  url: string,
+  method: 'GET' | 'HEAD' = 'GET',
+  withinMs = IDLE_MS,
+): Promise<Response> {
   try {
-    return await fetch(url, { method, cache: 'no-store' })
+    return await fetch(url, { method, cache: 'no-store', signal: AbortSignal.timeout(withinMs) })
   } catch {
     throw new Error('The coordinator does not answer.') // browsers do not say why a request failed
   }
@@ -202,8 +231,9 @@ export async function attempt(method: string, url: string, body?: FormData): Pro
   }
 }
 
+/** The coordinator's own sentence is not shown, because it may name addresses. */
 async function sentenceOf(response: Response): Promise<string> {
-  const { error, message } = fieldsOf(parsed(await response.text()))
-  const sentence = typeof error === 'string' ? error : message
-  return typeof sentence === 'string' ? sentence : `the answer was ${response.status}`
+  const code = textOf(fieldsOf(parsed(await response.text()))['code'])
+  if (code === 'UNREACHABLE') return 'No participant answers.'
+  return `The coordinator answered ${response.status}${code === '' ? '' : ` (${code})`}.`
 }

@@ -64,6 +64,7 @@ export function beginListening(listener: Listener): void {
 function take(events: readonly unknown[], heardAt: number, listener: Listener): void {
   const touched = new Set<string>()
   const renewed = new Set<string>()
+  const absent = board.absent
   let [begunAnew, others] = [false, false]
   for (const any of events) {
     if (!isEvent(any)) continue
@@ -78,6 +79,7 @@ function take(events: readonly unknown[], heardAt: number, listener: Listener): 
     if (name !== null && isUpload(event)) renewed.add(name)
     others ||= event.kind === 'forced' && event.records.some(({ type }) => PLAIN.has(type))
   }
+  begunAnew ||= absent.some((name) => !board.absent.includes(name))
   listener({ touched, renewed, others, begunAnew })
   draw()
 }

@@ -37,6 +37,9 @@ export const listed = signal<Listed>({
 /** Only names that contain this text are shown. */
 export const contains = signal('')
 
+/** Grows whenever the grid is to show its beginning. */
+export const rewinds = signal(0)
+
 const shelf = new Shelf()
 let turn = 0
 let busy = false
@@ -67,6 +70,7 @@ export async function reload(): Promise<void> {
       after = page.next
       show('')
     } while (after !== null && isToBeReadOn(after))
+    for (const name of shelf.unlisted) await lookAt(name)
   } catch (error) {
     if (mine === turn) show(error instanceof Error ? error.message : String(error))
     retry = setTimeout(() => void reload(), RETRY_MS)
@@ -115,8 +119,18 @@ export function lookFor(text: string): void {
   if (text === contains.value) return
   contains.value = text
   turn += 1
+  rewinds.value += 1
   shelf.clear()
   void reload()
+}
+
+/** Shows a picture that this page has just uploaded before all others. `rewind`: also scrolls there. */
+export function showFirst(filename: string, rewind: boolean): void {
+  const name = filename.normalize('NFC') // as the coordinator stores it
+  shelf.pin(name)
+  shelf.renew(name)
+  if (rewind) rewinds.value += 1
+  lookAt(name).catch(() => touch([name]))
 }
 
 /** These pictures may have changed. `other`: so may others, whose names are not known. */
@@ -140,7 +154,7 @@ function catchUp(): void {
   renewed.clear()
   touched.clear()
   if (now.length > MAX_SINGLE || now.includes('') || contains.value !== '') void reload()
-  else void Promise.all(now.map(lookAt))
+  else Promise.all(now.map(lookAt)).catch(reload)
 }
 
 /** The bytes of this picture may change. Call it before the request is sent. */
@@ -150,17 +164,13 @@ export function renew(name: string): void {
 
 async function lookAt(name: string): Promise<void> {
   const mine = turn
-  try {
-    const found = await search(name)
-    if (mine !== turn) return
-    shelf.put(name, found)
-    show('')
-  } catch {
-    void reload()
-  }
+  const found = await search(name)
+  if (mine !== turn) return
+  shelf.put(name, found)
+  show('')
 }
 
 function show(problem: string): void {
-  const { pictures, next, silent } = shelf
+  const { shown: pictures, next, silent } = shelf
   listed.value = { pictures, complete: next === null, silent, problem, asked: true }
 }

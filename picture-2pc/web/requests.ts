@@ -1,19 +1,25 @@
 import { signal } from '@preact/signals'
-import { type Change, change, newKey } from './api.ts'
+import { allAnswer, type Change, change, newKey } from './api.ts'
 import { facts } from './cluster.ts'
-import { renew, touch } from './gallery.ts'
-import { isSettled, type RequestState } from './model/answers.ts'
-import { hasFailed } from './model/outcome.ts'
+import { renew, showFirst, touch } from './gallery.ts'
+import { afterUnknown, isSettled, type RequestState, type Result } from './model/answers.ts'
+import { hasSucceeded, isWorthWaiting } from './model/outcome.ts'
 import { bytesText } from './model/words.ts'
 
 /** A request of this page, and its state. */
 export interface PictureRequest extends Change {
   readonly id: number
   readonly state: RequestState
+  /** How its last attempt has ended. Null before that. */
+  readonly last: Result | null
 }
 
 /** If there are more requests than this, the oldest finished ones are removed, and failed ones last. */
 const KEPT = 200
+/** While an upload waits for a node, the page asks this often whether it is back. */
+const POLL_MS = 1000
+/** An upload is given up when this many attempts have failed although all nodes answer. */
+const MAX_ATTEMPTS = 5
 
 export const requests = signal<readonly PictureRequest[]>([])
 /** The request that was finished last. */
@@ -34,10 +40,10 @@ export function ask(wanted: Omit<Change, 'key' | 'mayReplace'>): number {
     key: newKey(),
     id: lastId,
     state: { kind: 'queued' },
+    last: null,
   }
   requests.value = trimmed([request, ...requests.value])
-  if (request.kind === 'upload') nextUpload()
-  else begin(request)
+  begin(request)
   return request.id
 }
 
@@ -48,22 +54,22 @@ export function ask(wanted: Omit<Change, 'key' | 'mayReplace'>): number {
 export function askAgain(id: number, mayReplace = false): void {
   const request = requests.value.find((each) => each.id === id)
   if (request === undefined || !isSettled(request.state)) return
-  // If a change was certainly not made, it is sent as a new request with a new key.
-  const key = request.state.kind === 'unknown' ? request.key : newKey()
   const renewed: PictureRequest = {
     ...request,
-    key,
     mayReplace: mayReplace || request.mayReplace,
     state: { kind: 'queued' },
   }
   replace(renewed)
-  if (renewed.kind === 'upload') nextUpload()
-  else begin(renewed)
+  begin(renewed)
 }
 
-/** Drops the uploads that have not begun. The one that is being sent goes on. */
-export function cancelQueued(): void {
-  requests.value = requests.value.filter(({ state }) => state.kind !== 'queued')
+/** Ends the uploads that wait. Those that were never sent are dropped. The one that is being sent goes on. */
+export function cancelWaiting(): void {
+  requests.value = requests.value.flatMap((request) => {
+    const { state, last } = request
+    if (state.kind !== 'queued' && state.kind !== 'held') return request
+    return last === null ? [] : { ...request, state: last }
+  })
 }
 
 export function forgetSettled(): void {
@@ -79,35 +85,74 @@ export function guardUnload(): void {
 }
 
 function begin(request: PictureRequest): void {
-  const progress = (state: RequestState) => {
-    replace({ ...request, state })
-    if (!isSettled(state)) return
-    settledLast.value = { ...request, state }
-    if (request.kind === 'upload') {
-      renew(request.filename)
-      uploading = false
-      uploadsDone.value += 1
-      queueMicrotask(nextUpload) // thousands of files that are refused at once must not nest
-    }
-    touch([request.filename])
-  }
-  const most = facts.value.maxPictureBytes
-  if (request.file === null || most === null || request.file.size <= most) {
-    change(request, progress)
-  } else {
-    const sentence = `It is larger than the ${bytesText(most)} that are accepted; it was not sent.`
-    progress({ kind: 'refused', code: 'PICTURE_TOO_LARGE', sentence })
-  }
+  if (request.kind === 'upload') void uploadAll()
+  else void attempt(request).then(settle)
 }
 
-function nextUpload(): void {
+/** Sends the files that wait, the oldest first. */
+async function uploadAll(): Promise<void> {
   if (uploading) return
-  const next = requests.value.findLast(
-    ({ kind, state }) => kind === 'upload' && state.kind === 'queued',
-  )
-  uploading = next !== undefined
-  if (next === undefined) uploadsDone.value = 0
-  else begin(next)
+  uploading = true
+  const oldest = () =>
+    requests.value.findLast(({ kind, state }) => kind === 'upload' && state.kind === 'queued')
+  let isFirstStored = true
+  for (let next = oldest(); next !== undefined; next = oldest()) {
+    const ended = await upload(next)
+    if (ended === null) continue
+    if (hasSucceeded(ended.state)) {
+      showFirst(ended.filename, isFirstStored)
+      isFirstStored = false
+    } else renew(ended.filename)
+    uploadsDone.value += 1
+    settle(ended)
+  }
+  uploadsDone.value = 0
+  uploading = false
+}
+
+/** A request after an attempt. */
+type Ended = PictureRequest & { readonly state: Result }
+
+/** While a node is away, this upload waits, and with it all later ones. Null: the viewer has cancelled it meanwhile. */
+async function upload(request: PictureRequest): Promise<Ended | null> {
+  let ended = await attempt(request)
+  let attempts = 1
+  while (request.nodes === null && isWorthWaiting(ended.state) && attempts < MAX_ATTEMPTS) {
+    const held: PictureRequest = { ...ended, state: { kind: 'held', last: ended.state } }
+    const isHeld = () => requests.value.includes(held)
+    replace(held)
+    let isAway = !(await allAnswer())
+    if (!isAway) attempts += 1
+    do {
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS))
+      isAway &&= !(await allAnswer())
+    } while (isAway && isHeld())
+    if (!isHeld()) return null
+    ended = await attempt(ended)
+  }
+  return ended
+}
+
+async function attempt(before: PictureRequest): Promise<Ended> {
+  // The coordinator would repeat an abort for its key. In every other case, the key keeps a change from being made twice.
+  const request = before.last?.kind === 'aborted' ? { ...before, key: newKey() } : before
+  const result =
+    tooLarge(request) ?? (await change(request, (state) => replace({ ...request, state })))
+  const state = before.last?.kind === 'unknown' ? afterUnknown(result) : result
+  return { ...request, state, last: state }
+}
+
+function tooLarge({ file }: PictureRequest): Result | null {
+  const most = facts.value.maxPictureBytes
+  if (file === null || most === null || file.size <= most) return null
+  const sentence = `It is larger than the ${bytesText(most)} that are accepted; it was not sent.`
+  return { kind: 'refused', code: 'PICTURE_TOO_LARGE', sentence }
+}
+
+function settle(request: Ended): void {
+  replace(request)
+  settledLast.value = request
+  touch([request.filename])
 }
 
 function replace(request: PictureRequest): void {
@@ -116,7 +161,7 @@ function replace(request: PictureRequest): void {
 
 function trimmed(all: readonly PictureRequest[]): readonly PictureRequest[] {
   if (all.length <= KEPT) return all
-  const success = all.findLastIndex(({ state }) => isSettled(state) && !hasFailed(state))
+  const success = all.findLastIndex(({ state }) => hasSucceeded(state))
   const oldest = success >= 0 ? success : all.findLastIndex(({ state }) => isSettled(state))
   return oldest < 0 ? all : all.toSpliced(oldest, 1)
 }

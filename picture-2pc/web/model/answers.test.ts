@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isSettled, stateOfAnswer } from './answers.ts'
+import { afterUnknown, isSettled, stateOfAnswer } from './answers.ts'
 
 const votes = [
   { node: 'grpc-node1', vote: 'VoteCommit' },
@@ -56,4 +56,27 @@ test('a change that took no effect is refused, and one that may have taken effec
   }
   assert.equal(isSettled({ kind: 'waiting' }), false)
   assert.equal(isSettled(stateOfAnswer(502, null)), true)
+})
+
+test('an error that may follow a commit, or that this page does not know, proves nothing', () => {
+  for (const code of ['COORDINATOR_FENCED', 'OUTCOME_UNKNOWN', 'UNREACHABLE', 'A_NEW_CODE']) {
+    const state = stateOfAnswer(503, { code, error: 'No. (connect ECONNREFUSED 10.0.0.2:50051)' })
+    assert.equal(state.kind, 'unknown', code)
+    assert.doesNotMatch(JSON.stringify(state), /ECONN|10\.0/)
+  }
+})
+
+test('after an unknown outcome, only a commit or an abort of the same key says what happened', () => {
+  const kind = (body: object) => afterUnknown(stateOfAnswer(409, body)).kind
+  for (const code of ['STOPPING', 'OVERLOADED', 'DISK_FULL', 'FILE_NOT_FOUND', 'PICTURE_EXISTS']) {
+    assert.equal(kind({ code }), 'unknown', code)
+  }
+  assert.equal(kind({ status: 'COMMITTED' }), 'committed')
+  assert.equal(kind({ status: 'ABORTED' }), 'aborted')
+  const nodes = [{ node: 'a', stored: false, code: 'PICTURE_EXISTS' }]
+  assert.deepEqual(afterUnknown(stateOfAnswer(412, { nodes })), {
+    kind: 'done',
+    nodes: [],
+    failed: [{ node: 'a', code: 'OUTCOME_UNKNOWN' }],
+  })
 })

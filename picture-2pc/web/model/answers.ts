@@ -1,5 +1,6 @@
 import { fieldsOf, textOf } from '../../../common/web/model/json.ts'
 import type { Vote } from './moment.ts'
+import { reasonWords } from './words.ts'
 
 /** The vote of one participant, from an answer of the coordinator. */
 export interface AnsweredVote {
@@ -14,6 +15,12 @@ export type RequestState =
   | { readonly kind: 'sending'; readonly sent: number; readonly total: number }
   /** Everything is sent, and there is no answer yet. */
   | { readonly kind: 'waiting' }
+  /** An attempt has ended like this. The next one begins when all nodes answer. */
+  | { readonly kind: 'held'; readonly last: Result }
+  | Result
+
+/** How one attempt has ended. */
+export type Result =
   | {
       readonly kind: 'committed'
       readonly transactionId: string
@@ -39,11 +46,34 @@ export type RequestState =
   /** It is not known whether it took effect. */
   | { readonly kind: 'unknown'; readonly why: string }
 
-/** After these errors, a node may still have done what it was asked for. */
-const UNSURE: ReadonlySet<string> = new Set(['UNREACHABLE', 'INTERNAL', 'OUTCOME_UNKNOWN'])
+/** The coordinator and the participants give these errors only before they change anything. No other error proves that. */
+const NO_EFFECT: ReadonlySet<string> = new Set([
+  'API_TOKEN_REQUIRED',
+  'DISK_FULL',
+  'EMPTY_FILENAME',
+  'EMPTY_PICTURE',
+  'FILE_NOT_FOUND',
+  'FOREIGN_PAGE',
+  'INVALID_ARGUMENT',
+  'INVALID_NAME',
+  'MALFORMED_BODY',
+  'NO_FILE',
+  'OVERLOADED',
+  'PICTURE_EXISTS',
+  'PICTURE_LOCKED',
+  'PICTURE_TOO_LARGE',
+  'REQUEST_TIMEOUT',
+  'STARTING',
+  'STOPPING',
+  'UNKNOWN_NODE',
+])
+
+export function provesNoEffect(code: string): boolean {
+  return NO_EFFECT.has(code)
+}
 
 /** Says what an answer to a change means. `body` is null if there was none that could be read. */
-export function stateOfAnswer(status: number, body: unknown): RequestState {
+export function stateOfAnswer(status: number, body: unknown): Result {
   const fields = fieldsOf(body)
   const transactionId = textOf(fields['transaction_id'])
   const noPicture = fields['can_be_shown'] === false ? { noPicture: true as const } : {}
@@ -62,13 +92,25 @@ export function stateOfAnswer(status: number, body: unknown): RequestState {
     return { kind: 'done', nodes: [textOf(fields['node'])], failed: [], ...noPicture }
   }
   const code = textOf(fields['code'])
-  const sentence = textOf(fields['error']) || textOf(fields['message'])
   if (code === '') return unknown(`the answer (${status}) cannot be read`)
-  return UNSURE.has(code) ? unknown(sentence) : { kind: 'refused', code, sentence }
+  const sentence = textOf(fields['error']) || textOf(fields['message'])
+  return provesNoEffect(code) ? { kind: 'refused', code, sentence } : unknown(reasonWords(code))
 }
 
-export function unknown(why: string): RequestState {
+export function unknown(why: string): Result {
   return { kind: 'unknown', why }
+}
+
+/**
+ * What is known after a retry of an attempt whose outcome was unknown. A commit or an abort has the same idempotency key,
+ * so it holds for both attempts. A refusal says nothing about the first one.
+ */
+export function afterUnknown(retry: Result): Result {
+  if (retry.kind === 'refused') {
+    return unknown(`an earlier attempt may have worked; now ${reasonWords(retry.code)}`)
+  }
+  if (retry.kind !== 'done') return retry
+  return { ...retry, failed: retry.failed.map(({ node }) => ({ node, code: 'OUTCOME_UNKNOWN' })) }
 }
 
 /** Whether an upload was refused because there is a picture of its name. */
@@ -80,8 +122,8 @@ export function wouldReplace(state: RequestState): boolean {
 }
 
 /** Whether this is a final state. */
-export function isSettled({ kind }: RequestState): boolean {
-  return kind !== 'queued' && kind !== 'sending' && kind !== 'waiting'
+export function isSettled(state: RequestState): state is Result {
+  return !['queued', 'sending', 'waiting', 'held'].includes(state.kind)
 }
 
 function doneOn(nodes: readonly unknown[]): Extract<RequestState, { kind: 'done' }> {

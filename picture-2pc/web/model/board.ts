@@ -42,6 +42,15 @@ export class Board {
     )
   }
 
+  /** The participants that do not answer the coordinator, so that no transaction can commit. */
+  get absent(): readonly string[] {
+    const state = this.#reader.node(this.source)?.state
+    const participants = state?.role === 'coordinator' ? state.participants : []
+    return participants
+      .filter(({ node, connected }) => !connected || this.#reach.get(node)?.reachable === false)
+      .map(({ node }) => node)
+  }
+
   apply(event: PictureStreamEvent): void {
     if (event.kind === 'hello') this.#onHello(event)
     const { sequence = 0, lastTime = event.time } = this.#reader.node(event.node) ?? {}

@@ -1,23 +1,49 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { hasFailed, outcomeText } from './outcome.ts'
+import { stateOfAnswer } from './answers.ts'
+import { hasFailed, isUnknown, isWorthWaiting, outcomeText } from './outcome.ts'
 
 test('an abort names together the nodes that gave the same reason', () => {
   const votes = [
     { node: 'a', vote: 'abort', reason: 'PICTURE_NOT_FOUND' },
     { node: 'b', vote: 'commit', reason: '' },
     { node: 'c', vote: 'abort', reason: 'PICTURE_NOT_FOUND' },
-    { node: 'd', vote: 'none', reason: 'too late' },
+    { node: 'd', vote: 'none', reason: 'connect ECONNREFUSED 127.0.0.1:50062' },
   ] as const
   assert.equal(
     outcomeText({ kind: 'aborted', transactionId: 't', votes }, true),
-    'Aborted: a and c voted no, the picture is not there; d did not vote, too late',
+    'Aborted: a and c voted no, the picture is not there; d did not vote, it cannot be reached',
   )
 })
 
-test('an unknown outcome and a partial success count as failed, and a pending request does not', () => {
-  assert.equal(hasFailed({ kind: 'unknown', why: '' }), true)
-  assert.equal(hasFailed({ kind: 'done', nodes: ['a'], failed: [{ node: 'b', code: '' }] }), true)
+test('only what certainly took no effect counts as failed', () => {
+  const on = (code: string) =>
+    ({ kind: 'done', nodes: ['a'], failed: [{ node: 'b', code }] }) as const
+  for (const state of [{ kind: 'unknown', why: '' } as const, on('UNREACHABLE')]) {
+    assert.deepEqual([hasFailed(state), isUnknown(state)], [false, true])
+  }
+  assert.deepEqual([hasFailed(on('DISK_FULL')), isUnknown(on('DISK_FULL'))], [true, false])
+  assert.match(outcomeText(on('UNREACHABLE'), false), /^Done on a; perhaps on b/)
+  assert.match(outcomeText(on('DISK_FULL'), false), /^Done on a; not on b/)
   assert.equal(hasFailed({ kind: 'done', nodes: ['a'], failed: [] }), false)
   assert.equal(hasFailed({ kind: 'waiting' }), false)
+})
+
+test('an upload waits for a node that is away or busy, and not for a name that is taken or a full disk', () => {
+  const waitsAfter = (...reasons: string[]) => {
+    const votes = reasons.map((reason) => ({ node: 'a', vote: 'VoteAbort', reason }))
+    return isWorthWaiting(stateOfAnswer(409, { status: 'ABORTED', votes }))
+  }
+  for (const reason of ['it is not connected', 'NOT_STAGED', 'PICTURE_LOCKED']) {
+    assert.equal(waitsAfter(reason), true, reason)
+    assert.equal(waitsAfter(reason, 'PICTURE_EXISTS'), false, reason)
+    assert.equal(waitsAfter(reason, 'DISK_FULL'), false, reason)
+  }
+  const waitsFor = (code: string) => isWorthWaiting(stateOfAnswer(503, { code }))
+  assert.deepEqual(['STOPPING', 'OUTCOME_UNKNOWN', 'DISK_FULL', 'INVALID_NAME'].map(waitsFor), [
+    true,
+    true,
+    false,
+    false,
+  ])
 })

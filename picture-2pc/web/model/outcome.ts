@@ -1,10 +1,27 @@
-import { type AnsweredVote, isSettled, type RequestState, wouldReplace } from './answers.ts'
+import {
+  type AnsweredVote,
+  isSettled,
+  provesNoEffect,
+  type RequestState,
+  type Result,
+  wouldReplace,
+} from './answers.ts'
 import { bytesText, reasonWords } from './words.ts'
 
-/** Whether a request has ended without doing all that it was to do, or may have. */
+/** Whether a request has ended, and certainly has not done all that it was to do. */
 export function hasFailed(state: RequestState): boolean {
-  if (state.kind === 'done') return state.failed.length > 0
-  return isSettled(state) && state.kind !== 'committed'
+  if (state.kind === 'done') return state.failed.some(({ code }) => provesNoEffect(code))
+  return state.kind === 'aborted' || state.kind === 'refused'
+}
+
+/** Whether a request has ended, and nobody knows whether it has done all that it was to do. */
+export function isUnknown(state: RequestState): boolean {
+  if (state.kind === 'done') return state.failed.length > 0 && !hasFailed(state)
+  return state.kind === 'unknown'
+}
+
+export function hasSucceeded(state: RequestState): boolean {
+  return isSettled(state) && !hasFailed(state) && !isUnknown(state)
 }
 
 const PASSING: ReadonlySet<string> = new Set([
@@ -15,6 +32,14 @@ const PASSING: ReadonlySet<string> = new Set([
 export function mayTryAgain(state: RequestState): boolean {
   if (wouldReplace(state)) return false
   return state.kind === 'aborted' || (state.kind === 'refused' && PASSING.has(state.code))
+}
+
+/** Whether the upload of a transaction ended like this only because a node was away or busy. */
+export function isWorthWaiting(result: Result): boolean {
+  if (result.kind === 'unknown') return true
+  const reasons = result.kind === 'aborted' ? result.votes.map(({ reason }) => reason) : []
+  if (result.kind === 'refused') reasons.push(result.code)
+  return mayTryAgain(result) && !reasons.includes('DISK_FULL')
 }
 
 /** The state of a request in one line. For a transaction it says what the vote was. */
@@ -34,6 +59,12 @@ function stateText(state: RequestState, isTransaction: boolean): string {
       return `Sending, ${bytesText(state.sent)} of ${bytesText(state.total)}`
     case 'waiting':
       return isTransaction ? 'Waiting for the votes' : 'Waiting for the answer'
+    case 'held': {
+      const { last } = state
+      const how =
+        last.kind === 'unknown' ? `Outcome not known: ${last.why}` : stateText(last, isTransaction)
+      return `${how.replace(/\.$/, '')}. It is sent again as soon as all nodes answer.`
+    }
     case 'committed':
       return state.unacknowledged.length === 0
         ? 'Committed: all voted yes'
@@ -56,7 +87,7 @@ function whyAborted(votes: readonly AnsweredVote[]): string {
   const nodesBy = new Map<string, readonly string[]>()
   for (const { node, vote, reason } of votes) {
     if (vote === 'commit') continue
-    const said = vote === 'abort' ? `voted no, ${reasonWords(reason)}` : `did not vote, ${reason}`
+    const said = `${vote === 'abort' ? 'voted no' : 'did not vote'}, ${reasonWords(reason)}`
     nodesBy.set(said, [...(nodesBy.get(said) ?? []), node])
   }
   const sentences = [...nodesBy].map(([said, nodes]) => `${nodes.join(' and ')} ${said}`)
@@ -64,7 +95,12 @@ function whyAborted(votes: readonly AnsweredVote[]): string {
 }
 
 function doneText({ nodes, failed }: Extract<RequestState, { kind: 'done' }>): string {
-  const done = nodes.length === 0 ? 'Done on no node' : `Done on ${nodes.join(', ')}`
-  if (failed.length === 0) return done
-  return `${done}; not on ${failed.map(({ node, code }) => `${node} (${reasonWords(code)})`).join(', ')}`
+  const others = failed.map(
+    ({ node, code }) =>
+      `${provesNoEffect(code) ? 'not' : 'perhaps'} on ${node} (${reasonWords(code)})`,
+  )
+  const text = [...(nodes.length === 0 ? [] : [`done on ${nodes.join(', ')}`]), ...others].join(
+    '; ',
+  )
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`
 }

@@ -86,3 +86,28 @@ test('after any changes the names are sorted, and each is there once', () => {
     }),
   )
 })
+
+test('pinned pictures are shown first and once, also beyond the pages that were read', () => {
+  const shelf = new Shelf()
+  const found = (name: string) => ({
+    name,
+    likes: 0,
+    size: 1,
+    uploadedAt: '',
+    nodes: [],
+    silent: [],
+  })
+  const shown = () => shelf.shown.map(({ name }) => name).join('')
+  const read = () => shelf.take('', { pictures: [...'abc'].map(found), next: 'c', silent: [] })
+  read()
+  for (const name of 'bz') {
+    shelf.pin(name)
+    shelf.put(name, found(name))
+  }
+  read()
+  assert.deepEqual([shown(), shelf.unlisted], ['zbac', ['z']])
+  shelf.put('z', null)
+  assert.equal(shown(), 'bac')
+  for (let count = 0; count < 100; count += 1) shelf.pin(`x${count}`)
+  assert.deepEqual([shown(), shelf.unlisted.length], ['abc', 24])
+})

@@ -24,16 +24,37 @@ export interface ListPage {
   readonly silent: readonly string[]
 }
 
-/** The pictures so far, in the order of their names. */
+/** The pictures so far, in the order of their names. A few can be pinned, so that they are shown first. */
 export class Shelf {
   #pictures: Picture[] = []
   readonly #generations = new Map<string, number>()
+  /** The oldest first. Each has its own copy, because the pages that were read may not reach it. */
+  readonly #pinned = new Map<string, Picture | null>()
   /** The rest begins after this name. Null if all pictures are here. */
   next: string | null = ''
   silent: readonly string[] = []
 
   get pictures(): readonly Picture[] {
     return this.#pictures
+  }
+
+  /** The pinned pictures, newest first, and then the others. */
+  get shown(): readonly Picture[] {
+    if (this.#pinned.size === 0) return this.#pictures
+    const pinned = [...this.#pinned].flatMap(([name, own]) => this.#known(name) ?? own ?? [])
+    return [...pinned.reverse(), ...this.#pictures.filter(({ name }) => !this.#pinned.has(name))]
+  }
+
+  /** The pinned names that only `put` can keep up to date. */
+  get unlisted(): readonly string[] {
+    return [...this.#pinned.keys()].filter((name) => this.#known(name) === undefined)
+  }
+
+  pin(name: string): void {
+    this.#pinned.delete(name)
+    this.#pinned.set(name, null)
+    const [oldest = ''] = this.#pinned.keys()
+    if (this.#pinned.size > MAX_PINNED) this.#pinned.delete(oldest)
   }
 
   /** Replaces a page of the list by a new answer. Pictures that are missing in the answer are removed. */
@@ -54,6 +75,7 @@ export class Shelf {
   put(name: string, found: Omit<Picture, 'generation'> | null): void {
     const index = this.#lowerBound(name)
     const known = this.#known(name)
+    if (this.#pinned.has(name)) this.#pinned.set(name, found && this.#numbered(found))
     if (found === null) {
       if (known !== undefined) this.#pictures = this.#pictures.toSpliced(index, 1)
       return
@@ -81,6 +103,7 @@ export class Shelf {
   /** Begins an empty list for another search. It still remembers which pictures may have new bytes. */
   clear(): void {
     this.#pictures = []
+    this.#pinned.clear()
     this.next = ''
     this.silent = []
   }
@@ -108,6 +131,18 @@ export class Shelf {
 }
 
 const MAX_RENEWED = 5000
+/** About one screen. Each of them may cost a request whenever the list is read again. */
+const MAX_PINNED = 24
+
+/** The picture of this name, or else the next one by name, or else the last one. For '' it is the first one. */
+export function nearest(pictures: readonly Picture[], wanted: string): Picture | undefined {
+  if (wanted === '') return pictures[0]
+  let next: Picture | undefined
+  for (const each of pictures) {
+    if (each.name >= wanted && (next === undefined || each.name < next.name)) next = each
+  }
+  return next ?? pictures.at(-1)
+}
 
 /** Reads a page of `GET /list`. */
 export function pageOf(body: unknown, next: string | null, silent: readonly string[]): ListPage {

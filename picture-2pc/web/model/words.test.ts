@@ -33,3 +33,20 @@ test('a reason that is not a known code is shown as it is', () => {
   assert.equal(reasonWords('no answer within 2000 ms'), 'no answer within 2000 ms')
   assert.notEqual(reasonWords('PICTURE_LOCKED'), 'PICTURE_LOCKED')
 })
+
+test('no text of the network is passed on as a reason', () => {
+  for (const reason of [
+    'connect ECONNREFUSED 127.0.0.1:50062',
+    'connect EHOSTUNREACH ::1:50062',
+    'Name resolution failed for target dns:grpc-node2:50051',
+    'Received RST_STREAM with code 2',
+    'it ended the connection; it may be starting, or want a certificate (TLS_CERT, TLS_KEY and TLS_CA)',
+    'ECONNRESET',
+    'EAI_AGAIN',
+    'constructor',
+  ]) {
+    assert.equal(reasonWords(reason), 'it cannot be reached', reason)
+  }
+  assert.equal(reasonWords('no answer within 2000 ms'), 'no answer within 2000 ms')
+  assert.equal(reasonWords('OLDER_COPY'), 'older copy')
+})

@@ -26,7 +26,7 @@ export function lineOf({ node, what }: Moment, { filename }: Transaction): strin
     case 'acknowledged':
       return `${node} knows that ${what.from} has done it.`
     case 'deliveryFailed':
-      return `${node} could not tell ${what.from} the decision, and tries again: ${what.reason}.`
+      return `${node} could not tell ${what.from} the decision, and tries again: ${reasonWords(what.reason)}.`
     case 'stillInDoubt':
       return `${node} is still in doubt. It asks again in ${durationText(what.retryInMs)}.`
     case 'forgotten':
@@ -102,11 +102,26 @@ const REASONS: Readonly<Record<string, string>> = {
   INVALID_ARGUMENT: 'the request was not valid',
   UNKNOWN_TRANSACTION: 'there is no yes vote on the disk there',
   DECISION_CONFLICT: 'the opposite decision is on the disk there',
+  FILE_NOT_FOUND: 'the picture is not there',
+  OUTCOME_UNKNOWN: 'no node has confirmed it yet',
+  UNREACHABLE: 'a node does not answer',
+  INTERNAL: 'a node has failed, and its log says more',
+  STARTING: 'the node is starting',
+  STOPPING: 'the node is stopping',
 }
 
-/** Why a participant voted no or did not vote, in plain words. */
+/** The words of the coordinator's core. All its other texts come from the network, and may name addresses and sockets. */
+const OWN_WORDS =
+  /^(it has restarted|it was not heard|not heard|not configured|not asked: .*|no answer within .*)$/
+
+/** Why a participant voted no, did not vote or did not answer, in plain words. */
 export function reasonWords(reason: string): string {
-  return REASONS[reason] ?? reason
+  if (Object.hasOwn(REASONS, reason)) return REASONS[reason] ?? ''
+  if (reason === '' || OWN_WORDS.test(reason)) return reason
+  const isCode = /^[A-Z]+(_[A-Z]+)+$/.test(reason) && !/^(ERR|EAI)_/.test(reason)
+  if (isCode) return reason.toLowerCase().replaceAll('_', ' ')
+  const isTls = /certificate/i.test(reason) && !reason.includes('may be starting')
+  return isTls ? 'a certificate was refused' : 'it cannot be reached'
 }
 
 /** A number of bytes as a short text. */

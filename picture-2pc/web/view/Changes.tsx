@@ -3,10 +3,10 @@ import { Dialog } from '../../../common/web/view/Dialog.tsx'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import { Button, UserText } from '../../../common/web/view/parts.tsx'
 import { isSettled, type RequestState, wouldReplace } from '../model/answers.ts'
-import { hasFailed, mayTryAgain, outcomeText } from '../model/outcome.ts'
+import { hasFailed, isUnknown, mayTryAgain, outcomeText } from '../model/outcome.ts'
 import {
   askAgain,
-  cancelQueued,
+  cancelWaiting,
   forgetSettled,
   type PictureRequest,
   requests,
@@ -24,8 +24,9 @@ export function Changes({ after = 0 }: { readonly after?: number }) {
   const inFlight = all.find(
     ({ kind, state }) => !isSettled(state) && !(isBatch && kind === 'upload'),
   )
-  const latest = inFlight ?? settled ?? all.at(-1)
-  const failed = all.filter(({ state }) => hasFailed(state)).length
+  const held = uploads.find(({ state }) => state.kind === 'held')
+  const latest = inFlight ?? held ?? settled ?? all.at(-1)
+  const trouble = troubleText(all)
   return (
     <>
       {latest !== undefined && (
@@ -35,16 +36,15 @@ export function Changes({ after = 0 }: { readonly after?: number }) {
             <RequestRow request={latest} />
             {all.length > 1 && (
               <Button
-                kind={failed > 0 ? 'danger' : 'quiet'}
+                kind={trouble === '' ? 'quiet' : 'danger'}
                 onClick={() => {
                   showsAllChanges.value = true
                 }}
               >
-                {failed > 0
-                  ? `${countText(failed)} of ${countText(all.length)} failed`
-                  : `All ${countText(all.length)}`}
+                {trouble || `All ${countText(all.length)}`}
               </Button>
             )}
+            {held !== undefined && !isBatch && <Button onClick={cancelWaiting}>Cancel</Button>}
             {isSettled(latest.state) && !isBatch && (
               <Button
                 kind="quiet"
@@ -66,17 +66,28 @@ export function Changes({ after = 0 }: { readonly after?: number }) {
   )
 }
 
+/** Counts the requests that have not succeeded. Empty if there are none. */
+function troubleText(all: readonly PictureRequest[]): string {
+  const failed = all.filter(({ state }) => hasFailed(state)).length
+  const unknown = all.filter(({ state }) => isUnknown(state)).length
+  const said = []
+  if (failed > 0) said.push(`${countText(failed)} of ${countText(all.length)} failed`)
+  if (unknown > 0) said.push(`${countText(unknown)} not known`)
+  return said.join(', ')
+}
+
 function Batch({ pending }: { readonly pending: readonly PictureRequest[] }) {
   const done = uploadsDone.value
   const total = done + pending.length
   const sent = pending.reduce((sum, { state }) => sum + sentFraction(state), done)
+  const isHeld = pending.some(({ state }) => state.kind === 'held')
   return (
     <div class="batch" data-testid="batch">
       <span>
-        Uploading {countText(done + 1)} of {countText(total)}
+        {isHeld ? 'Waiting at' : 'Uploading'} {countText(done + 1)} of {countText(total)}
       </span>
       <progress max={total} value={sent} aria-label="All uploads" />
-      <Button kind="quiet" disabled={pending.length < 2} onClick={cancelQueued}>
+      <Button kind="quiet" disabled={pending.length < 2 && !isHeld} onClick={cancelWaiting}>
         Cancel the rest
       </Button>
     </div>
@@ -85,7 +96,7 @@ function Batch({ pending }: { readonly pending: readonly PictureRequest[] }) {
 
 function sentFraction(state: RequestState): number {
   if (state.kind === 'sending') return state.sent / Math.max(1, state.total)
-  return state.kind === 'queued' ? 0 : 1
+  return state.kind === 'waiting' ? 1 : 0
 }
 
 /** At most this many requests are listed. */
@@ -94,7 +105,7 @@ const MAX_LISTED = 200
 /** The changes that this page has asked for: failed ones first, and those that wait last. */
 export function AllChanges() {
   const rank = ({ state }: PictureRequest) =>
-    hasFailed(state) ? 0 : state.kind === 'queued' ? 2 : 1
+    hasFailed(state) || isUnknown(state) ? 0 : state.kind === 'queued' ? 2 : 1
   const all = requests.value.toSorted((one, other) => rank(one) - rank(other))
   const retries = all.filter(({ state }) => mayTryAgain(state))
   const foot = retries.length > 1 && (
@@ -136,6 +147,7 @@ const ICONS: Readonly<Record<RequestState['kind'], IconName>> = {
   queued: 'clock',
   sending: 'up',
   waiting: 'clock',
+  held: 'clock',
   committed: 'check',
   aborted: 'cross',
   done: 'check',
@@ -146,6 +158,7 @@ const ICONS: Readonly<Record<RequestState['kind'], IconName>> = {
 function RequestRow({ request }: { readonly request: PictureRequest }) {
   const { id, kind, filename, nodes, state } = request
   const outcome = outcomeText(state, nodes === null)
+  const attempt = state.kind === 'held' ? state.last : state
   return (
     <div
       class={`request ${state.kind}`}
@@ -158,14 +171,14 @@ function RequestRow({ request }: { readonly request: PictureRequest }) {
         <p class="request-what">
           {ACTS[kind]} <UserText text={filename} oneLine />
         </p>
-        {'transactionId' in state ? (
+        {'transactionId' in attempt ? (
           <button
             type="button"
             class="request-outcome"
             title="Show its swimlane"
             aria-haspopup="dialog"
             onClick={() => {
-              toExplain.value = state.transactionId
+              toExplain.value = attempt.transactionId
             }}
           >
             {outcome}

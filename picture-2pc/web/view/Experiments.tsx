@@ -3,7 +3,8 @@ import { Button, Card } from '../../../common/web/view/parts.tsx'
 import { participantNames } from '../cluster.ts'
 import { BenchmarkDialog } from './BenchmarkDialog.tsx'
 import { Changes } from './Changes.tsx'
-import { CoordinatorIsSilent, Upload } from './Upload.tsx'
+import { Outage } from './Outage.tsx'
+import { Upload } from './Upload.tsx'
 
 /** Null: the user has not chosen yet. */
 const chosen = signal<readonly string[] | null>(null)
@@ -12,7 +13,7 @@ const chosen = signal<readonly string[] | null>(null)
 export function Experiments() {
   return (
     <div class="experiments">
-      <CoordinatorIsSilent />
+      <Outage />
       <ChosenNodes />
       <Benchmark />
     </div>

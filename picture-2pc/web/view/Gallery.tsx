@@ -2,12 +2,13 @@ import { signal, useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import { countText } from '../../../common/web/model/time-format.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
-import { Button, Card, Notice } from '../../../common/web/view/parts.tsx'
+import { Button, Card } from '../../../common/web/view/parts.tsx'
 import { contains, listed, lookFor } from '../gallery.ts'
 import { uploadSamples } from '../samples.ts'
 import { Changes } from './Changes.tsx'
 import { Grid } from './Grid.tsx'
-import { CoordinatorIsSilent, Upload } from './Upload.tsx'
+import { Outage } from './Outage.tsx'
+import { Upload } from './Upload.tsx'
 
 const isUncropped = signal(false)
 
@@ -61,18 +62,10 @@ function countNote(): string {
 }
 
 function Pictures() {
-  const { pictures, complete, silent, problem, asked } = listed.value
+  const { pictures, complete, problem, asked } = listed.value
   return (
     <>
-      <CoordinatorIsSilent />
-      {problem !== '' && (
-        <Notice tone="warn">The list cannot be read now: {problem} The page tries again.</Notice>
-      )}
-      {problem === '' && silent.length > 0 && (
-        <Notice tone="warn">
-          No answer from {silent.join(', ')}, so its pictures are not known now.
-        </Notice>
-      )}
+      <Outage />
       <Grid pictures={pictures} empty={asked && problem === '' && <Empty complete={complete} />} />
       <Changes />
     </>

@@ -2,8 +2,8 @@ import { signal } from '@preact/signals'
 import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
-import { contains, more } from '../gallery.ts'
-import type { Picture } from '../model/shelf.ts'
+import { more, rewinds } from '../gallery.ts'
+import { nearest, type Picture } from '../model/shelf.ts'
 import { Tile } from './Tile.tsx'
 
 /** When the end of the list is this near, in pixels, more pictures are fetched. */
@@ -30,8 +30,8 @@ export function Grid({ pictures, empty }: GridProps) {
     if (Math.max(below, beside) < AHEAD_PX) void more()
   }
   useEffect(readOn, [pictures])
-  useLayoutEffect(() => box.current?.firstElementChild?.scrollTo(0, 0), [contains.value])
-  const tabStop = pictures.find(({ name }) => name >= current.value) ?? pictures.at(-1)
+  useLayoutEffect(() => box.current?.firstElementChild?.scrollTo(0, 0), [rewinds.value])
+  const tabStop = nearest(pictures, current.value)
   return (
     <div ref={box} class="gallery" {...focus}>
       <Scroll class="long-list" label="Gallery" onScroll={readOn}>

@@ -7,6 +7,7 @@ import { now } from '../../../common/web/view/use-now.ts'
 import type { Lock } from '../../shell/event-stream/types.ts'
 import { connection, facts, heard, participantNames, toHere } from '../cluster.ts'
 import type { NodeView } from '../model/node-view.ts'
+import { reasonWords } from '../model/words.ts'
 import { DoubtDialog } from './DoubtDialog.tsx'
 
 /** Shows for each process whether it responds, and which pictures it keeps locked because it is in doubt. */
@@ -96,7 +97,7 @@ function participantHeard(node: NodeView | undefined): Heard {
     return unknown('Not heard yet')
   }
   if (node.reachable === false) {
-    return unheard(toHere(heard.value.board.source, node.reachSince), node.reason)
+    return unheard(toHere(heard.value.board.source, node.reachSince), reasonWords(node.reason))
   }
   return HEARD
 }

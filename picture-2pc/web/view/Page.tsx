@@ -25,7 +25,7 @@ export function Page() {
       icon="pictures"
       tabs={<Tabs label="Views" tabs={VIEWS} chosen={view} choose={showView} />}
       connection={connection.value}
-      records={facts.value.records}
+      records={facts.value.records && view !== 'gallery'}
       now={now.value}
     >
       <TabPanel id={view}>

@@ -150,7 +150,7 @@ function decisionOf(part: ParticipantProgress | undefined): string {
 function acknowledgement(part: ParticipantProgress | undefined, decided: string | null): string {
   if (part?.acknowledged === true) return 'yes'
   if (part !== undefined && part.lastFailure !== '') {
-    return `not yet: ${part.lastFailure} (sent ${part.failures + 1}×)`
+    return `not yet: ${reasonWords(part.lastFailure)} (sent ${part.failures + 1}×)`
   }
   return decided === null ? 'nothing to acknowledge yet' : 'not heard'
 }

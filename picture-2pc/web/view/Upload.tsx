@@ -1,19 +1,15 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
-import { clockText } from '../../../common/web/model/time-format.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
-import { Notice } from '../../../common/web/view/parts.tsx'
 import { toast } from '../../../common/web/view/Toasts.tsx'
-import { now } from '../../../common/web/view/use-now.ts'
-import { connection, facts, heard } from '../cluster.ts'
+import { facts } from '../cluster.ts'
 import { droppedFiles } from '../dropped-files.ts'
-import { lockedWords } from '../model/sentence.ts'
 import { bytesText } from '../model/words.ts'
 import { ask } from '../requests.ts'
 
 /** A button to choose pictures. It also takes those that are dropped anywhere on the page. `nodes` as in `Change`. */
 export function Upload({ nodes }: { readonly nodes: readonly string[] | null }) {
-  const obstacle = obstacleTo(nodes)
+  const obstacle = nodes?.length === 0 ? 'No node is chosen.' : null
   const take = (files: Iterable<File>) => {
     if (obstacle !== null) return toast('bad', `Nothing was uploaded. ${obstacle}`)
     for (const file of files) ask({ kind: 'upload', filename: file.name, nodes, file })
@@ -50,43 +46,6 @@ export function Upload({ nodes }: { readonly nodes: readonly string[] | null }) 
         </div>
       )}
     </>
-  )
-}
-
-function obstacleTo(nodes: readonly string[] | null): string | null {
-  if (coordinatorSilentSince() !== null) return 'The coordinator does not answer.'
-  return nodes?.length === 0 ? 'No node is chosen.' : null
-}
-
-/** A shorter silence is not shown, because the page may only be connecting again. */
-const SILENT_MS = 2000
-
-/** Since when the coordinator does not answer. Null if it answers, or never has. */
-function coordinatorSilentSince(): number | null {
-  const state = connection.value
-  if (state.kind === 'live' || state.before === null) return null
-  return now.value - state.before > SILENT_MS ? state.before : null
-}
-
-/** Shown while the coordinator does not answer. */
-export function CoordinatorIsSilent() {
-  const since = coordinatorSilentSince()
-  if (since === null) return null
-  const { control, node } = facts.value
-  return (
-    <Notice tone="warn" testId="stale">
-      <p>
-        The coordinator has not answered since {clockText(since)}. Until it runs again, no picture
-        can be changed.
-      </p>
-      <p>{lockedWords(heard.value.board)}</p>
-      {control && (
-        <p>
-          If it has ended, start it: <code>npm run nodes -- start {node}</code>, or without a clone{' '}
-          <code>votelab nodes start {node}</code>
-        </p>
-      )}
-    </Notice>
   )
 }
 

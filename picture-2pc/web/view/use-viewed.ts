@@ -2,7 +2,7 @@ import { useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import { search } from '../api.ts'
 import { listed, more } from '../gallery.ts'
-import type { Picture } from '../model/shelf.ts'
+import { nearest, type Picture } from '../model/shelf.ts'
 import { closePicture, showPicture } from '../navigation.ts'
 
 /** The next page of the list is fetched when the viewer is this near to the end. */
@@ -32,7 +32,7 @@ export function useViewed(name: string): Viewed {
       lastListed.current = name
       if (index >= pictures.length - AHEAD) void more()
     } else if (lastListed.current === name) {
-      const neighbour = pictures.find((each) => each.name > name) ?? pictures.at(-1)
+      const neighbour = nearest(pictures, name)
       if (neighbour === undefined) closePicture()
       else showPicture(neighbour.name)
     } else if (asked) {
