@@ -10,6 +10,7 @@ import type {
 import { recordedWords } from '../run/recorded-words.ts'
 import { correctClockSkew } from '../world/clocks.ts'
 import type { Name } from '../world/process.ts'
+import { type Absence, withStops } from '../world/stops.ts'
 import { Trace } from '../world/trace.ts'
 import { COORDINATOR } from './coordinator-driver.ts'
 import type { CoordinatorTrace } from './coordinator-process.ts'
@@ -26,7 +27,7 @@ const MAX_PARTICIPANTS = 3
 /** Replays a real cluster. The viewer can branch off at any moment. */
 export function recordedCommit(recording: Recording): CommitLesson {
   const names = namesOf(recording)
-  const parts = correctClockSkew(
+  const inStep = correctClockSkew(
     recording.parts.map((part) => renamed(part, names)),
     {
       sent: (_part, answer) => sentWith(answer),
@@ -34,6 +35,7 @@ export function recordedCommit(recording: Recording): CommitLesson {
         receivedBy(idOf(part), input as CoordinatorInput | ParticipantInput),
     },
   )
+  const parts = withStops(inStep, recording.savedAt, absenceIn)
   return {
     ...recordedWords(recording),
     pictures: [],
@@ -43,6 +45,13 @@ export function recordedCommit(recording: Recording): CommitLesson {
     steps: [],
     learned: '',
   }
+}
+
+/** An idle participant records nothing, so only a refused connection proves that it has ended. */
+function absenceIn(any: unknown): Absence | null {
+  const input = any as CoordinatorInput | ParticipantInput
+  if (input.kind !== 'connection' || input.trouble === '') return null
+  return { node: input.from, isProof: input.trouble.includes('ECONNREFUSED') }
 }
 
 /** The names that the nodes have in the lab. */

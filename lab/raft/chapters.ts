@@ -2,6 +2,7 @@ import type { Term } from '../../music-raft/raft/messages.ts'
 import type { Chapter } from '../run/line.ts'
 import type { Recording, TimedEvent } from '../world/recording.ts'
 import type { LabRaftEvent, RaftTypes } from './raft-process.ts'
+import { capitalized } from './requests.ts'
 import { nodeWords } from './words.ts'
 
 /** The elections of a recording, its songs, and the nodes that lose contact. */
@@ -25,7 +26,9 @@ export function raftChapters({ events }: Recording<RaftTypes>): readonly Chapter
 
 function chapterOf({ at, node, event }: TimedEvent<LabRaftEvent>): Chapter | [] {
   if (event.kind === 'taken' || (event.kind === 'hearsay' && event.what === 'took')) {
-    return { at, title: `Song ${event.song}`, plural: 'songs' }
+    const { what, adds } = event.asked
+    if (adds === null) return []
+    return { at, title: capitalized(what), plural: adds === 'one' ? 'songs' : 'lists of songs' }
   }
   if (event.kind === 'hearsay' && event.what === 'silent') {
     return { at, title: `Node ${event.id} falls silent`, isFault: true }

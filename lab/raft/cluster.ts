@@ -8,6 +8,7 @@ import { hearsayOf, Witness } from './hearsay.ts'
 import { Invariants, type RaftInvariant } from './invariants.ts'
 import { messageKey, traceOf } from './message-keys.ts'
 import { nameOf, type RaftPart, RaftProcess, type RaftTypes } from './raft-process.ts'
+import { RequestWords } from './requests.ts'
 import { ADD, bytesOf, encodeEntry } from './songs.ts'
 
 /** What a disk holds when the run begins. */
@@ -34,11 +35,13 @@ export function raftCluster(core: typeof RaftNode, setup: ClusterSetup): Protoco
       const invariants = new Invariants(fail)
       const disks = nodes.map((id) => diskOf(setup.disks?.[nameOf(id)]))
       const witness = new Witness(hearsayOf((setup.recording?.parts ?? []) as readonly RaftPart[]))
+      const words = new RequestWords()
       return new Map(
         disks.map((disk, index) => {
           const id = index + 1
           const { options = {}, recording } = setup
-          const trace = recording === undefined ? {} : { trace: traceOf(recording, id), witness }
+          const trace =
+            recording === undefined ? {} : { trace: traceOf(recording, id), witness, words }
           const deps = { id, nodes, options, disk, core, invariants, disks, ...trace }
           return [nameOf(id), new RaftProcess(deps)]
         }),

@@ -1,16 +1,12 @@
 import type { Part } from '../../common/recording/format.ts'
 import type { NodeId, Term } from '../../music-raft/raft/messages.ts'
-import {
-  fromRecordedEntry,
-  type RaftStart,
-  type RecordedInput,
-} from '../../music-raft/shell/recorded.ts'
-import { songOf } from './songs.ts'
+import type { RaftStart, RecordedInput } from '../../music-raft/shell/recorded.ts'
+import { type Asked, RequestWords } from './requests.ts'
 
 /** What a message tells about its sender, whose own part is missing from the recording. */
 export type Hearsay = { readonly kind: 'hearsay'; readonly id: NodeId } & (
   | { readonly what: 'leads' | 'follows'; readonly term: Term }
-  | { readonly what: 'took' | 'committed'; readonly song: string }
+  | { readonly what: 'took' | 'committed'; readonly asked: Asked }
   /** This is its last message, or the last one for a long time. */
   | { readonly what: 'silent'; readonly wasLeader: boolean }
 )
@@ -68,7 +64,8 @@ class Sender {
   #role: 'leads' | 'follows' | null = null
   #term: Term = 0
   #lastIndex = 0
-  #uncommitted: { readonly index: number; readonly song: string }[] = []
+  #uncommitted: { readonly index: number; readonly asked: Asked }[] = []
+  readonly #words = new RequestWords()
 
   constructor(id: NodeId) {
     this.#about = { kind: 'hearsay', id }
@@ -78,7 +75,7 @@ class Sender {
   sent(message: Receipt['message'], silence: number): Hearsay[] {
     const news: Hearsay[] = []
     if (message.type === 'AppendEntries') {
-      news.push(...this.#becomes('leads', message.term), ...this.#songsIn(message))
+      news.push(...this.#becomes('leads', message.term), ...this.#requestsIn(message))
     } else if (message.type === 'AppendEntriesResponse') {
       news.push(...this.#becomes('follows', message.term))
     }
@@ -101,19 +98,19 @@ class Sender {
     return [{ ...this.#about, what: role, term }]
   }
 
-  #songsIn(message: Extract<Receipt['message'], { type: 'AppendEntries' }>): Hearsay[] {
+  #requestsIn(message: Extract<Receipt['message'], { type: 'AppendEntries' }>): Hearsay[] {
     const news: Hearsay[] = []
     for (const entry of message.entries) {
       if (entry.term !== this.#term || entry.index <= this.#lastIndex) continue
       this.#lastIndex = entry.index
-      const song = songOf(fromRecordedEntry(entry))
-      if (song === null) continue
-      this.#uncommitted.push({ index: entry.index, song })
-      news.push({ ...this.#about, what: 'took', song })
+      const asked = this.#words.of(entry)
+      if (asked === null) continue
+      this.#uncommitted.push({ index: entry.index, asked })
+      news.push({ ...this.#about, what: 'took', asked })
     }
     const isCommitted = ({ index }: { readonly index: number }) => index <= message.leaderCommit
-    for (const { song } of this.#uncommitted.filter(isCommitted)) {
-      news.push({ ...this.#about, what: 'committed', song })
+    for (const { asked } of this.#uncommitted.filter(isCommitted)) {
+      news.push({ ...this.#about, what: 'committed', asked })
     }
     this.#uncommitted = this.#uncommitted.filter((each) => !isCommitted(each))
     return news

@@ -31,6 +31,7 @@ import type { Trace } from '../world/trace.ts'
 import type { Disk } from './disk.ts'
 import type { Hearsay, Witness } from './hearsay.ts'
 import type { Invariants } from './invariants.ts'
+import { type Asked, askedSong, type RequestWords } from './requests.ts'
 import { ADD, bytesOf, encodeEntry, songOf } from './songs.ts'
 
 export type RaftRequest =
@@ -42,11 +43,17 @@ export type RaftRequest =
 export type LabRaftEvent =
   | RaftEvent
   | Hearsay
-  /** The leader has appended the song to its log. It may still be lost. */
-  | { readonly kind: 'taken'; readonly song: string; readonly term: Term }
-  /** The client gets the answer that the song is committed. */
-  | { readonly kind: 'acknowledged'; readonly song: string }
-  | { readonly kind: 'refused'; readonly song: string; readonly reason: Refusal }
+  /** The leader has appended the request to its log. It may still be lost. */
+  | ({ readonly kind: 'taken'; readonly term: Term } & Pending)
+  /** The client gets the answer that the request is committed. */
+  | ({ readonly kind: 'acknowledged'; readonly index: LogIndex; readonly term: Term } & Pending)
+  | ({ readonly kind: 'refused'; readonly reason: Refusal } & Pending)
+
+/** A request whose client waits. In a lesson it is always one song. */
+interface Pending {
+  readonly song: string
+  readonly asked: Asked
+}
 
 /** One entry of a log, as it is on the disk of the node. */
 export interface Cell {
@@ -106,6 +113,8 @@ export interface RaftSetup {
   readonly trace?: RaftTrace
   /** Knows what the recorded nodes have heard from nodes without a part. */
   readonly witness?: Witness
+  /** Shared by the recorded nodes. */
+  readonly words?: RequestWords
   /** Called for each committed entry. It is for a state machine other than the playlist. */
   readonly apply?: (entry: Entry) => void
 }
@@ -135,9 +144,9 @@ export class RaftProcess implements Process<RaftTypes> {
   #votes = 0
   #committed: LogIndex = 0
   #requests = 0
-  /** Songs whose clients wait for an answer: first by request id, then by the index of the entry. */
-  #asked = new Map<number, string>()
-  #open = new Map<LogIndex, { readonly term: Term; readonly song: string }>()
+  /** Requests whose clients wait for an answer: first by request id, then by the index of the entry. */
+  #asked = new Map<number, Pending>()
+  #open = new Map<LogIndex, { readonly term: Term } & Pending>()
   #view: RaftView
   #log: { readonly of: Disk['entries']; readonly cells: readonly Cell[] }
 
@@ -203,6 +212,10 @@ export class RaftProcess implements Process<RaftTypes> {
   #replay(inputs: readonly RecordedInput[]): readonly string[] {
     for (const input of inputs) {
       for (const news of this.#setup.witness?.hears(input) ?? []) this.#host?.emit(news)
+      if (input.kind === 'propose') {
+        const asked = this.#setup.words?.of(input) ?? null
+        if (asked !== null) this.#asked.set(input.requestId, { song: input.text, asked })
+      }
       this.#replayInput(fromRecordedInput(input))
     }
     const ready = this.#node?.ready() ?? null
@@ -215,11 +228,7 @@ export class RaftProcess implements Process<RaftTypes> {
     if (input.kind === 'tick') this.#tickedAt = this.#host?.now() ?? 0
     if (input.kind === 'applied') this.#applied = null
     if (input.kind === 'compact') this.#setup.disk.snapshot = input.snapshot
-    if (input.kind === 'propose') {
-      const song = songOf(input)
-      this.#requests = Math.max(this.#requests, input.requestId)
-      if (song !== null) this.#asked.set(input.requestId, song)
-    }
+    if (input.kind === 'propose') this.#requests = Math.max(this.#requests, input.requestId)
     this.#node?.step(input)
   }
 
@@ -262,7 +271,7 @@ export class RaftProcess implements Process<RaftTypes> {
       this.#step({ kind: 'campaign' })
       return
     }
-    this.#asked.set(this.#requests + 1, request.song)
+    this.#asked.set(this.#requests + 1, { song: request.song, asked: askedSong(request.song) })
     this.propose(ADD, request.song)
   }
 
@@ -382,7 +391,7 @@ export class RaftProcess implements Process<RaftTypes> {
       const waiting = this.#open.get(entry.index)
       this.#open.delete(entry.index)
       if (waiting?.term === entry.term) {
-        this.#host?.emit({ kind: 'acknowledged', song: waiting.song })
+        this.#host?.emit({ kind: 'acknowledged', index: entry.index, ...waiting })
       }
     }
     const index = ready.apply.at(-1)?.index ?? ready.restore?.lastIncludedIndex
@@ -410,15 +419,15 @@ export class RaftProcess implements Process<RaftTypes> {
   }
 
   #onAnswer(answer: RequestResult): void {
-    const song = this.#asked.get(answer.requestId)
+    const pending = this.#asked.get(answer.requestId)
     this.#asked.delete(answer.requestId)
-    if (song === undefined) return
+    if (pending === undefined) return
     if (answer.kind === 'accepted') {
       const { index, term } = answer
-      this.#open.set(index, { term, song })
-      this.#host?.emit({ kind: 'taken', song, term })
+      this.#open.set(index, { term, ...pending })
+      this.#host?.emit({ kind: 'taken', term, ...pending })
     } else if (answer.kind === 'refused') {
-      this.#host?.emit({ kind: 'refused', song, reason: answer.reason })
+      this.#host?.emit({ kind: 'refused', reason: answer.reason, ...pending })
     }
   }
 

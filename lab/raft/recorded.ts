@@ -1,6 +1,8 @@
 import { type Recording, RecordingError } from '../../common/recording/format.ts'
+import type { RecordedInput } from '../../music-raft/shell/recorded.ts'
 import { recordedWords } from '../run/recorded-words.ts'
 import { correctClockSkew } from '../world/clocks.ts'
+import { type Absence, withStops } from '../world/stops.ts'
 import type { RaftLesson } from './lesson.ts'
 import { received, sentWith } from './message-keys.ts'
 import type { RaftPart } from './raft-process.ts'
@@ -10,10 +12,8 @@ const MAX_NODES = 9
 
 /** Replays a real cluster. The viewer can branch off at any moment. */
 export function recordedRaft(recording: Recording): RaftLesson {
-  const parts = correctClockSkew(recording.parts, {
-    sent: sentWith,
-    received,
-  }) as readonly RaftPart[]
+  const inStep = correctClockSkew(recording.parts, { sent: sentWith, received })
+  const parts = withStops(inStep, recording.savedAt, absenceIn) as readonly RaftPart[]
   const members = parts.flatMap(({ start }) => start.restart.initialConfiguration.voters)
   const ids = [...parts.map(({ start }) => start.options.id), ...members.map(({ id }) => id)]
   const size = Math.max(...ids)
@@ -28,4 +28,11 @@ export function recordedRaft(recording: Recording): RaftLesson {
     steps: [],
     learned: '',
   }
+}
+
+/** A Raft node that is only cut off goes on recording its ticks. So after its last input, every absence is a proof. */
+function absenceIn(any: unknown): Absence | null {
+  const input = any as RecordedInput
+  const isAbsence = input.kind === 'peerDown' || input.kind === 'unreachable'
+  return isAbsence ? { node: String(input.peer), isProof: true } : null
 }

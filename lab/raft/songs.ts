@@ -13,16 +13,24 @@ export function bytesOf(song: string): Uint8Array {
   return text.encode(song)
 }
 
-/** Real clients also add many songs with one entry, and retry requests. */
-const ADDING = [ADD, 'ADDS', 'REPEAT']
 /** A sentence has room for so many characters of a real title. */
 const MAX_LETTERS = 40
 
+export function shortened(title: string): string {
+  return title.length > MAX_LETTERS ? `${title.slice(0, MAX_LETTERS)}…` : title
+}
+
+/** Null: the entry does something else than add one song. */
 export function songOf({ command, data }: Pick<Entry, 'command' | 'data'>): string | null {
-  if (!ADDING.includes(command)) return null
+  if (command !== ADD) return null
   const [song = ''] = plain.decode(data).split('\0', 1)
-  if (song === '') return null
-  return song.length > MAX_LETTERS ? `${song.slice(0, MAX_LETTERS)}…` : song
+  return song === '' ? null : shortened(song)
+}
+
+/** One word for an entry of a real log that is no single song. */
+export function kindWord(command: string): string {
+  if (command.startsWith('PLAY')) return 'play'
+  return { ADDS: 'songs', REPEAT: 'retry' }[command] ?? command.toLowerCase()
 }
 
 export function encodeEntry({

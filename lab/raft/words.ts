@@ -2,12 +2,14 @@ import { type Message, NOOP } from '../../music-raft/raft/messages.ts'
 import type { VoteReason } from '../../music-raft/raft/ready.ts'
 import { actionWords as commonWords } from '../run/action-words.ts'
 import type { Line, Pill, Rule } from '../run/line.ts'
+import { secondsOf } from '../run/time-words.ts'
 import type { Name } from '../world/process.ts'
 import type { Recording, TimedEvent } from '../world/recording.ts'
 import type { TimedAction } from '../world/world.ts'
 import type { Hearsay } from './hearsay.ts'
 import { eventsOfKind, splitVotes } from './queries.ts'
 import type { LabRaftEvent, RaftTypes } from './raft-process.ts'
+import { capitalized } from './requests.ts'
 import { songOf } from './songs.ts'
 
 type Words = Pick<Line, 'text' | 'weight' | 'rule'>
@@ -41,8 +43,6 @@ export function nodeWords(name: Name): string {
   return `Node ${name.slice(1)}`
 }
 
-const seconds = (ms: number) => `${(ms / 1000).toFixed(1)}\u00a0s`
-
 /** Describes an event in words. Null if it is not important enough for a line. */
 export function wordsOf(
   { at, node, event }: TimedEvent<LabRaftEvent>,
@@ -53,7 +53,10 @@ export function wordsOf(
   switch (event.kind) {
     case 'electionTimeout': {
       const timer = recording.moment(node, at - 1)?.view.timer
-      const waited = timer == null ? '' : ` for ${seconds(at - timer.from)}`
+      const waited =
+        timer == null
+          ? ''
+          : ` for ${secondsOf(recording.clockAt(at) - recording.clockAt(timer.from))}`
       const text = `${who} heard no leader${waited}, so it wants to lead.`
       return { text, weight: 'main', rule: RULES.timeout }
     }
@@ -87,17 +90,18 @@ export function wordsOf(
       return { text, weight: 'main', rule: RULES.won }
     }
     case 'taken': {
-      const text = `${who} took song ${event.song} and sends it to the others. It is not safe yet.`
+      const text = `${who} took ${event.asked.what} and sends it to the others. It is not safe yet.`
       return { text, weight: 'main', rule: RULES.propose }
     }
     case 'acknowledged': {
-      const moments = [...recording.moments.keys()].map((name) => recording.moment(name, at))
-      const having = moments.filter((moment) =>
-        moment?.view.log.some(({ song }) => song === event.song),
+      const { index, term, asked } = event
+      const logs = [...recording.moments.keys()].map((name) => recording.moment(name, at)?.view.log)
+      const having = logs.filter((log) =>
+        log?.some((cell) => cell.index === index && cell.term === term),
       )
-      // Of a long log, only the last entries are known here.
-      const disks = having.length === 0 ? 'most' : `${having.length} of ${size}`
-      const text = `Song ${event.song} is on ${disks} disks. ${who} calls it safe.`
+      // Of a long log, only the last entries are known here, and nothing of a node without a part.
+      const disks = having.length > size / 2 ? `${having.length} of ${size}` : 'most'
+      const text = `${capitalized(asked.what)} is on ${disks} disks. ${who} calls it safe.`
       return { text, weight: 'main', rule: RULES.commit }
     }
     case 'hearsay':
@@ -143,13 +147,13 @@ function hearsayWords(event: Hearsay): Words {
       }
     case 'took':
       return {
-        text: `The others get song ${event.song} from ${who}.`,
+        text: `The others get ${event.asked.what} from ${who}.`,
         weight: 'main',
         rule: RULES.propose,
       }
     case 'committed':
       return {
-        text: `The others hear from ${who} that song ${event.song} is safe.`,
+        text: `The others hear from ${who} that ${event.asked.what} is safe.`,
         weight: 'main',
         rule: RULES.commit,
       }
@@ -175,7 +179,7 @@ function roleWords(
   }
   if (role !== 'follower') return null
   if (reason === 'quorumLost') {
-    const text = `${who} heard too few of the others for 3\u00a0s, so it stops leading.`
+    const text = `${who} heard too few of the others for a whole election timeout, so it stops leading.`
     return { text, weight: 'main', rule: RULES.quorumLost }
   }
   if (hasLed) {
@@ -234,6 +238,9 @@ export function pillOf(message: Message): Pill {
       }
       if (message.entries.some(({ command }) => command === NOOP)) {
         return { text: 'I lead', tone: 'data', title: `I lead term ${message.term}` }
+      }
+      if (message.entries.some(({ command }) => command === 'ADDS')) {
+        return { text: '♪ songs', tone: 'data', title: 'Take a list of songs' }
       }
       if (message.entries.length > 0)
         return { text: 'note it', tone: 'data', title: 'Write this into your copy of the log' }

@@ -3,6 +3,7 @@ import { countUntil, type Recording } from '../world/recording.ts'
 import type { Course } from './course.ts'
 import type { Lesson } from './lesson.ts'
 import type { Chapter, Line } from './line.ts'
+import { spanWords } from './time-words.ts'
 
 /** In a longer list, chapters of the same kind that follow each other become one. */
 const MAX_SINGLE_CHAPTERS = 20
@@ -12,10 +13,11 @@ export function chaptersOf<T extends Types, L extends Lesson<T>>(
   course: Course<T, L>,
   recording: Recording<T>,
 ): readonly Chapter[] {
-  const power = recording.power.map(({ at, node, isOn }) => ({
-    at,
-    title: `${course.nameOf(node)} ${isOn ? 'starts again' : 'stops'}`,
-    isFault: !isOn,
+  const power = recording.power.map((change) => ({
+    at: change.at,
+    title: `${course.nameOf(change.node)} ${change.isOn ? 'starts again' : 'stops'}`,
+    span: spanWords(change),
+    isFault: !change.isOn,
   }))
   const broken = course.lamps.flatMap(({ id, title }) => {
     const at = recording.violations.find(({ invariant }) => invariant === id)?.at

@@ -37,6 +37,8 @@ export interface Pill {
 export interface Chapter {
   readonly at: number
   readonly title: string
+  /** Follows the title if the moment is not known exactly. */
+  readonly span?: string
   /** Something went wrong here, for example a node stopped. */
   readonly isFault?: boolean
   /** For what can happen thousands of times: the title of several such chapters in a row, after their number. */

@@ -4,6 +4,7 @@ import type { Course } from './course.ts'
 import type { Lesson } from './lesson.ts'
 import type { Line } from './line.ts'
 import type { Run } from './run.ts'
+import { spanWords } from './time-words.ts'
 
 /** Everything that happened in a run, in words and in order. New lines are added while the run goes on. */
 export class Lines<T extends Types, L extends Lesson<T>> {
@@ -43,9 +44,10 @@ export class Lines<T extends Types, L extends Lesson<T>> {
       const text = `Broken promise: “${title}”.`
       if (isFirst) fresh.push({ at, text, weight: 'broken', rule: null })
     }
-    for (const { at, node, isOn } of power.slice(this.#power)) {
-      const text = `${this.#course.nameOf(node)} ${isOn ? 'started again.' : 'stopped.'}`
-      fresh.push({ at, text, weight: 'deed', rule: null })
+    for (const change of power.slice(this.#power)) {
+      const what = change.isOn ? 'started again' : `stopped${spanWords(change)}`
+      const text = `${this.#course.nameOf(change.node)} ${what}.`
+      fresh.push({ at: change.at, text, weight: 'deed', rule: null })
     }
     if (real !== null && real.why !== '' && !this.#hasEnded) {
       fresh.push({ at: real.until, text: real.why, weight: 'main', rule: null })

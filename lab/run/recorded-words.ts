@@ -13,7 +13,8 @@ export function savedAtOf(id: string): string {
 }
 
 function dateWords(time: number): string {
-  return new Date(time).toLocaleString('en-GB', { dateStyle: 'long', timeStyle: 'short' })
+  const style = { dateStyle: 'long', timeStyle: 'short', timeZone: 'UTC' } as const
+  return `${new Date(time).toLocaleString('en-GB', style)} UTC`
 }
 
 /** The title of a recording, and what the viewer should know about it. */
@@ -28,7 +29,7 @@ export function recordedWords({ parts, savedAt, missing }: Recording) {
   return {
     id: `${ID_PREFIX}${savedAt}`,
     title: `Recording of ${dateWords(Math.min(...parts.map(({ wallTime }) => wallTime)))}`,
-    situation: `Recorded by version ${builds}. Time is stretched around its messages.${lacks.join('')}`,
+    situation: `Recorded by version ${builds}. Times are UTC, as in the logs. The replay slows down for messages.${lacks.join('')}`,
     paused: true,
   }
 }

@@ -9,6 +9,7 @@ import { Outlook } from '../run/outlook.ts'
 import type { Detour } from '../run/reach.ts'
 import { Run } from '../run/run.ts'
 import { search } from '../run/search.ts'
+import { momentWords, secondsOf } from '../run/time-words.ts'
 import type { Types } from '../world/process.ts'
 import { countUntil, isOff } from '../world/recording.ts'
 import type { Action, TimedAction } from '../world/world.ts'
@@ -90,6 +91,12 @@ export class Player<T extends Types, L extends Lesson<T>> {
   /** For a recording: the time from which the run that is shown is simulated. */
   get simulatedFrom(): number {
     return Math.ceil(this.run.value.world.recording.real?.until ?? 0)
+  }
+
+  /** A moment of the run that is shown, for people. */
+  timeWords(at: number): string {
+    if (this.real === null) return secondsOf(at - this.lesson.begin)
+    return momentWords(this.real.world.recording, this.simulatedFrom, at)
   }
 
   /** Whether the moment that is shown has happened in a real cluster. */

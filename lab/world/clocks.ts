@@ -7,7 +7,8 @@ interface MessageKeys {
   received(part: Part, input: unknown): ReplayTurn['received']
 }
 
-function timeOf({ wallTime, now }: Part, turn: Turn): number {
+/** Milliseconds since 1970. */
+export function timeOf({ wallTime, now }: Part, turn: Turn): number {
   return wallTime + turn[0] - now
 }
 
@@ -22,7 +23,9 @@ export function correctClockSkew(parts: readonly Part[], keys: MessageKeys): rea
   }
   const ahead = new Map<number, number>()
   for (const first of parts.keys()) {
-    if (!ahead.has(first)) ahead.set(first, 0)
+    // A part without messages has the clock of its node.
+    const sibling = [...ahead].findLast(([index]) => parts[index]?.node === parts[first]?.node)
+    if (!ahead.has(first)) ahead.set(first, sibling?.[1] ?? 0)
     for (const [from, known] of ahead) {
       for (const to of parts.keys()) {
         const more = ahead.has(to) ? undefined : between(from, to)
@@ -35,11 +38,12 @@ export function correctClockSkew(parts: readonly Part[], keys: MessageKeys): rea
 
 /** How long the fastest message took from one part to another, by their clocks. The keys are the indexes of both. */
 function fastest(parts: readonly Part[], keys: MessageKeys): ReadonlyMap<string, number> {
-  const sent = new Map<string, { readonly from: number; readonly at: number }>()
+  // Null: the message was sent several times, and nobody knows which of them arrived.
+  const sent = new Map<string, { readonly from: number; readonly at: number } | null>()
   for (const [from, part] of parts.entries()) {
     for (const turn of part.turns) {
       for (const name of keys.sent(part, turn[3])) {
-        if (!sent.has(name)) sent.set(name, { from, at: timeOf(part, turn) })
+        sent.set(name, sent.has(name) ? null : { from, at: timeOf(part, turn) })
       }
     }
   }
@@ -47,8 +51,8 @@ function fastest(parts: readonly Part[], keys: MessageKeys): ReadonlyMap<string,
   for (const [to, part] of parts.entries()) {
     for (const turn of part.turns) {
       for (const { name } of turn[1].flatMap((input) => keys.received(part, input))) {
-        const message = sent.get(name)
-        if (message === undefined) continue
+        const message = sent.get(name) ?? null
+        if (message === null) continue
         const way = `${message.from} ${to}`
         const time = timeOf(part, turn) - message.at
         took.set(way, Math.min(time, took.get(way) ?? time))

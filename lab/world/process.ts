@@ -28,6 +28,16 @@ export interface Host<T extends Types> {
   emit(event: T['event']): void
 }
 
+/** When a process has ended. It cannot record that itself. All times are milliseconds since 1970. */
+export interface Stop {
+  /** The last input of the process. */
+  readonly earliest: number
+  /** The first proof that it had ended. */
+  readonly latest: number
+  /** Where the replay shows it: just before another node first missed it, or else at `earliest`. */
+  readonly at: number
+}
+
 /** One turn of a recorded process. */
 export interface ReplayTurn {
   /** `full`: it went on, but had no room to record more. `cut`: it recorded more than the lab can load. */
@@ -36,6 +46,8 @@ export interface ReplayTurn {
   readonly at: number
   /** The messages that it received, each under the key that `Protocol.messageKey` gives it. */
   readonly received: readonly { readonly name: string; readonly from: Name }[]
+  /** Only for `end`. */
+  readonly stop?: Stop
 }
 
 /** The replay of a recorded process, turn by turn. */

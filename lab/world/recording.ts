@@ -1,5 +1,5 @@
 import { type Flight, LONGEST_FLIGHT_MS, sentAt } from './flight.ts'
-import type { Name, Types } from './process.ts'
+import type { Name, Stop, Types } from './process.ts'
 
 /**
  * `stopped` means that an assertion of the core failed and ended its process. `unknown` means that a recording lacks
@@ -33,6 +33,14 @@ export interface Violation {
   readonly what: string
 }
 
+export interface PowerChange {
+  readonly at: number
+  readonly node: Name
+  readonly isOn: boolean
+  /** What is known of the time at which it went off. */
+  readonly stop?: Stop | undefined
+}
+
 /** Everything that happened in a run: every message, every event, and the state of every node at every time. */
 export class Recording<T extends Types> {
   readonly flights: Flight<T['message']>[] = []
@@ -44,7 +52,9 @@ export class Recording<T extends Types> {
   /** The links that were cut from a certain time on. Their names are those of `lineOf`. */
   readonly cuts: { readonly at: number; readonly lines: ReadonlySet<string> }[] = []
   /** When nodes of a real cluster ended, and when they started again. */
-  readonly power: { readonly at: number; readonly node: Name; readonly isOn: boolean }[] = []
+  readonly power: PowerChange[] = []
+  /** The clock time of a real cluster, in milliseconds since 1970, wherever the replay has stretched time. */
+  readonly clock: { readonly at: number; readonly time: number }[] = []
   /**
    * Up to this time, the run is a replay of a real cluster. `why` says why not longer; it is empty if the viewer did
    * something. Null if there was no real cluster, or if it did more.
@@ -53,6 +63,13 @@ export class Recording<T extends Types> {
 
   moment(node: Name, at: number): Moment<T['view']> | undefined {
     return latest(this.moments.get(node) ?? [], at)
+  }
+
+  /** What the clocks showed at this moment of the run. Without a real cluster, that is the moment itself. */
+  clockAt(at: number): number {
+    const count = countUntil(this.clock, at, (each) => each.at)
+    const { at: since = 0, time = 0 } = this.clock[Math.max(0, count - 1)] ?? {}
+    return Math.min(time + at - since, this.clock[count]?.time ?? Number.POSITIVE_INFINITY)
   }
 
   cutAt(at: number): ReadonlySet<string> {

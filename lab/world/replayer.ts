@@ -33,6 +33,8 @@ export class Replayer<T extends Types> {
   /** The real time of the last turn, and when the world shows it. */
   #real = Number.NEGATIVE_INFINITY
   #shown = 0
+  /** The latest time that the clock of a node has shown. */
+  #clock = 0
   /** How much time may still be added. */
   #credit = MAX_ADDED_MS
 
@@ -61,6 +63,7 @@ export class Replayer<T extends Types> {
       this.#real = real
       this.#shown = at
       this.#credit = credit - added
+      this.#noteClock(at, turn.at)
       scheduler.runTo(at)
       for (const flight of received) this.#arrives(flight)
       this.#settle()
@@ -76,11 +79,19 @@ export class Replayer<T extends Types> {
     return `The recording ends here. ${SIMULATED}`
   }
 
+  #noteClock(at: number, time: number): void {
+    const { recording } = this.#world
+    // A turn that had to wait for a message does not set the clock back.
+    this.#clock = Math.max(this.#clock, time)
+    const isStretched = Math.abs(recording.clockAt(at) - this.#clock) >= 1
+    if (isStretched) recording.clock.push({ at, time: this.#clock })
+  }
+
   #isUnknown(name: Name): boolean {
     return this.#nodes.get(name)?.health === 'unknown'
   }
 
-  #replay(node: Node<T>, { kind }: ReplayTurn): string | null {
+  #replay(node: Node<T>, { kind, stop }: ReplayTurn): string | null {
     const { recording, now: at } = this.#world
     const { name } = node
     let other: string | null = null
@@ -91,7 +102,7 @@ export class Replayer<T extends Types> {
       // No core can start from this state, so it is not an invariant violation.
       if (!node.isUp) other = recording.violations.pop()?.what ?? ''
     } else if (kind === 'end') {
-      recording.power.push({ at, node: name, isOn: false })
+      recording.power.push({ at, node: name, isOn: false, stop })
       node.crash()
     } else {
       node.enter(() => {

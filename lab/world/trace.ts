@@ -1,5 +1,6 @@
 import { type Part, stopped } from '../../common/recording/format.ts'
 import type { Replay, ReplayTurn } from './process.ts'
+import type { PartWithStop } from './stops.ts'
 
 /**
  * If a process ended within this time after a turn, nobody knows whether it still executed the effects of that turn.
@@ -9,7 +10,7 @@ const LAST_MOMENT_MS = 5
 /** The recorded inputs and outputs of one node of a real cluster, for each of its incarnations. */
 export class Trace<Start, Held, Input> {
   next: ReplayTurn | null = null
-  readonly #parts: readonly Part<Start, Held, Input>[]
+  readonly #parts: readonly PartWithStop<Start, Held, Input>[]
   readonly #received: (input: Input) => ReplayTurn['received']
   #part = 0
   #turn = 0
@@ -18,7 +19,7 @@ export class Trace<Start, Held, Input> {
 
   /** `received` gives the key of the message in an input, if there is one. */
   constructor(
-    parts: readonly Part<Start, Held, Input>[],
+    parts: readonly PartWithStop<Start, Held, Input>[],
     received: (input: Input) => ReplayTurn['received'],
   ) {
     this.#parts = parts
@@ -51,12 +52,8 @@ export class Trace<Start, Held, Input> {
   get endedMidTurn(): boolean {
     const turns = this.#parts[this.#part]?.turns ?? []
     const last = turns.at(-1)?.[0] ?? 0
-    return this.#hasEnded && (turns[this.#turn - 1]?.[0] ?? 0) + LAST_MOMENT_MS > last
-  }
-
-  /** The last incarnation of a node was still running when the recording was saved, unless its part says otherwise. */
-  get #hasEnded(): boolean {
-    return this.#part + 1 < this.#parts.length || this.#parts[this.#part]?.isDead === true
+    const hasEnded = this.#parts[this.#part]?.stop !== undefined
+    return hasEnded && (turns[this.#turn - 1]?.[0] ?? 0) + LAST_MOMENT_MS > last
   }
 
   /**
@@ -109,7 +106,8 @@ export class Trace<Start, Held, Input> {
       this.next = { kind: 'turn', at: timeOf(turn[0]), received }
     } else if (part.isCut === true) this.next = { kind: 'cut', at: last, received: [] }
     else if (part.isFull === true) this.next = { kind: 'full', at: last, received: [] }
-    else this.next = this.#hasEnded ? { kind: 'end', at: last, received: [] } : null
+    else if (part.stop === undefined) this.next = null
+    else this.next = { kind: 'end', at: part.stop.at, received: [], stop: part.stop }
   }
 }
 

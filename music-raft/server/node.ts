@@ -48,7 +48,7 @@ import { Router } from './routing.ts'
 import { StateSaver } from './state-saver.ts'
 import { EventCounts, type NodeStatus, statusOf } from './status.ts'
 import { announceWhileLoading } from './while-loading.ts'
-import { textOf } from './wire/queue-command.ts'
+import { detailsOf, textOf } from './wire/queue-command.ts'
 
 /** On shutdown, in-flight calls have this long to finish. */
 const GRACE_MS = 3000
@@ -93,7 +93,7 @@ export async function openRaftNode(
   const eventStreams = new EventStreams({ config, log, status })
   const { formatter } = eventStreams
   const recorder = await Recorder.open({ directory: data.path, node: String(id), config, log })
-  const recording = recorder && { recorder, textOf }
+  const recording = recorder && { recorder, textOf, detailsOf }
   const member = new ClusterMember({
     settings: { ...config, bootstrapGraceMs: BOOTSTRAP_GRACE_MS },
     disk,

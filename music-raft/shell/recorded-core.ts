@@ -4,6 +4,7 @@ import { RaftNode } from '../raft/node.ts'
 import type { Options, RequiredOptions, RestartState } from '../raft/options.ts'
 import type { Input } from '../raft/ready.ts'
 import {
+  type DetailsOf,
   type RaftStart,
   summarizeReady,
   type TextOf,
@@ -15,11 +16,12 @@ import {
 export interface Recording {
   readonly recorder: Recorder
   readonly textOf: TextOf
+  readonly detailsOf: DetailsOf
 }
 
 /** Builds a core that is recorded: everything that it is given, and when it is asked what to do. */
 export function recordedCore(
-  { recorder, textOf }: Recording,
+  { recorder, textOf, detailsOf }: Recording,
   { tickMs, clock }: { readonly tickMs: number; readonly clock: Clock },
   { random, encodeEntry, ...options }: Pick<Options, RequiredOptions> & Partial<Options>,
   { entries, ...restart }: RestartState,
@@ -41,7 +43,7 @@ export function recordedCore(
   )
   const { step, ready } = RaftNode.prototype
   let inputs: Input[] = []
-  const given = () => inputs.map((input) => toRecordedInput(input, textOf))
+  const given = () => inputs.map((input) => toRecordedInput(input, textOf, detailsOf))
   const now = () => Math.round(clock.now())
   const watched = <T>(work: () => T): T => {
     try {

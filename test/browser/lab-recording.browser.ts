@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { Browser, Page } from 'playwright-core'
 import { SIDEWAYS } from './in-page.ts'
-import { byId, does, LAB, openLab } from './lab-page.ts'
+import { byId, choose, does, LAB, openLab } from './lab-page.ts'
 import { openBrowser, Tab } from './tab.ts'
 
 let browser: Browser
@@ -149,4 +149,32 @@ test('lab: the disks of a recording name the whole picture and the transaction',
   await chapter(tab.page, 'in doubt about T2').click()
   await shows(tab.page, 'shelf-key', 'A: Holiday_IMG_2041.png')
   await shows(tab.page, 'shelf-n1', 'T2 prepare')
+})
+
+test('lab: a recording shows the time of the logs, and Back leads through the lessons and the recording', async () => {
+  await using tab = await openLab(browser, { size: 'laptop' })
+  const { page } = tab
+  const title = () => page.locator(byId('lesson')).getByRole('heading').first().innerText()
+  const titles = [await title()]
+  for (const lesson of ['split-vote', 'in-doubt']) {
+    await choose(page, lesson, 'mouse')
+    titles.push(await title())
+  }
+  const text = gunzipSync(sample('in-doubt')).toString()
+  await give(page, Buffer.from(text))
+  await isOpen(page)
+  titles.push(await title())
+  const starts = [...text.matchAll(/"part":"coordinator".*"wallTime":(\d+)/g)]
+  const restart = new Date(Number(starts.at(-1)?.[1])).toISOString().slice(11, 19)
+  await chapter(page, new RegExp(`^${restart}\\.\\d The coordinator starts again`)).waitFor()
+  await chapter(page, new RegExp(`The coordinator stops between \\S+ and ${restart}`)).waitFor()
+  await choose(page, 'figure-8', 'mouse')
+  assert.equal(new Set(titles).size, 4)
+  for (const name of titles.toReversed()) {
+    await page.goBack()
+    await page.getByRole('heading', { name }).waitFor()
+  }
+  await page.goForward()
+  await page.getByRole('heading', { name: titles[1] ?? '' }).waitFor()
+  await tab.assertSound()
 })

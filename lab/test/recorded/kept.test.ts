@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { test } from 'node:test'
 import type { Part } from '../../../common/recording/format.ts'
-import { bytesOf, songOf } from '../../raft/songs.ts'
+import { RequestWords } from '../../raft/requests.ts'
 import { ALL, kept, openCommit, openRaft, repeated, SAMPLES } from './shown.ts'
 
 test('kept recordings can be replayed: promises hold, up to the first difference', async (t) => {
@@ -62,11 +62,18 @@ test('the replay ends where a node had no room for more, because nobody knows it
   assert.deepEqual(seen.power, [])
 })
 
-test('songs of a playlist and of a repeated request are songs too, and a vote is none', () => {
-  const song = (command: string, text: string) => songOf({ command, data: bytesOf(`${text}\0\0`) })
-  assert.equal(song('REPEAT', 'Retry'), 'Retry')
-  assert.equal(song('ADDS', 'One, Two, '.repeat(500)), `${'One, Two, '.repeat(4)}…`)
-  assert.deepEqual([song('VOTE', '7'), song('REPEAT', '')], [null, null])
+test('requests of an older recording are told as far as it knows them', () => {
+  const words = new RequestWords()
+  const told = (command: string, text = '') => words.of({ command, text })?.what
+  assert.equal(told('ADD', 'Hey, Jude'), 'song Hey, Jude')
+  assert.equal(
+    told('ADDS', 'One, Two, '.repeat(500)),
+    `a list of songs (${'One, Two, '.repeat(4)}…)`,
+  )
+  assert.equal(told('VOTE', '7'), 'a vote for the song with the id 7')
+  assert.equal(told('REPEAT', '7'), 'a retried request about 7')
+  assert.equal(told('PLAY'), 'the request to play the next song')
+  assert.deepEqual([told('NOOP'), told('CHECK')], [undefined, undefined])
 })
 
 test('no promise counts as broken because the part of a node is missing', async () => {

@@ -8,6 +8,7 @@ import { chaptersOf, openingOf, skipIdleTime } from '../../run/chapters.ts'
 import { Lines } from '../../run/lines.ts'
 import { readLink } from '../../run/link.ts'
 import { Run } from '../../run/run.ts'
+import { momentWords } from '../../run/time-words.ts'
 import { played } from '../follow.ts'
 import { commit, kept, openCommit, openRaft, raft, repeated } from './shown.ts'
 
@@ -57,6 +58,32 @@ test('the chapters of the pictures name transactions and doubts', () => {
   )
 })
 
+test('every start and stop of an older recording has the time of its clock, although the replay is stretched', () => {
+  const { seen } = told(music)
+  const [first, second] = music.parts.filter(({ node }) => node === KILLED)
+  const [stop, start] = seen.power
+  assert(first !== undefined && second !== undefined && stop !== undefined && start !== undefined)
+  const lastInput = first.wallTime + (first.turns.at(-1)?.[0] ?? 0) - first.now
+  assert.ok(Math.abs((stop.stop?.earliest ?? 0) - lastInput) < 50)
+  assert.ok(Math.abs(seen.clockAt(start.at) - second.wallTime) < 50)
+  assert.ok(start.at > second.wallTime - seen.clockAt(0) + 1000, 'the replay is stretched')
+  const end = Math.ceil(seen.real?.until ?? 0)
+  assert.equal(
+    momentWords(seen, end, start.at),
+    new Date(seen.clockAt(start.at)).toISOString().slice(11, 21),
+  )
+  assert.equal(momentWords(seen, end, end + 2500), '+2.5\u00a0s')
+})
+
+test('a stop that nobody noticed is between the last input and the next start', () => {
+  const run = openCommit(pictures)
+  const { power } = repeated(run).recording
+  const restart = pictures.parts.findLast(({ part }) => part === 'coordinator')?.wallTime ?? 0
+  assert.ok(Math.abs((power[0]?.stop?.latest ?? 0) - restart) < 50)
+  const lines = new Lines(commit, run).all().map(({ text }) => text)
+  assert.match(lines.join('\n'), /The coordinator stopped between [\d:.]{10} and [\d:.]{10}\./)
+})
+
 test('many transactions in a row are one chapter', () => {
   const lesson = { ...freePlay.commit, pictures: Array.from({ length: 30 }, (_, n) => `${n}.png`) }
   const run = new Run({ lesson, bug: null, actions: [] }, commit.protocol(lesson, null))
@@ -99,7 +126,7 @@ test('a node whose part was read from its folder stops where that part ends', ()
   assert(first !== undefined)
   const others = music.parts.filter((part) => part !== first && part !== second)
   const { story } = told({ ...music, parts: [...others, { ...first, isDead: true }] })
-  assert.match(story, /Node 3 took song Quorum.*Node 3 stopped\./s)
+  assert.match(story, /Node 3 took song Quorum.*Node 3 stopped/s)
 })
 
 test('of a participant without a part, the coordinator tells the vote', () => {

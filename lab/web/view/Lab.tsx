@@ -58,7 +58,11 @@ function Happened<T extends Types, L extends Lesson<T>>({ player }: { player: Pl
       <section class="card happened" aria-label="What happened">
         <h2>What happened</h2>
         {lines.length === 0 && <p>Nothing yet. Each event appears here, with its reason.</p>}
-        <Story lines={lines} begin={player.lesson.begin} seek={(at) => player.goTo(at)} />
+        <Story
+          lines={lines}
+          timeWords={(at) => player.timeWords(at)}
+          seek={(at) => player.goTo(at)}
+        />
       </section>
     ),
     [player.run.value, lines.length],

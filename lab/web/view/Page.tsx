@@ -18,10 +18,18 @@ const shown = signal<{ readonly entry: Entry; readonly opened: Opened } | null>(
 const awaitedLink = signal<string | null>(null)
 const isReading = signal(false)
 
-export function open(entry: Entry): void {
+/** The recording that was opened last. The browser's Back button can lead to it again. */
+let lastRecording: Entry | null = null
+
+function show(entry: Entry): void {
   shown.value = { entry, opened: entry.open() }
   awaitedLink.value = null
-  history.replaceState(null, '', `#${entry.id}`)
+}
+
+/** Opens what the viewer has chosen, as a new entry of the browser's history. */
+function open(entry: Entry): void {
+  show(entry)
+  if (location.hash !== `#${entry.id}`) history.pushState(null, '', `#${entry.id}`)
 }
 
 async function openRecording(file: File | undefined): Promise<void> {
@@ -37,6 +45,7 @@ async function openRecording(file: File | undefined): Promise<void> {
         'warn',
         `The link is for another recording. This one was saved on ${savedAtOf(entry.id)}.`,
       )
+    if (shown.value?.entry === entry) lastRecording = entry
   } catch (error) {
     // Cores that are given nonsense fail in many ways.
     const why = error instanceof RecordingError ? error.message : 'This recording is damaged.'
@@ -61,8 +70,7 @@ const isHelping = signal(false)
 export function openAddress(): void {
   const text = location.hash.slice(1)
   const id = lessonOf(text)
-  const present = shown.value === null ? [] : [shown.value.entry]
-  const entry = [...catalog, ...present].find((each) => each.id === id)
+  const entry = lastRecording?.id === id ? lastRecording : catalog.find((each) => each.id === id)
   if (entry !== undefined) openLink(entry, text)
   else if (isRecordingId(id)) {
     shown.value = null
@@ -71,7 +79,8 @@ export function openAddress(): void {
 }
 
 function openLink(entry: Entry, text: string): void {
-  open(entry)
+  show(entry)
+  history.replaceState(null, '', `#${entry.id}`)
   if (!text.includes('/')) return
   if (lessonOf(text) === entry.id && shown.value?.opened.player.follow(text, build) === true) {
     history.replaceState(null, '', `#${text}`)

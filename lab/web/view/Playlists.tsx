@@ -1,5 +1,6 @@
 import { NOOP } from '../../../music-raft/raft/messages.ts'
 import type { Cell, RaftTypes } from '../../raft/raft-process.ts'
+import { kindWord } from '../../raft/songs.ts'
 import type { Recording } from '../../world/recording.ts'
 import { isLecture } from '../lecture.ts'
 import { termColour } from './Ring.tsx'
@@ -93,5 +94,5 @@ export function Playlists({ recording, at }: PlaylistsProps) {
 /** What stands in the box of an entry, and what it means. Real logs also hold votes, plays and membership changes. */
 function cellWords({ command, song }: Cell): readonly [string, string] {
   if (song !== null) return [song, `song ${song}`]
-  return command === NOOP ? ['★', 'start of the term'] : [command.toLowerCase(), command]
+  return command === NOOP ? ['★', 'start of the term'] : [kindWord(command), kindWord(command)]
 }

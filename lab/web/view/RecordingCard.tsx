@@ -1,10 +1,10 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks'
 import type { Lesson } from '../../run/lesson.ts'
+import { clockOf } from '../../run/time-words.ts'
 import type { Types } from '../../world/process.ts'
 import { countUntil } from '../../world/recording.ts'
 import type { Player } from '../player.ts'
 import { CardHead, OtherRuns } from './LessonCard.tsx'
-import { secondsOf } from './TimeBar.tsx'
 
 interface Props<T extends Types, L extends Lesson<T>> {
   readonly player: Player<T, L>
@@ -25,6 +25,7 @@ export function RecordingCard<T extends Types, L extends Lesson<T>>({ player }: 
 
 function Chapters<T extends Types, L extends Lesson<T>>({ player }: Props<T, L>) {
   const { chapters } = player
+  const real = (player.real ?? player.run.value).world.recording
   const passed = countUntil(chapters, player.calmAt.value, ({ at }) => at)
   const current = player.showsReality ? passed - 1 : -1
   const list = useRef<HTMLOListElement>(null)
@@ -47,7 +48,8 @@ function Chapters<T extends Types, L extends Lesson<T>>({ player }: Props<T, L>)
               aria-current={index === current}
               onClick={() => player.openChapter(chapter)}
             >
-              <span class="when">{secondsOf(chapter.at)}</span> {chapter.title}
+              <span class="when">{clockOf(real.clockAt(chapter.at))}</span> {chapter.title}
+              {chapter.span}
             </button>
           </li>
         ))}
@@ -62,7 +64,7 @@ export function RunKind<T extends Types, L extends Lesson<T>>({ player }: Props<
   player.actionCount.value
   const isReal = player.showsReality
   const isFork = player.run.value !== player.real
-  const from = secondsOf(player.simulatedFrom)
+  const from = player.timeWords(player.simulatedFrom)
   const real = isFork
     ? `A real cluster did this. Your simulated run branches off at ${from}.`
     : 'A real cluster did this. Playing skips idle time. Click a node to try something else.'

@@ -5,14 +5,14 @@ import { sourceOf } from '../source.ts'
 interface StoryProps {
   /** The lines, newest last. */
   readonly lines: readonly Line[]
-  readonly begin: number
+  timeWords(at: number): string
   seek(at: number): void
 }
 
 const MAX_LINES = 60
 
 /** Shows what happened, newest first. A click on a line goes back to that moment. */
-export function Story({ lines, begin, seek }: StoryProps) {
+export function Story({ lines, timeWords, seek }: StoryProps) {
   const newest = lines.slice(-MAX_LINES).toReversed()
   return (
     <ol class="story" data-testid="story">
@@ -23,7 +23,7 @@ export function Story({ lines, begin, seek }: StoryProps) {
             onClick={() => seek(Math.ceil(line.at))}
             title="Go back to this moment"
           >
-            <span class="when">{((line.at - begin) / 1000).toFixed(1)}</span> {line.text}
+            <span class="when">{timeWords(line.at)}</span> {line.text}
           </button>
           {line.rule !== null && <Why rule={line.rule} />}
         </li>

@@ -10,10 +10,6 @@ export interface Mark {
   readonly isBad: boolean
 }
 
-export function secondsOf(ms: number): string {
-  return `${(ms / 1000).toFixed(1)}\u00a0s`
-}
-
 interface TimeBarProps<T extends Types, L extends Lesson<T>> {
   readonly player: Player<T, L>
   readonly isPointedAt: boolean
@@ -75,14 +71,14 @@ export function TimeBar<T extends Types, L extends Lesson<T>>(props: TimeBarProp
         <input
           type="range"
           aria-label="Time shown"
-          aria-valuetext={`${((at - begin) / 1000).toFixed(1)} seconds`}
+          aria-valuetext={player.timeWords(at)}
           min={begin}
           max={Math.max(end, begin + 1)}
           value={at}
           onInput={({ currentTarget }) => player.goTo(Number(currentTarget.value))}
         />
       </div>
-      <output class="clock">{((at - begin) / 1000).toFixed(1)} s</output>
+      <output class="clock">{player.timeWords(at)}</output>
       <select
         class="input speed"
         aria-label="Speed"

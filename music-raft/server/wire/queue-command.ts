@@ -5,6 +5,7 @@ import type {
 } from '../../../protos/types/queue/Command.ts'
 import type { Command, Operation } from '../../queue/command.ts'
 import { CONFIG } from '../../raft/messages.ts'
+import type { CommandDetails } from '../../shell/recorded.ts'
 
 const codec = loadFastMessage<CommandMessage, ReceivedCommand>('queue-state.proto', 'queue.Command')
 
@@ -86,4 +87,15 @@ export function textOf(command: string, data: Uint8Array): string {
       // The core reads the configuration of the cluster. It is text.
       return command === CONFIG ? Buffer.from(data).toString() : ''
   }
+}
+
+/** What a recording needs besides `textOf` to tell a command in words. */
+export function detailsOf(data: Uint8Array): CommandDetails | undefined {
+  const operation = decodeCommand(data, 0)?.operation
+  if (operation === undefined) return undefined
+  const { kind } = operation
+  if (kind === 'VOTE') return { operation: kind, up: operation.up }
+  if (kind !== 'ADD' && kind !== 'ADDS') return { operation: kind }
+  const tracks = kind === 'ADD' ? [operation] : operation.tracks
+  return { operation: kind, songs: tracks.map(({ id, title }) => ({ key: id, text: title || id })) }
 }

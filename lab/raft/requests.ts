@@ -1,0 +1,75 @@
+import type { RecordedCommand } from '../../music-raft/shell/recorded.ts'
+import { shortened } from './songs.ts'
+
+/** What a client wants to have in the log. */
+export interface Asked {
+  /** It as a part of a sentence: `song A`, `an upvote for song A`. */
+  readonly what: string
+  /** Whether it adds one song or a list. Null: it is no request for new songs. */
+  readonly adds: 'one' | 'many' | null
+}
+
+export function askedSong(title: string): Asked {
+  return { what: `song ${shortened(title)}`, adds: 'one' }
+}
+
+/** So many titles of a list are named. */
+const MAX_NAMED = 2
+
+/** Puts the requests of a recording into words. It remembers titles, because later requests have only the id of a song. */
+export class RequestWords {
+  readonly #titles = new Map<string, string>()
+
+  /** Null: no client has asked for this entry. */
+  of({ command, text, details }: Omit<RecordedCommand, 'bytes'>): Asked | null {
+    for (const song of details?.songs ?? []) this.#titles.set(song.key, song.text)
+    const asked = this.#operation(details?.operation ?? command, text, details)
+    if (asked === null || command !== 'REPEAT' || details === undefined) return asked
+    return { ...asked, what: `${asked.what} (a retry)` }
+  }
+
+  /** Older recordings have no details, and neither have the entries that a leader sends. */
+  #operation(operation: string, text: string, details: RecordedCommand['details']): Asked | null {
+    const song = () => {
+      const title = this.#titles.get(text)
+      return title === undefined ? `the song with the id ${shortened(text)}` : askedSong(title).what
+    }
+    const other = (what: string) => ({ what, adds: null })
+    switch (operation) {
+      case 'ADD':
+        return askedSong(text)
+      case 'ADDS':
+        return askedList(details?.songs?.map((each) => each.text) ?? text)
+      case 'VOTE':
+        return other(
+          `${details === undefined ? 'a vote' : details.up ? 'an upvote' : 'a downvote'} for ${song()}`,
+        )
+      case 'REMOVE':
+        return other(`the removal of ${song()}`)
+      case 'REPEAT':
+        return other(
+          text === '' ? 'a retried request' : `a retried request about ${shortened(text)}`,
+        )
+      default:
+        if (!operation.startsWith('PLAY')) return null
+        return other(`the request to play ${text === '' ? 'the next song' : song()}`)
+    }
+  }
+}
+
+/** Titles may contain commas, so a list that is only known as one text cannot be counted. */
+function askedList(titles: readonly string[] | string): Asked {
+  if (typeof titles === 'string')
+    return { what: `a list of songs (${shortened(titles)})`, adds: 'many' }
+  if (titles.length === 1) return askedSong(titles[0] ?? '')
+  const named = titles
+    .slice(0, MAX_NAMED)
+    .map((title) => `“${shortened(title)}”`)
+    .join(', ')
+  const more = titles.length > MAX_NAMED ? ` and ${titles.length - MAX_NAMED} more` : ''
+  return { what: `a list of ${titles.length} songs (${named}${more})`, adds: 'many' }
+}
+
+export function capitalized(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`
+}
