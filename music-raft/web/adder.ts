@@ -7,6 +7,8 @@ import { change } from './writer.ts'
 
 /** If the queue cannot be read in this time, the tracks that the page shows are compared. */
 const LOOK_MS = 3000
+/** To add a song must not take as long as a search of a very long queue. */
+const COMPARED = 20_000
 
 /** Songs are sent in the order in which they were entered, however long the look at the queue takes. */
 let earlier: Promise<unknown> = Promise.resolve()
@@ -30,6 +32,8 @@ export async function addTrack(track: NewTrack, hasOwnId: boolean): Promise<stri
 }
 
 async function positionOf(track: NewTrack): Promise<number | null> {
-  const listed = await readQueue(AbortSignal.timeout(LOOK_MS)).catch(() => queue.listed.peek())
+  const listed = await readQueue(AbortSignal.timeout(LOOK_MS), COMPARED).catch(() =>
+    queue.listed.peek(),
+  )
   return positionOfSong(listed?.items ?? [], track)
 }

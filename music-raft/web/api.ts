@@ -3,17 +3,9 @@ import { fieldsOf, parsed, textOf } from '../../common/web/model/json.ts'
 import type { Track } from '../queue/track.ts'
 import { base, findNode, untilMoved } from './failover.ts'
 import { type Outcome, outcomeOf } from './model/outbox.ts'
+import type { Listed } from './model/whole-queue.ts'
 
 export type ListName = 'GetQueue' | 'GetHistory'
-
-/** A page of a list. */
-export interface Listed {
-  readonly items: readonly Track[]
-  /** Tracks in the whole list. */
-  readonly total: number
-  /** The read was linearizable: the leader has confirmed it. */
-  readonly confirmed: boolean
-}
 
 /** Longer than a node lets a call wait, unless its REQUEST_TIMEOUT_MS was raised. */
 const TIMEOUT_MS = 8000

@@ -1,9 +1,8 @@
 import { type Signal, signal } from '@preact/signals'
 import { waited } from '../../common/web/waited.ts'
-import type { Track } from '../queue/track.ts'
-import { type Listed, type ListName, readList } from './api.ts'
+import { type ListName, readList } from './api.ts'
 import { untilMoved } from './failover.ts'
-import { MAX_SEARCHED } from './model/search.ts'
+import { type Listed, MAX_READ, readPages } from './model/whole-queue.ts'
 
 /** How current a list is. */
 export type Freshness =
@@ -17,8 +16,6 @@ export type Freshness =
 const RETRY_MS = 1500
 /** Tracks that are shown at first. */
 const PAGE_SIZE = 100
-/** One answer of a node holds at most this many tracks. */
-export const MAX_READ = 1000
 
 /** The beginning of a list of the cluster, or its end. It is read again when something changed. */
 class RemoteList {
@@ -85,16 +82,7 @@ class RemoteList {
 export const queue = new RemoteList('GetQueue', 'beginning')
 export const history = new RemoteList('GetHistory', 'end')
 
-/** Reads the queue, up to MAX_SEARCHED tracks. Rejects if the node does not answer. */
-export async function readQueue(signal?: AbortSignal): Promise<Omit<Listed, 'total'>> {
-  // If a track changes its position while the pages are fetched, it may come twice.
-  const all = new Map<string, Track>()
-  let confirmed = true
-  for (let offset = 0; offset < MAX_SEARCHED; offset += MAX_READ) {
-    const page = await readList('GetQueue', offset, MAX_READ, signal)
-    for (const track of page.items) all.set(track.id, track)
-    confirmed &&= page.confirmed
-    if (offset + MAX_READ >= page.total || page.items.length === 0) break
-  }
-  return { items: [...all.values()], confirmed }
+/** Reads the whole queue, or `enough` of it. Rejects if the node does not answer. */
+export function readQueue(signal?: AbortSignal, enough?: number): Promise<Omit<Listed, 'total'>> {
+  return readPages((offset, limit) => readList('GetQueue', offset, limit, signal), enough)
 }

@@ -97,6 +97,11 @@ export class RaftPage implements AsyncDisposable {
     await form.getByRole('button', { name: 'Add' }).click()
   }
 
+  async remove(id: string): Promise<void> {
+    await this.track(id).getByRole('button', { name: 'Remove' }).click()
+    await this.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click()
+  }
+
   /** Drags a file over the page and drops it. */
   async drop(name: string, text: string): Promise<void> {
     const dataTransfer = await this.page.evaluateHandle(`{

@@ -1,6 +1,3 @@
-/** At most this many tracks are searched, so that the page need not hold a very long queue. */
-export const MAX_SEARCHED = 20_000
-
 interface Searchable {
   readonly id: string
   readonly title: string
@@ -13,17 +10,19 @@ export interface Found<T> {
   readonly position: number
 }
 
-/** Finds the tracks that have every word in their id, title or artist. Case and accents do not matter. */
-export function search<T extends Searchable>(tracks: readonly T[], text: string): Found<T>[] {
-  const words = folded(text)
-    .split(/\s+/)
-    .filter((word) => word !== '')
-  const found: Found<T>[] = []
-  for (const [place, track] of tracks.entries()) {
-    const all = folded(`${track.id} ${track.title} ${track.artist}`)
-    if (words.every((word) => all.includes(word))) found.push({ track, position: place + 1 })
+/**
+ * Returns a function that finds the tracks that have every word in their id, title or artist. Case and accents do not
+ * matter.
+ */
+export function searcher<T extends Searchable>(tracks: readonly T[]): (text: string) => Found<T>[] {
+  const all = tracks.map((track, place) => {
+    const texts = folded(`${track.id} ${track.title} ${track.artist}`)
+    return { track, position: place + 1, texts }
+  })
+  return (text) => {
+    const words = folded(text).split(/\s+/)
+    return all.filter(({ texts }) => words.every((word) => texts.includes(word)))
   }
-  return found
 }
 
 /** The position, from 1, of the first track with this title and artist. Case and spacing do not matter. */

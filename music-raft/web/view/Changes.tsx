@@ -16,14 +16,49 @@ const STATES: Readonly<Record<WriteState, readonly [Tone, IconName, string]>> = 
   abandoned: ['warn', 'question', 'Unknown'],
 }
 
-/**
- * Shows what became of the writes of this page. Every attempt is listed here. Screen readers read out only the toasts
- * with the results, because all attempts would be too much.
- */
-export function Changes() {
-  const newest = writes.value
+/** The progress of a playlist tells about its batches that are done. */
+function newestFirst(): readonly Write[] {
+  return writes.value
     .filter(({ rpc, state }) => rpc !== 'AddTracks' || state !== 'done')
     .toReversed()
+}
+
+/**
+ * The write that is being sent, or else the last one. Screen readers read it out. It is visible only on a narrow screen,
+ * where the list of changes is out of sight.
+ */
+export function LatestChange() {
+  const newest = newestFirst()
+  const write = newest.findLast(isOpen) ?? newest[0]
+  return (
+    <p class="latest-change" role="status" data-testid="latest-change">
+      {write !== undefined && (
+        <>
+          <StateBadge state={write.state} />
+          <span class="latest-words">
+            <span class="one-line">
+              {write.words} <UserText text={write.subject} />
+            </span>
+            <span class="one-line">{write.message}</span>
+          </span>
+        </>
+      )}
+    </p>
+  )
+}
+
+function StateBadge({ state }: { readonly state: WriteState }) {
+  const [tone, icon, word] = STATES[state]
+  return (
+    <Badge tone={tone} icon={icon}>
+      {word}
+    </Badge>
+  )
+}
+
+/** Shows what became of the writes of this page, and how often each was sent. */
+export function Changes() {
+  const newest = newestFirst()
   const open = newest.filter(isOpen).length
   const stuck = newest.some((write) => isOpen(write) && write.attempts > 1)
   const note = open === 0 ? 'each takes effect once' : `${open} not answered yet`
@@ -47,7 +82,6 @@ interface ChangeRowProps {
 
 function ChangeRow({ write, stuck }: ChangeRowProps) {
   const { requestId, words, subject, state, attempts, message } = write
-  const [tone, icon, word] = STATES[state]
   const detail = [attempts > 1 ? `asked ${attempts} times` : '', message].filter(
     (each) => each !== '',
   )
@@ -56,9 +90,7 @@ function ChangeRow({ write, stuck }: ChangeRowProps) {
       <span class="change-what one-line">
         {words} <UserText text={subject} />
       </span>
-      <Badge tone={tone} icon={icon}>
-        {word}
-      </Badge>
+      <StateBadge state={state} />
       {isOpen(write) && stuck && (
         <Button
           kind="quiet"

@@ -5,15 +5,24 @@ import { Button, Card, UserText } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
 import type { Track } from '../../queue/track.ts'
 import { base } from '../failover.ts'
-import { history, MAX_READ, queue } from '../lists.ts'
+import { history, queue } from '../lists.ts'
+import { MAX_READ } from '../model/whole-queue.ts'
 import { view } from '../store.ts'
-import { forgetVotes, vote, votes } from '../voter.ts'
-import { answered, change } from '../writer.ts'
+import { vote, votes } from '../voter.ts'
+import { answered } from '../writer.ts'
 import { AddTrack } from './AddTrack.tsx'
-import { Changes } from './Changes.tsx'
+import { Changes, LatestChange } from './Changes.tsx'
 import { Fresh } from './Fresh.tsx'
 import { NowPlaying } from './NowPlaying.tsx'
-import { results, SearchBox, searchAgain, searchFreshness, searching } from './Search.tsx'
+import { askToRemove, Removal } from './Removal.tsx'
+import {
+  results,
+  SearchBox,
+  searchAgain,
+  searchFreshness,
+  searching,
+  searchNow,
+} from './Search.tsx'
 import { useKeptFocus } from './use-kept-focus.ts'
 
 /** How often the lists are read again while the cluster applies entries. */
@@ -21,7 +30,6 @@ const REFRESH_MS = 1000
 const refresh = throttled(REFRESH_MS, () => {
   queue.changed()
   history.changed()
-  searchAgain()
 })
 
 /** The queue of the cluster, its history, and the writes of this page. */
@@ -33,16 +41,22 @@ export function Queue() {
   useEffect(() => {
     void [applied, settled, source]
     refresh()
+    searchAgain()
   }, [applied, settled, source])
+  useEffect(() => {
+    void settled
+    searchNow()
+  }, [settled])
   return (
     <div class="queue">
       <NowPlaying />
-      <AddTrack />
       <QueueCard />
+      <AddTrack />
       <div class="stack">
         <Changes />
         <HistoryCard />
       </div>
+      <Removal />
     </div>
   )
 }
@@ -50,20 +64,19 @@ export function Queue() {
 function QueueCard() {
   const shown = queue.length.value
   const total = queue.listed.value?.total ?? null
-  const found = searching.value ? results.value : null
+  const found = searching.value ? (results.value ?? []) : null
   const rows =
-    found?.tracks ??
+    found ??
     (queue.listed.value?.items ?? []).map((track, place) => ({ track, position: place + 1 }))
-  const count = found === null ? (total ?? 0) : found.tracks.length
+  const count = found === null ? (total ?? 0) : found.length
+  const freshness = found === null ? queue.freshness.value : searchFreshness.value
   const box = useRef<HTMLDivElement>(null)
   useKeptFocus(box)
   const note = total === null ? '' : `${countText(total)} ${total === 1 ? 'track' : 'tracks'}`
   return (
-    <Card title="Queue" note={note} testId="queue">
-      <div class="queue-tools">
-        <SearchBox total={total} />
-        <Fresh freshness={found === null ? queue.freshness.value : searchFreshness.value} />
-      </div>
+    <Card title="Queue" note={note} tools={<Fresh freshness={freshness} />} testId="queue">
+      <SearchBox />
+      <LatestChange />
       <div class="queue-head" aria-hidden="true">
         <span>Place</span>
         <span>Track</span>
@@ -147,7 +160,7 @@ function QueueRow({ track, position }: RowProps) {
         kind="quiet"
         icon="trash"
         label={`Remove ${name}`}
-        onClick={() => void remove(track)}
+        onClick={() => askToRemove(track)}
       />
     </li>
   )
@@ -187,10 +200,4 @@ function HistoryRow({ track: { id, title, artist, duration }, position }: RowPro
       <span class="track-length">{lengthText(duration)}</span>
     </li>
   )
-}
-
-async function remove({ id, title }: Track): Promise<void> {
-  const subject = title || id
-  const { state } = await change({ rpc: 'RemoveTrack', body: { id }, words: 'Remove', subject })
-  if (state === 'done') forgetVotes([id])
 }

@@ -1,34 +1,45 @@
 import { computed, signal } from '@preact/signals'
 import { countText } from '../../../common/web/model/time-format.ts'
+import { waited } from '../../../common/web/waited.ts'
 import type { Track } from '../../queue/track.ts'
 import { type Freshness, readQueue } from '../lists.ts'
-import { type Found, MAX_SEARCHED, search } from '../model/search.ts'
+import { type Found, searcher } from '../model/search.ts'
 
-const text = signal('')
-/** All tracks of the last fetch. Null while the first fetch is in flight. */
-const tracks = signal<readonly Track[] | null>(null)
-/** How current these tracks are. */
-export const searchFreshness = signal<Freshness>({ kind: 'asking' })
-const OLD_MS = 5000
 /**
- * Fetching the whole queue is much work for a node. After a fetch, the page waits this many times as long as it took.
+ * Fetching the whole queue is much work for a node. After a fetch, the page waits this many times as long as it took,
+ * unless the viewer waits for the result.
  */
 const REST = 4
 const MIN_REST_MS = 1500
-let fetchedAt = 0
+
+const text = signal('')
+/** Counts the changes of the queue that the page has heard of. */
+let version = 0
+/** The version when the viewer last typed or changed something. An older fetch may lack what the viewer looks for. */
+const wanted = signal(0)
+/** The last fetch, and the version at its beginning. */
+const fetched = signal<{
+  readonly version: number
+  readonly at: number
+  search(text: string): readonly Found<Track>[]
+} | null>(null)
+/** How current the fetched tracks are. */
+export const searchFreshness = signal<Freshness>({ kind: 'asking' })
 let fetching = false
-let again = false
+let rest = new AbortController()
 
 export const searching = computed(() => text.value.trim() !== '')
 
-/** Null until the tracks have been fetched. */
-export const results = computed<{ readonly tracks: readonly Found<Track>[] } | null>(() =>
-  tracks.value === null ? null : { tracks: search(tracks.value, text.value) },
-)
+/** Null while the page cannot say yet that nothing fits. */
+export const results = computed<readonly Found<Track>[] | null>(() => {
+  if (fetched.value === null) return null
+  const found = fetched.value.search(text.value)
+  return found.length === 0 && fetched.value.version < wanted.value ? null : found
+})
 
 /** Searches the queue. The nodes have no search, so the page fetches the queue and searches it itself. */
-export function SearchBox({ total }: { readonly total: number | null }) {
-  const found = results.value
+export function SearchBox() {
+  const found = searching.value ? results.value : null
   return (
     <div class="search">
       <input
@@ -37,59 +48,53 @@ export function SearchBox({ total }: { readonly total: number | null }) {
         aria-label="Search the queue"
         placeholder="Search the queue"
         value={text.value}
-        onInput={(event) => begin(event.currentTarget.value)}
+        onInput={(event) => {
+          text.value = event.currentTarget.value
+          searchNow()
+        }}
       />
       <span class="search-words" role="status">
-        {searching.value && found !== null && words(found.tracks.length, total ?? 0)}
+        {found !== null && `${countText(found.length)} found`}
       </span>
     </div>
   )
 }
 
-function words(count: number, total: number): string {
-  const where = total > MAX_SEARCHED ? ` in the first ${countText(MAX_SEARCHED)}` : ''
-  return `${countText(count)} found${where}`
-}
-
-function begin(value: string): void {
-  const began = !searching.value
-  text.value = value
-  if (!searching.value) return
-  if (Date.now() - fetchedAt < OLD_MS) return
-  if (began) searchFreshness.value = { kind: 'asking' }
-  void fetchAll()
-}
-
 /** Call this after a change in the cluster. It fetches the tracks again if the viewer is searching. */
 export function searchAgain(): void {
-  if (searching.value) void fetchAll()
+  version += 1
+  void fetchWhileOld()
 }
 
-async function fetchAll(): Promise<void> {
-  again = true
+/** The viewer expects a result that holds every change so far. */
+export function searchNow(): void {
+  wanted.value = version
+  rest.abort()
+  void fetchWhileOld()
+}
+
+async function fetchWhileOld(): Promise<void> {
   if (fetching) return
   fetching = true
-  while (again && searching.value) {
-    again = false
+  while (searching.peek() && fetched.peek()?.version !== version) {
     const began = performance.now()
+    rest = new AbortController()
     await fetchOnce()
-    const rest = Math.max(MIN_REST_MS, REST * (performance.now() - began))
-    await new Promise((resolve) => setTimeout(resolve, rest))
+    await waited(Math.max(MIN_REST_MS, REST * (performance.now() - began)), rest.signal)
   }
   fetching = false
 }
 
 async function fetchOnce(): Promise<void> {
+  const before = version
   try {
     const { items, confirmed } = await readQueue()
-    tracks.value = items
-    fetchedAt = Date.now()
-    searchFreshness.value = { kind: confirmed ? 'confirmed' : 'unconfirmed', at: fetchedAt }
+    const at = Date.now()
+    fetched.value = { version: before, at, search: searcher(items) }
+    searchFreshness.value = { kind: confirmed ? 'confirmed' : 'unconfirmed', at }
   } catch {
     const known = searchFreshness.peek()
     const since = known.kind === 'failed' ? known.since : Date.now()
-    const before = fetchedAt === 0 ? null : fetchedAt
-    searchFreshness.value = { kind: 'failed', since, before }
-    again = true
+    searchFreshness.value = { kind: 'failed', since, before: fetched.peek()?.at ?? null }
   }
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { catalogue } from '../../../../common/errors.ts'
 import { type Change, MAX_OPEN, MAX_SETTLED, Outbox, outcomeOf } from '../outbox.ts'
-import { positionOfSong, search } from '../search.ts'
+import { positionOfSong, searcher } from '../search.ts'
 import { secondsOf, trackOfForm } from '../track-form.ts'
 
 const ADD: Change = { rpc: 'AddTrack', body: { id: 'a' }, words: 'Add', subject: 'a' }
@@ -111,7 +111,7 @@ test('search finds every word, whatever case and accents', () => {
     { id: 'c', title: 'الصبر', artist: 'Me' },
   ]
   const found = (text: string) =>
-    search(tracks, text).map(({ track, position }) => [track.id, position])
+    searcher(tracks)(text).map(({ track, position }) => [track.id, position])
   assert.deepEqual(found('ete electr'), [['a', 1]])
   assert.deepEqual(found('ME'), [
     ['b', 2],
