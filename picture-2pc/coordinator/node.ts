@@ -25,6 +25,7 @@ import { openDisk } from '../shell/storage/disk.ts'
 import { diskChecker } from '../shell/storage/disk-check.ts'
 import { migrateDecisionLog } from '../shell/storage/legacy-format.ts'
 import { checkFinished } from '../shell/storage/replacement.ts'
+import { hasSavedState, writeSavedState } from '../shell/storage/saved-state.ts'
 import { type OpenedWal, WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
 import { decisionService, decodeQuery, encodeAnswer } from '../shell/wire.ts'
 import type { CoordinatorEnvironment } from './config.ts'
@@ -212,6 +213,10 @@ export async function openCoordinator(
       await http.close(GRACE_MS)
       await rpc.close(GRACE_MS / 2)
       await driver.stop()
+      // A repair has saved the memory of this node a moment ago. Clients may have committed more since.
+      if (hasSavedState(data.path)) {
+        await writeSavedState(data.path, { core: core.snapshot(), requests: keys.records() })
+      }
       participants.close()
       await recorder?.close()
       await data.close()

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util'
 import { loadConfigOrExit } from '../../common/process/lifecycle.ts'
 import { createLogger } from '../../common/process/logger.ts'
+import { limitNameLookups } from '../../common/process/name-lookups.ts'
 import { settle } from '../operator/settle.ts'
 import { isInUse } from '../shell/storage/in-use.ts'
 import { readCoordinatorConfig } from './config.ts'
@@ -18,6 +19,7 @@ Usage: settle.js [TRANSACTION|all commit|abort] [--i-understand]
   --i-understand              decides the transaction on every participant that is in doubt
 `
 
+limitNameLookups(process.env)
 process.exitCode = await main(process.argv.slice(2))
 
 async function main(args: string[]): Promise<number> {

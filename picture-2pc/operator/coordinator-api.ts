@@ -5,9 +5,15 @@ import { checkServerIdentity, type PeerCertificate } from 'node:tls'
 import { z } from 'zod'
 import { type Inventory, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
 import { ownCertificates } from '../../common/tls/own.ts'
+import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
+import {
+  type CoordinatorDescription,
+  describeLog,
+  diskReportedAs,
+  type HandshakeDescription,
+} from './description.ts'
 
-/** Longer than the coordinator waits for a participant. */
-const CALL_MS = 8000
+const SAVE_MS = 60_000
 
 const position = z.object({ log: z.string(), run: z.string(), position: z.number() })
 const readiness = z.object({
@@ -16,7 +22,21 @@ const readiness = z.object({
   fenced: z.boolean(),
   participants: z.record(z.string(), z.string()),
 })
-/** Earlier releases do not say this. */
+const diskCheck = z.object({
+  condition: z.string(),
+  damage: z.string(),
+  writable: z.boolean(),
+  free_bytes: z.number(),
+})
+const state = z.looseObject({
+  core: z.looseObject({
+    lineage: z.looseObject({ log: z.string(), runs: z.array(z.tuple([z.string(), z.number()])) }),
+    members: z.array(z.tuple([z.string(), position])),
+    unfinished: z.array(z.looseObject({ transactionId: z.string() })),
+  }),
+  requests: z.array(z.looseObject({ transactionId: z.string() })),
+})
+/** Earlier releases say less, or nothing. */
 const about = z.object({
   coordinator: z
     .object({
@@ -24,11 +44,11 @@ const about = z.object({
       log: z.string(),
       last_commits: z.record(z.string(), position),
       undelivered: z.array(z.string()),
+      state: state.transform((value) => value as unknown as CoordinatorSnapshot).optional(),
+      disk: diskCheck.optional(),
     })
     .optional(),
 })
-
-export type CoordinatorReport = z.infer<typeof readiness> & z.infer<typeof about>
 
 export function coordinatorOf(inventory: Inventory): InventoryNode {
   const [coordinator] = inventory.nodes
@@ -36,12 +56,56 @@ export function coordinatorOf(inventory: Inventory): InventoryNode {
   return coordinator
 }
 
-/** Rejects if the coordinator does not answer. */
-export async function askCoordinator(inventory: Inventory): Promise<CoordinatorReport> {
-  const ready = readiness.parse(await json(await request(inventory, '/readyz', CALL_MS)))
-  const response = await request(inventory, '/participants', CALL_MS)
+/** What the coordinator says about its participants. Rejects if it does not answer. */
+export async function askReadiness(
+  inventory: Inventory,
+  idleMs: number,
+): Promise<{ readonly handshake: HandshakeDescription; readonly isFull: boolean }> {
+  const answer = readiness.parse(await json(await request(inventory, '/readyz', idleMs)))
+  const those = (said: string) =>
+    Object.keys(answer.participants).filter((name) => answer.participants[name] === said)
+  const handshake = {
+    isFenced: answer.fenced,
+    // With a full disk it may not be ready although all have accepted it.
+    isAccepted: answer.ready || (answer.disk_full && !answer.fenced),
+    unconnected: those('not connected'),
+    slow: those('no answer'),
+  }
+  return { handshake, isFull: answer.disk_full }
+}
+
+/** What the coordinator says about itself. With `verify` it reads its log. Rejects if it does not answer. */
+export async function askCoordinator(
+  inventory: Inventory,
+  idleMs: number,
+  { verify = false } = {},
+): Promise<Pick<CoordinatorDescription, 'build' | 'disk' | 'log'>> {
+  const said = await ownState(inventory, `verify=${verify}`, idleMs)
+  if (said === undefined) return { build: '', disk: null, log: null }
+  const { build, disk, log: id, last_commits, undelivered } = said
+  const lastCommits = new Map(Object.entries(last_commits))
+  return {
+    build,
+    disk: disk
+      ? diskReportedAs({ ...disk, isWritable: disk.writable, freeBytes: disk.free_bytes })
+      : null,
+    log: said.state
+      ? describeLog(said.state)
+      : { id, lastCommits, undelivered, hasRequests: false, state: null },
+  }
+}
+
+/** All that the coordinator must know after a restart. */
+export async function coordinatorState(inventory: Inventory): Promise<CoordinatorSnapshot> {
+  const said = await ownState(inventory, 'requests=true', SAVE_MS)
+  if (said?.state === undefined) throw new Error('The coordinator does not tell its state.')
+  return said.state
+}
+
+async function ownState(inventory: Inventory, query: string, idleMs: number) {
+  const response = await request(inventory, `/participants?only=coordinator&${query}`, idleMs)
   if (response.statusCode !== 200) throw new Error(await refusalIn(response))
-  return { ...ready, ...about.parse(await json(response)) }
+  return about.parse(await json(response)).coordinator
 }
 
 /** The reason in an answer that is an error. */

@@ -1,36 +1,53 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { CodedError } from '../../common/errors.ts'
-import type { ParticipantState } from '../protocol/participant-state.ts'
-import type { ByteSource } from './copy.ts'
+import { isOutOfFiles } from '../../common/disk/storage-errors.ts'
+
+/** This many pictures of one participant are checked at a time. */
+const CONCURRENCY = 4
 
 export function pathOfBlob(directory: string, blob: string): string {
   return join(directory, 'pictures', blob)
 }
 
-/** The bytes on the disk of a stopped participant. They end with CodedError DAMAGED_PICTURE if their checksum is wrong. */
-export function bytesOnDisk(
+/** Calls `check` for each item, a few at a time. */
+export async function checkEach<T>(
+  items: readonly T[],
+  check: (item: T) => Promise<void>,
+  checked: (done: number, all: number) => void,
+): Promise<void> {
+  const waiting = items.values()
+  let done = 0
+  const work = async () => {
+    for (const item of waiting) {
+      await check(item)
+      done += 1
+      checked(done, items.length)
+    }
+  }
+  await Promise.all(Array.from({ length: CONCURRENCY }, work))
+}
+
+/**
+ * The checksums of the files of pictures in a data directory, by the file's name. This needs no log. Files that cannot be
+ * read are left out. `blobs` null: all files.
+ */
+export async function checksumsIn(
   directory: string,
-  { pictures, prepared }: ParticipantState,
-): ByteSource {
-  return async function* (filename, transactionId) {
-    const upload = prepared.get(transactionId ?? '')
-    const inDoubt =
-      upload?.operation.kind === 'upload'
-        ? { ...upload.operation, blob: upload.blob ?? '' }
-        : undefined
-    const stored = transactionId === undefined ? pictures.get(filename) : inDoubt
-    if (stored === undefined) throw new CodedError('PICTURE_NOT_FOUND', filename)
+  blobs: readonly string[] | null,
+  checked: (done: number, all: number) => void,
+): Promise<Map<string, string>> {
+  const checksums = new Map<string, string>()
+  const add = async (blob: string) => {
     const hash = createHash('sha256')
     try {
-      for await (const chunk of createReadStream(pathOfBlob(directory, stored.blob))) {
-        hash.update(chunk)
-        yield chunk
-      }
-    } catch {
-      throw new CodedError('DAMAGED_PICTURE', filename)
+      for await (const chunk of createReadStream(pathOfBlob(directory, blob))) hash.update(chunk)
+      checksums.set(blob, hash.digest('hex'))
+    } catch (error) {
+      if (isOutOfFiles(error)) throw error
     }
-    if (hash.digest('hex') !== stored.sha256) throw new CodedError('DAMAGED_PICTURE', filename)
   }
+  await checkEach(blobs ?? (await readdir(pathOfBlob(directory, '')).catch(() => [])), add, checked)
+  return checksums
 }

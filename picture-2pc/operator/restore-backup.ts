@@ -20,14 +20,16 @@ import {
   finishReplacement,
   interruptionIn,
 } from '../shell/storage/replacement.ts'
+import { nodesWithData } from './assessment.ts'
 import { coordinatorOf } from './coordinator-api.ts'
 import { MAX_STORED_BYTES } from './copy.ts'
+import { runs } from './description.ts'
 import { directoryOf } from './local-disk.ts'
 import { pathOfBlob } from './local-pictures.ts'
 import { replaceDecisionLog } from './new-coordinator.ts'
 import { connect } from './peers.ts'
 import { type BackupContent, describeBackup, readBackup } from './read-backup.ts'
-import { type Seen, survey } from './survey.ts'
+import { survey } from './survey.ts'
 
 // A backup can only begin a new cluster, because the nodes of an old one remember transactions that are not in it.
 
@@ -37,29 +39,15 @@ const ONLY_NEW = 'a backup can only be restored into a new cluster'
 /** Rejects with `Refusal` if a node runs, or a local disk holds data. One that was only started empty holds none. */
 export async function checkRestore(inventory: Inventory): Promise<void> {
   const { coordinator, participants } = await survey(inventory)
-  const running = [coordinator, ...participants].filter(({ runs }) => runs).map(({ name }) => name)
+  const running = [coordinator, ...participants].filter(runs).map(({ name }) => name)
   if (running.length > 0) {
     throw new Refusal(`${running.join(', ')} must not run: ${ONLY_NEW}.`, [
       { do: 'stop', nodes: running },
     ])
   }
-  const { summary, disk } = coordinator
-  const remembers =
-    (disk?.content?.snapshot?.requests.length ?? 0) + (summary?.lastCommits.size ?? 0) > 0
-  const used = [
-    ...(holdsData(coordinator, remembers) ? [coordinator] : []),
-    ...participants.filter((each) => {
-      const { pictures = 0, inDoubt = 0, history } = each.holding ?? {}
-      return holdsData(each, pictures + inDoubt > 0 || (history?.commits ?? 1) > 0)
-    }),
-  ].map(({ name }) => name)
+  const used = nodesWithData({ coordinator, participants }).map(({ name }) => name)
   if (used.length > 0)
     throw new Refusal(`There are data on the disk of ${used.join(', ')}: ${ONLY_NEW}.`)
-}
-
-function holdsData({ disk }: Seen<unknown, unknown>, isUsed: boolean): boolean {
-  if (disk === null || disk.condition === 'empty' || disk.condition === 'restoring') return false
-  return disk.condition !== 'sound' || isUsed
 }
 
 /** Fills the local disks of the inventory from an unpacked backup, and says what it held. */

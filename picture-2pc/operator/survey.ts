@@ -1,227 +1,254 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { messageOf } from '../../common/errors.ts'
 import { type Inventory, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
 import type { StatusResponse__Output } from '../../protos/types/StatusResponse.ts'
 import type { Participants } from '../coordinator/participants.ts'
-import type { ParticipantSnapshot, ParticipantState } from '../protocol/participant-state.ts'
-import { byMost, type Holding, holdingOf, type Shortfall, shortfallOf } from '../shell/shortfall.ts'
-import { isInUse } from '../shell/storage/in-use.ts'
-import { askCoordinator, type CoordinatorReport, coordinatorOf } from './coordinator-api.ts'
-import { type DecisionLogSummary, isOutdated, summarize, wouldBeFenced } from './handshake.ts'
+import { MIN_FREE_BYTES } from '../participant/status.ts'
+import type { Picture } from '../protocol/participant-records.ts'
+import { summaryOf } from '../shell/completeness.ts'
+import { reasonOf } from '../shell/reason.ts'
+import { checkPictures } from './check-pictures.ts'
+import { askCoordinator, askReadiness, coordinatorOf } from './coordinator-api.ts'
 import {
-  type DecisionLog,
+  type ClusterDescription,
+  ContentCounter,
+  type CoordinatorDescription,
+  describeLog,
+  diskReportedAs,
+  type HandshakeDescription,
+  type NodeDescription,
+  type ParticipantDescription,
+} from './description.ts'
+import {
   directoryOf,
   type LocalDisk,
   readCoordinatorDisk,
   readParticipantDisk,
 } from './local-disk.ts'
-import { connect, snapshotOf, statusOf } from './peers.ts'
+import { snapshotOf, statusOf, withParticipants } from './peers.ts'
+import { PATIENCE_MS, probe, type Silence } from './probe.ts'
 
-/** A process that holds its data directory gets this long to answer, because it may be starting. */
-const STARTING_MS = 5000
+/** A node gets this long to read its whole log. */
+const VERIFY_MS = 120_000
+/** A coordinator that has just started gets this long to finish its handshake. */
+const HANDSHAKE_MS = 8000
+/** A transaction is normally decided within the vote timeout, which is shorter. */
+const IN_DOUBT_MS = 3000
+const DAY_MS = 86_400_000
 
-/** What could be learned about a node. */
-export interface Seen<Report, Content> {
-  readonly node: InventoryNode
-  readonly name: string
-  /** Null: it does not answer. */
-  readonly report: Report | null
-  /** Why it does not answer. */
-  readonly silence: string
-  /** It answers, or a process holds its data directory. */
-  readonly runs: boolean
-  /** Null: it runs, or its disk is elsewhere. */
-  readonly disk: LocalDisk<Content> | null
+export interface SurveyOptions {
+  /** Whose log and pictures are read to the end and checked: those of all nodes, or of the named ones. */
+  readonly verify?: boolean | readonly string[]
+  /** Whether to wait a little for a handshake and for transactions that are under way. */
+  readonly waits?: boolean
 }
 
-export interface SeenCoordinator extends Seen<CoordinatorReport, DecisionLog> {
-  readonly summary: DecisionLogSummary | null
-  /** It is fenced, or will be when it starts. */
-  readonly isFenced: boolean
-}
-
-export interface SeenParticipant extends Seen<StatusResponse__Output, ParticipantState> {
-  /** Null: unknown, or nothing can be read. */
-  readonly holding: Holding | null
-  /** Its list of pictures may be left out. */
-  readonly state: ParticipantSnapshot | null
-  readonly shortfall: Shortfall | null
-  /** The coordinator knows a later state of this participant, and refuses this disk. */
-  readonly isOutdated: boolean
-}
-
-export interface Survey {
-  readonly coordinator: SeenCoordinator
-  readonly participants: readonly SeenParticipant[]
-}
-
-/** Runs `use` with connections to all participants of the inventory. */
-export async function withParticipants<T>(
-  inventory: Inventory,
-  use: (peers: Participants) => Promise<T>,
-): Promise<T> {
-  const addresses = inventory.nodes.slice(1).map(({ name, grpc }) => ({ name, address: grpc }))
-  const peers = connect(coordinatorOf(inventory).name, addresses)
-  try {
-    return await use(peers)
-  } finally {
-    peers.close()
-  }
-}
+type Probed = { readonly answer: StatusResponse__Output } | Silence
 
 /**
- * Asks all nodes, and reads the local disks of those that are stopped. The order matters while clients work: what a
- * node is compared with is read before that node.
+ * Asks all nodes, and reads the local disks of those that do not answer. Changes nothing. The order matters while clients
+ * work: what a participant is compared with is read before its own state.
  */
-export function survey(inventory: Inventory): Promise<Survey> {
+export function survey(
+  inventory: Inventory,
+  { verify = false, waits = false }: SurveyOptions = {},
+): Promise<ClusterDescription> {
+  const verifies = (name: string) => (typeof verify === 'boolean' ? verify : verify.includes(name))
+  const nodes = inventory.nodes.slice(1)
+  const listsPictures = nodes.some(({ name }) => verifies(name))
   return withParticipants(inventory, async (peers) => {
-    const { names } = peers
-    const ask = () => askCoordinator(inventory).catch(messageOf)
-    const coordinator = await look(coordinatorOf(inventory), ask, readCoordinatorDisk)
-    const summary = summaryOf(coordinator, names)
-    const first = await Promise.all(
-      inventory.nodes.slice(1).map((node) =>
-        look(
-          node,
-          () => statusOf(peers.named(node.name)),
-          (local) => readParticipantDisk(local, names),
-        ),
+    const [first, probed] = await Promise.all([
+      surveyCoordinator(inventory, peers.names),
+      Promise.all(nodes.map(async (node) => [node, await probeParticipant(node, peers)] as const)),
+    ])
+    const allAnswer = probed.every(([, each]) => 'answer' in each)
+    const handshake =
+      waits && allAnswer ? await afterHandshake(inventory, first.handshake) : first.handshake
+    let participants = await Promise.all(
+      probed.map(([node, each]) =>
+        surveyParticipant(node, each, peers, { listsPictures, verifiesLog: verifies(node.name) }),
       ),
     )
-    const witnesses = first.flatMap((each) => holdingIn(each) ?? [])
-    const participants = await Promise.all(
-      first.map(async (earlier): Promise<SeenParticipant> => {
-        const { seen, state } = await lookAgain(earlier, peers)
-        const holding = holdingIn(seen)
-        return {
-          ...seen,
-          holding,
-          state,
-          shortfall: holding && shortfallOf(holding, witnesses),
-          isOutdated:
-            summary !== null &&
-            state !== null &&
-            isOutdated(coordinator.name, summary, seen.name, state),
-        }
-      }),
-    )
-    const states = new Map(
-      participants.flatMap(({ name, state, disk }) =>
-        state === null || disk?.condition === 'foreign' ? [] : [[name, state] as const],
-      ),
-    )
-    const log = coordinator.disk?.content ?? null
-    const isFenced =
-      coordinator.report?.fenced ??
-      (log !== null && wouldBeFenced(coordinator.name, names, log, states))
-    // What a fenced coordinator remembers says nothing against a participant.
-    const judged = isFenced
-      ? participants.map((each) => ({ ...each, isOutdated: false }))
-      : participants
-    return { coordinator: { ...coordinator, summary, isFenced }, participants: judged }
+    if (waits) participants = await withLastingDoubts(participants, peers)
+    const coordinator = await askAgain(inventory, { ...first, handshake }, verifies(first.name))
+    return { coordinator, participants: await withChecks(inventory, peers, participants, verifies) }
   })
 }
 
-async function look<Report extends object, Content>(
+function answering(node: InventoryNode) {
+  const directory = isLocal(node) ? directoryOf(node) : null
+  return { name: node.name, directory, process: 'answers', silence: '' } as const
+}
+
+/** Describes a node that does not answer, and returns the state on its disk. */
+async function silent<State>(
   node: InventoryNode,
-  ask: () => Promise<Report | string>,
-  read: (node: Parameters<typeof directoryOf>[0]) => Promise<LocalDisk<Content>>,
-): Promise<Seen<Report, Content>> {
-  const known = { node, name: node.name, report: null, disk: null }
-  const until = performance.now() + STARTING_MS
-  for (;;) {
-    const answer = await ask()
-    if (typeof answer !== 'string') return { ...known, report: answer, silence: '', runs: true }
-    const silent = { ...known, silence: answer, runs: false }
-    if (!isLocal(node)) return silent
-    if (!(await isInUse(directoryOf(node)))) return { ...silent, disk: await read(node) }
-    if (performance.now() > until) return { ...silent, runs: true }
-    await sleep(200)
+  { process, silence, hasLostItsLock }: Silence,
+  read: (directory: string) => Promise<LocalDisk<State>>,
+): Promise<readonly [NodeDescription, State | null]> {
+  const known = { ...answering(node), process, silence, build: null }
+  if (known.directory === null) return [{ ...known, disk: null, isFull: false }, null]
+  const { disk, state } = await read(known.directory)
+  const isFull = disk.freeBytes < MIN_FREE_BYTES
+  const isDeleted = process !== 'stopped' && (hasLostItsLock || disk.condition === 'empty')
+  if (!isDeleted || disk.condition === 'saved') return [{ ...known, disk, isFull }, state]
+  return [{ ...known, disk: { ...disk, condition: 'deleted' }, isFull }, null]
+}
+
+async function surveyCoordinator(
+  inventory: Inventory,
+  participants: readonly string[],
+): Promise<CoordinatorDescription> {
+  const node = coordinatorOf(inventory)
+  const ask = (deadlineMs: number) =>
+    Promise.all([askReadiness(inventory, deadlineMs), askCoordinator(inventory, deadlineMs)])
+  const probed =
+    node.http === null
+      ? ({ process: 'unknown', silence: 'it was not asked', hasLostItsLock: false } as const)
+      : await probe(node, ask)
+  if ('answer' in probed) {
+    const [{ handshake, isFull }, report] = probed.answer
+    return { ...answering(node), ...report, handshake, isFull }
+  }
+  const [description, state] = await silent(node, probed, (directory) =>
+    readCoordinatorDisk(node.name, directory, participants),
+  )
+  return { ...description, handshake: null, log: state && describeLog(state) }
+}
+
+async function afterHandshake(
+  inventory: Inventory,
+  first: HandshakeDescription | null,
+): Promise<HandshakeDescription | null> {
+  const isOver = ({ isFenced, isAccepted, unconnected, slow }: HandshakeDescription) =>
+    isFenced || (isAccepted && unconnected.length + slow.length === 0)
+  const until = performance.now() + HANDSHAKE_MS
+  let handshake = first
+  while (handshake !== null && !isOver(handshake) && performance.now() < until) {
+    await sleep(300)
+    handshake = (await askReadiness(inventory, PATIENCE_MS).catch(() => ({ handshake }))).handshake
+  }
+  return handshake
+}
+
+/** A commit that has finished meanwhile may be forgotten by the participants already. So it must not count as undelivered. */
+async function askAgain(
+  inventory: Inventory,
+  coordinator: CoordinatorDescription,
+  verify: boolean,
+): Promise<CoordinatorDescription> {
+  const { process, log } = coordinator
+  if (process !== 'answers' || log === null || (!verify && log.undelivered.length === 0)) {
+    return coordinator
+  }
+  try {
+    const now = await askCoordinator(inventory, verify ? VERIFY_MS : PATIENCE_MS, { verify })
+    const undelivered = log.undelivered.filter((id) => now.log?.undelivered.includes(id))
+    return { ...coordinator, disk: now.disk, log: { ...log, undelivered } }
+  } catch (error) {
+    const silence = reasonOf(error)
+    const rest = { disk: null, log: null, handshake: null, build: null }
+    return { ...coordinator, ...rest, process: 'unknown', silence }
   }
 }
 
-type Looked = Seen<StatusResponse__Output, ParticipantState>
-
-async function lookAgain(earlier: Looked, peers: Participants) {
-  if (earlier.report === null)
-    return { seen: earlier, state: earlier.disk?.content?.snapshot() ?? null }
-  const client = peers.named(earlier.name)
-  const state = await snapshotOf(client, { pictures: () => undefined }).catch(() => null)
-  const report = await statusOf(client)
-  if (typeof report !== 'string') return { seen: { ...earlier, report }, state }
-  return { seen: { ...earlier, report: null, silence: report, runs: false }, state }
-}
-
-function holdingIn({ name, report, disk }: Looked): Holding | null {
-  if (report !== null) return holdingOf(name, report)
-  if (disk?.content == null) return null
-  const { pictures, prepared, lacksPictures, history } = disk.content
-  return { name, pictures: pictures.size, inDoubt: prepared.size, lacksPictures, history }
-}
-
-function summaryOf(
-  { name, report, disk }: Seen<CoordinatorReport, DecisionLog>,
-  participants: readonly string[],
-): DecisionLogSummary | null {
-  if (disk?.content != null) return summarize(name, participants, disk.content)
-  if (report?.coordinator === undefined) return null
-  const { log, last_commits, undelivered } = report.coordinator
-  return { log, lastCommits: new Map(Object.entries(last_commits)), undelivered }
-}
-
-/** Whether a participant is known to be able to run, and not known to lack anything. */
-export function isComplete({ holding, shortfall, isOutdated, disk }: SeenParticipant): boolean {
-  return holding !== null && shortfall === null && !isOutdated && disk?.condition !== 'foreign'
-}
-
-/** The participants whose content is known, the best source of a copy first. */
-export function ranked(participants: readonly SeenParticipant[]) {
-  return participants
-    .filter(
-      (each): each is SeenParticipant & { readonly holding: Holding } => each.holding !== null,
-    )
-    .toSorted(
-      (a, b) => Number(isComplete(b)) - Number(isComplete(a)) || byMost(a.holding, b.holding),
-    )
-}
-
-/** Whether all participants are known to have lost all pictures. Only a backup has them then. */
-export function allPicturesAreLost({ participants }: Survey): boolean {
-  return participants.every((each) => {
-    const { holding, disk } = each
-    if (holding === null)
-      return disk !== null && ['empty', 'damaged', 'foreign'].includes(disk.condition)
-    const isUnused = holding.history?.id === '' && holding.pictures + holding.inDoubt === 0
-    return isUnused && !isComplete(each)
-  })
-}
-
-/** The transactions in doubt whose decision was in a log that the coordinator no longer has. */
-export function orphansIn({
-  coordinator: { name, summary },
-  participants,
-}: Survey): ReadonlyMap<string, string> {
-  const prepared = participants.flatMap(({ state }) => state?.prepared ?? [])
-  const orphans = prepared.filter(
-    ({ coordinatorId, origin }) =>
-      coordinatorId === name && origin !== null && origin.log !== summary?.log,
+function probeParticipant(node: InventoryNode, peers: Participants): Promise<Probed> {
+  return probe(node, (deadlineMs) =>
+    statusOf(peers.named(node.name), { checkDisk: true }, deadlineMs),
   )
-  return new Map(orphans.map(({ transactionId, filename }) => [transactionId, filename]))
 }
 
-/** The commits that the coordinator would resend for ever, because the vote on them is lost with a disk. */
-export async function undeliverableIn(
+async function surveyParticipant(
+  node: InventoryNode,
+  probed: Probed,
+  peers: Participants,
+  { listsPictures, verifiesLog }: Record<'listsPictures' | 'verifiesLog', boolean>,
+): Promise<ParticipantDescription> {
+  const { name } = node
+  const read = async (earlier: StatusResponse__Output): Promise<ParticipantDescription> => {
+    const client = peers.named(name)
+    const counter = new ContentCounter()
+    const count = ([, picture]: readonly [string, Picture]) => counter.add(picture)
+    const state = await snapshotOf(client, listsPictures ? {} : { pictures: count })
+    const request = { checkDisk: true, verifyLog: true }
+    const status = verifiesLog ? await statusOf(client, request, VERIFY_MS) : earlier
+    const { disk, build, diskFull, diskFreeRatio, certificateExpiresAt: expiresAt } = status
+    return {
+      ...answering(node),
+      disk: disk ? diskReportedAs(disk) : null,
+      build,
+      isFull: diskFull,
+      content: counter.describe(name, state, summaryOf(name, earlier)),
+      lastingDoubts: [],
+      files: null,
+      freeRatio: diskFreeRatio > 0 ? diskFreeRatio : null,
+      certificateDaysLeft: expiresAt > 0 ? Math.floor((expiresAt - Date.now()) / DAY_MS) : null,
+    }
+  }
+  // It may have ended or hung since its first answer.
+  const result = 'answer' in probed ? await read(probed.answer).catch(() => null) : null
+  if (result !== null) return result
+  const again =
+    'answer' in probed
+      ? await probe(node, async (ms) =>
+          read(await statusOf(peers.named(name), { checkDisk: true }, ms)),
+        )
+      : probed
+  if ('answer' in again) return again.answer
+  const [description, state] = await silent(node, again, (directory) =>
+    readParticipantDisk(name, directory, peers.names),
+  )
+  const content = state && new ContentCounter().describe(name, state)
+  return {
+    ...description,
+    content:
+      content &&
+      (listsPictures ? content : { ...content, state: { ...content.state, pictures: [] } }),
+    lastingDoubts: [],
+    files: null,
+    freeRatio: null,
+    certificateDaysLeft: null,
+  }
+}
+
+/** The times of the transactions are not used, because the clocks of the nodes may differ. */
+function withLastingDoubts(participants: readonly ParticipantDescription[], peers: Participants) {
+  const until = performance.now() + IN_DOUBT_MS
+  return Promise.all(
+    participants.map(async (each) => {
+      const prepared = each.process === 'answers' ? (each.content?.state.prepared ?? []) : []
+      let lastingDoubts = prepared.map(({ transactionId }) => transactionId)
+      while (lastingDoubts.length > 0 && performance.now() < until) {
+        await sleep(200)
+        const status = await statusOf(peers.named(each.name), {}, PATIENCE_MS).catch(() => null)
+        const now = new Set(status?.inDoubt.map(({ transactionId }) => transactionId))
+        lastingDoubts = lastingDoubts.filter((id) => status === null || now.has(id))
+      }
+      return { ...each, lastingDoubts }
+    }),
+  )
+}
+
+/** Checks all pictures of the chosen participants. The others are checked for those that these need from them. */
+async function withChecks(
   inventory: Inventory,
-  { coordinator, participants }: Survey,
-): Promise<readonly string[]> {
-  const isUnknownTo = (id: string) => (each: SeenParticipant) =>
-    isComplete(each) &&
-    each.state?.prepared.every(({ transactionId }) => transactionId !== id) === true &&
-    [...each.state.committed, ...each.state.byHand].every(([known]) => known !== id)
-  const unknown =
-    coordinator.summary?.undelivered.filter((id) => participants.some(isUnknownTo(id))) ?? []
-  if (unknown.length === 0 || coordinator.report === null) return unknown
-  // A commit that has finished meanwhile may be forgotten already.
-  const still = (await askCoordinator(inventory).catch(() => null))?.coordinator?.undelivered ?? []
-  return unknown.filter((id) => still.includes(id))
+  peers: Participants,
+  participants: readonly ParticipantDescription[],
+  verifies: (name: string) => boolean,
+): Promise<readonly ParticipantDescription[]> {
+  const checked = await Promise.all(
+    participants.map((each) =>
+      verifies(each.name) ? checkPictures(inventory, peers, each, null) : each,
+    ),
+  )
+  const needed = new Set(
+    checked.flatMap(({ disk, content }) =>
+      disk?.condition === 'deleted' ? [] : (content?.damaged ?? []),
+    ),
+  )
+  if (needed.size === 0) return checked
+  return Promise.all(
+    checked.map((each) =>
+      verifies(each.name) ? each : checkPictures(inventory, peers, each, needed),
+    ),
+  )
 }

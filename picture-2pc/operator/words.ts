@@ -1,5 +1,4 @@
 import { escapeControls } from '../../common/escape-controls.ts'
-import type { SeenParticipant } from './survey.ts'
 
 const MAX_NAMED = 3
 
@@ -14,15 +13,14 @@ export function some(names: readonly string[]): string {
   return escapeControls(names.slice(0, MAX_NAMED).join(', ')) + more
 }
 
-export const SHORTFALLS = {
-  'began-empty': 'began empty in a cluster that was not new, and lacks pictures',
-  behind: 'is an older copy, and lacks commits that another participant has',
-  foreign: 'is of another cluster than those of the other participants',
-} as const
+/** "grpc-node1 and grpc-node2". */
+export function listed(nodes: readonly { readonly name: string }[]): string {
+  const names = nodes.map(({ name }) => name)
+  const last = names.pop() ?? ''
+  return names.length === 0 ? last : `${names.join(', ')} and ${last}`
+}
 
-/** What is wrong with a participant's disk, as the end of a sentence that begins with "its disk". Null: nothing known. */
-export function defectOf({ disk, isOutdated, shortfall }: SeenParticipant): string | null {
-  if (disk !== null && disk.condition !== 'sound') return disk.why
-  if (isOutdated) return 'is an older copy, or was replaced, so the coordinator refuses it'
-  return shortfall === null ? null : SHORTFALLS[shortfall]
+/** "40 MB", rounded up. */
+export function megabytes(bytes: number): string {
+  return `${Math.ceil(bytes / 1e6)} MB`
 }

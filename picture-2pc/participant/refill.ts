@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util'
 import { messageOf } from '../../common/errors.ts'
 import { exitCode, loadConfigOrExit } from '../../common/process/lifecycle.ts'
+import { limitNameLookups } from '../../common/process/name-lookups.ts'
 import { refill } from '../operator/refill.ts'
 import { restoreBackup } from '../operator/restore-backup.ts'
 import { readParticipantConfig } from './config.ts'
@@ -21,6 +22,7 @@ Usage: refill.js [--from NODE] [--i-understand]
                    directory must be empty, and no other process of the cluster may run
 `
 
+limitNameLookups(process.env)
 process.exitCode = await main(process.argv.slice(2))
 
 async function main(args: string[]): Promise<number> {

@@ -9,7 +9,7 @@ import { PROTOCOL_VERSION, WIRE_OPERATION } from '../shell/wire.ts'
 
 const MAX_LISTED = 1000
 /** With less than this, most pictures have no room. */
-const MIN_FREE_BYTES = 1024 * 1024
+export const MIN_FREE_BYTES = 1024 * 1024
 /** Read at the start, because an upgrade may replace the files of a running process. */
 const BUILD = version()
 

@@ -170,7 +170,9 @@ export class OperatedCluster {
   }
 
   async repair(name: string, inventory = this.inventory()): Promise<void> {
-    await this.stop(...(await this.plan(name, null, inventory)).stop)
+    const first = await this.plan(name, null, inventory)
+    await first.saveState?.()
+    await this.stop(...first.stop)
     const plan = await this.plan(name, null, inventory)
     this.losses.push(...plan.losses)
     await plan.execute()

@@ -7,9 +7,8 @@ import { describe, test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
 import { eventually } from '../../test/child.ts'
 import { maintenance } from '../operator/maintenance.ts'
-import { snapshotOf } from '../operator/peers.ts'
+import { snapshotOf, withParticipants } from '../operator/peers.ts'
 import { refill } from '../operator/refill.ts'
-import { withParticipants } from '../operator/survey.ts'
 import { readParticipantConfig } from '../participant/config.ts'
 import { writeNewState } from '../participant/new-state.ts'
 import { NODES, OperatedCluster } from './operated-cluster.ts'
@@ -80,7 +79,8 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
       await eventually('all participants are refused', async () => cluster.refused.size === 3)
       for (const name of where === 'in containers' ? [ONE, TWO, THREE] : []) {
         const [first] = await maintenance.diagnose(cluster.inventory(name), { verify: false })
-        assert.deepEqual(first?.next.at(-1), { do: 'repair', node: name })
+        const steps = first?.alternatives?.[0]?.steps ?? first?.next
+        assert.deepEqual(steps, [{ do: 'repair', node: name }])
         await cluster.repair(name, cluster.inventory(name))
       }
       await cluster.heal()

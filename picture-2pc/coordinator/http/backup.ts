@@ -15,9 +15,9 @@ import {
   OMISSIONS_TRAILER,
   type Omissions,
 } from '../../shell/backup-omissions.ts'
+import { summaryOf, whyIncomplete } from '../../shell/completeness.ts'
 import { type PictureChunk, readPicture } from '../../shell/read-picture.ts'
 import { toCodedError } from '../../shell/reason.ts'
-import { holdingOf, shortfallOf } from '../../shell/shortfall.ts'
 import type { PictureClient } from '../../shell/wire.ts'
 import { single } from './answers.ts'
 import { CALL_MS, type HttpDependencies } from './context.ts'
@@ -111,17 +111,17 @@ async function settled(
   const before = await participants.askAll(statusWhenSettled, all)
   const witnesses = before.answers.map(([name, status]) => {
     if (status === null) throw new CodedError('PICTURE_LOCKED')
-    return holdingOf(name, status)
+    return summaryOf(name, status)
   })
   const answering = witnesses.map(({ name }) => name)
   const { answers } = await participants.askAll(statusOf, answering)
   const judged = answers.map(([name, status]) => {
-    const shortfall = shortfallOf(holdingOf(name, status), witnesses)
-    return { name, shortfall, pictures: status.pictures }
+    const incomplete = whyIncomplete(summaryOf(name, status), witnesses)
+    return { name, incomplete, pictures: status.pictures }
   })
-  const complete = judged.filter(({ shortfall }) => shortfall === null)
+  const complete = judged.filter(({ incomplete }) => incomplete === null)
   // One that began empty may have pictures of its own. A stale or foreign one would add pictures that do not belong here.
-  const partial = judged.filter(({ shortfall }) => shortfall === 'began-empty')
+  const partial = judged.filter(({ incomplete }) => incomplete === 'began-empty')
   const unreachable = all.filter((name) => !judged.some((each) => each.name === name))
   const asked = {
     names: [...[...complete, ...partial].map(({ name }) => name), ...unreachable],

@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto'
 import { rmSync, unlink } from 'node:fs'
-import { type FileHandle, mkdir, open, opendir, readdir, rm } from 'node:fs/promises'
+import { type FileHandle, link, mkdir, open, opendir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { syncDirectory } from '../../../common/disk/durable-file.ts'
 import { type FreeSpace, freeSpace } from '../../../common/disk/free-space.ts'
@@ -54,7 +54,7 @@ export class BlobStore {
    * EMPTY_PICTURE, DISK_FULL or OVERLOADED, with what `chunks` throws, or with StorageFailure. Then no file is left.
    */
   async receive(chunks: AsyncIterable<Uint8Array>, maxBytes: number): Promise<Staged> {
-    const blob = createHash('sha256').update(randomUUID()).digest('hex')
+    const blob = newBlobName()
     const path = this.#path(blob)
     // Pictures that were deleted a moment ago may still take the space that this one needs. Wait until they are gone.
     await this.removed()
@@ -68,6 +68,19 @@ export class BlobStore {
       if (error instanceof DiskFull) throw new CodedError('DISK_FULL')
       throw error instanceof TooManyOpenFiles ? new CodedError('OVERLOADED') : error
     }
+  }
+
+  /** Adds a file of the same disk by a hard link, which takes no space. It is durable after `sync`. Null: that failed. */
+  async link(path: string): Promise<string | null> {
+    const blob = newBlobName()
+    return link(path, this.#path(blob)).then(
+      () => blob,
+      () => null,
+    )
+  }
+
+  sync(): Promise<void> {
+    return withStorageErrors(this.#folder, () => syncDirectory(this.#folder))
   }
 
   /** Opens a file for reading. Null: there is no such file. */
@@ -137,6 +150,10 @@ export class BlobStore {
   #path(blob: string): string {
     return join(this.#folder, blob)
   }
+}
+
+function newBlobName(): string {
+  return createHash('sha256').update(randomUUID()).digest('hex')
 }
 
 async function writeNew(path: string, chunks: AsyncIterable<Uint8Array>, maxBytes: number) {

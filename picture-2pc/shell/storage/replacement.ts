@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { syncDirectory } from '../../../common/disk/durable-file.ts'
 import { newIdentity, writeIdentity } from '../../../common/disk/identity.ts'
 import { CorruptLog, DiskFull, errnoOf } from '../../../common/disk/storage-errors.ts'
+import { hasSavedState } from './saved-state.ts'
 import { WriteAheadLog } from './write-ahead-log.ts'
 
 /**
@@ -20,7 +21,8 @@ const KEPT = 'before-refill-'
 const IDENTITY = 'identity.json'
 
 /** All that a node of either half writes into its data directory. A disk can also have folders like `lost+found`. */
-const OWN = /^(identity\.json|checkpoint\.json|pictures|\d{20}\.log|.+\.tmp|current|data-\d+)$/
+const OWN =
+  /^(identity\.json|checkpoint\.json|saved-state\.json|pictures|\d{20}\.log|.+\.tmp|current|data-\d+)$/
 
 /** What a node has in a data directory, without what a command of the operator needs or has kept aside. */
 export async function contentOf(directory: string): Promise<readonly string[]> {
@@ -42,6 +44,9 @@ export async function interruptionIn(directory: string): Promise<'resumable' | '
 export async function checkFinished(directory: string): Promise<void> {
   if ((await interruptionIn(directory)) !== null) {
     throw new CorruptLog(directory, null, 'a command that fills it was interrupted; run it again')
+  }
+  if (hasSavedState(directory)) {
+    throw new CorruptLog(directory, null, 'a repair has saved the state of this node; run it again')
   }
   await abandonReplacement(directory)
 }

@@ -1,0 +1,39 @@
+import type { Step } from '../../common/operator/maintenance.ts'
+import type { Assessed, Assessment } from './assessment.ts'
+import { planCoordinator } from './plan-coordinator.ts'
+import { planParticipant } from './plan-participant.ts'
+import { type Plan, refusal, repair } from './plan-parts.ts'
+
+/** What `repair NODE --from FROM` does in this situation. */
+export function planRepair(cluster: Assessment, name: string, from: string | null): Plan {
+  const participant = cluster.participants.find((each) => each.name === name)
+  const node = participant ?? cluster.coordinator
+  const sentence = `The disk of ${name} ${node.defect?.why}.`
+  const obstacle = obstacleOf(node)
+  if (obstacle !== null) return refusal(obstacle.code, obstacle.text, [obstacle.step])
+  if (node.disk?.condition === 'resumable') {
+    const actions = [`${sentence} Its new content is complete, and is moved into place.`]
+    return repair(node, { do: 'finish' }, actions, [])
+  }
+  return participant === undefined
+    ? planCoordinator(cluster, from)
+    : planParticipant(cluster, participant, from)
+}
+
+/** Why the node can neither start nor be repaired. Null: nothing is in the way. */
+export function obstacleOf({ name, directory, disk, defect }: Assessed): {
+  readonly code: string
+  readonly text: string
+  readonly step: Step
+} | null {
+  const manual = (text: string): Step => ({ do: 'manual', text })
+  if (disk?.isWritable === false) {
+    const step = manual(`Make ${directory ?? `the data directory of ${name}`} writable.`)
+    return { code: 'disk-unusable', text: `The disk of ${name} cannot be written.`, step }
+  }
+  if (defect === null) return null
+  const found = { code: defect.code, text: `The disk of ${name} ${defect.why}.` }
+  if (disk?.condition === 'restoring') return { ...found, step: { do: 'restore' } }
+  if (disk?.condition !== 'unusable') return null
+  return { ...found, step: manual(`Do what this says about ${name}.`) }
+}
