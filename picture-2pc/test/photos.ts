@@ -7,6 +7,8 @@ interface TestImage extends Image {
   resize(options: Dimensions & { readonly fit: 'fill' }): TestImage
   rotate(degrees: number): TestImage
   withMetadata(options: { readonly orientation: number }): TestImage
+  withIccProfile(name: 'p3'): TestImage
+  toColourspace(name: 'cmyk'): TestImage
   toFormat(format: Format, options?: object): TestImage
 }
 

@@ -4,6 +4,7 @@ import { join, relative } from 'node:path'
 import { after, before, test } from 'node:test'
 import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
 import { PictureCluster, SHIPPED } from './cluster.ts'
+import { oddPictures, pngOfSize } from './odd-pictures.ts'
 import { NEEDS_SHARP, photo, sharp } from './photos.ts'
 
 const PATIENT = { VOTE_TIMEOUT_MS: '20000', ACK_TIMEOUT_MS: '20000' }
@@ -64,15 +65,36 @@ test(
   async () => {
     const whole = await photo({ width: 800, height: 400 })
     await cluster.upload('drawing.png', '<svg xmlns="http://www.w3.org/2000/svg"/>')
-    await cluster.upload('half.jpg', whole.subarray(0, whole.length / 2))
+    await cluster.upload('stub.jpg', whole.subarray(0, 30))
     await cluster.upload('whole.jpg', whole)
     assert.deepEqual(await refusal('drawing.png'), [415, 'NOT_AN_IMAGE'])
-    assert.deepEqual(await refusal('half.jpg'), [422, 'NO_THUMBNAIL'])
+    assert.deepEqual(await refusal('stub.jpg'), [422, 'NO_THUMBNAIL'])
     assert.deepEqual(await refusal('none.jpg'), [404, 'FILE_NOT_FOUND'])
     assert.equal((await refusal('whole.jpg?node=other'))[1], 'UNKNOWN_NODE')
     assert.equal(await looks('whole.jpg'), '640x320 blue over green')
   },
 )
+
+/** Where a request for the thumbnail is sent, or else its status. */
+async function answerTo(name: string, bytes: Buffer): Promise<string | number> {
+  await cluster.upload(name, bytes)
+  const response = await fetch(`${cluster.url}/thumbnail/${name}`, { redirect: 'manual' })
+  await response.arrayBuffer()
+  return response.status === 307 ? String(response.headers.get('location')) : response.status
+}
+
+test('a picture that the decoder cannot match is shown itself', NEEDS_SHARP, async () => {
+  const { matched, unmatched } = await oddPictures()
+  for (const [name, bytes] of Object.entries({ ...matched, ...unmatched })) {
+    assert.equal(await answerTo(name, bytes), name in matched ? 200 : `../picture/${name}`, name)
+  }
+})
+
+test('no picture of more than 50 million pixels is shown itself', NEEDS_SHARP, async () => {
+  assert.equal(await answerTo('most.png', pngOfSize(10_000, 5000)), '../picture/most.png')
+  assert.equal(await answerTo('more.png', pngOfSize(10_000, 5001)), 422)
+  assert.equal(await answerTo('bomb.png', pngOfSize(65_536, 65_536)), 422)
+})
 
 test('a thumbnail is served only while the name has its hash', NEEDS_SHARP, async () => {
   await cluster.upload('a.jpg', await photo({ width: 40, height: 20 }))

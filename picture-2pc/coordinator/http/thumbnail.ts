@@ -4,7 +4,6 @@ import { pictureName } from '../../shell/picture-name.ts'
 import { readPicture } from '../../shell/read-picture.ts'
 import { toCodedError } from '../../shell/reason.ts'
 import type { Participants } from '../participants.ts'
-import type { Result } from '../thumbnails/cache.ts'
 import { Thumbnails } from '../thumbnails/thumbnails.ts'
 import { single } from './answers.ts'
 import { CALL_MS, type HttpDependencies } from './context.ts'
@@ -12,7 +11,7 @@ import { CALL_MS, type HttpDependencies } from './context.ts'
 /** A picture may be replaced while its thumbnail is being made. Then the request begins again, this often. */
 const MAX_ATTEMPTS = 4
 
-/** `GET /thumbnail/:file`: a small WebP of the picture that has this name now. */
+/** `GET /thumbnail/:file`: a small WebP of the picture that has this name now, or a redirect to the picture. */
 export function showThumbnail({ participants, log, stopping }: HttpDependencies) {
   const thumbnails = new Thumbnails({ warn: (text) => log.warn(text), stopping })
   return async (request: Request, response: Response): Promise<void> => {
@@ -28,6 +27,7 @@ export function showThumbnail({ participants, log, stopping }: HttpDependencies)
       if (sha256.length === 0) return redirectToOriginal(response, filename, node)
       if (answeredNotModified(request, response, sha256)) return
       const cached = thumbnails.cached(sha256)
+      if (cached === 'original') return redirectToOriginal(response, filename, node)
       if (cached !== undefined) return send(response, sha256, cached)
       const read = (signal: AbortSignal) => readPicture(sources, filename, signal)
       const made = await thumbnails
@@ -58,9 +58,12 @@ async function locate(participants: Participants, filename: string, names: reado
   throw failure
 }
 
-/** The tag is weak, because another version of the library makes other bytes of the same picture. */
+/**
+ * The tag is weak, because another version of the library makes other bytes of the same picture. Its number makes
+ * browsers drop the thumbnails that an earlier build made of pictures that it could not match.
+ */
 function etagOf(sha256: Buffer): string {
-  return `W/"thumbnail-${sha256.toString('base64url')}"`
+  return `W/"thumbnail-2-${sha256.toString('base64url')}"`
 }
 
 function answeredNotModified(request: Request, response: Response, sha256: Buffer): boolean {
@@ -70,7 +73,7 @@ function answeredNotModified(request: Request, response: Response, sha256: Buffe
   return response.writableEnded
 }
 
-function send(response: Response, sha256: Buffer, result: Result): void {
+function send(response: Response, sha256: Buffer, result: Uint8Array | CodedError): void {
   if (result instanceof CodedError) throw result
   response.writeHead(200, {
     'content-type': 'image/webp',

@@ -1,7 +1,7 @@
-import { CodedError } from '../../../common/errors.ts'
+import type { CodedError } from '../../../common/errors.ts'
 
-/** A thumbnail, or why a picture has none. */
-export type Result = Uint8Array | CodedError
+/** A thumbnail, or why a picture has none. `original`: it has none, and is shown itself. */
+export type Result = Uint8Array | 'original' | CodedError
 
 /** An estimate of what an entry takes besides its thumbnail. */
 export const ENTRY_BYTES = 1024
@@ -29,7 +29,7 @@ export class ThumbnailCache {
 
   set(hash: string, result: Result, now: number): void {
     this.#delete(hash)
-    const expiresAt = result instanceof CodedError ? now + this.#failureMs : Infinity
+    const expiresAt = result instanceof Uint8Array ? Infinity : now + this.#failureMs
     this.#entries.set(hash, { result, expiresAt })
     this.#bytes += bytesOf(result)
     for (const oldest of this.#entries.keys()) {
@@ -46,5 +46,5 @@ export class ThumbnailCache {
 }
 
 function bytesOf(result: Result): number {
-  return ENTRY_BYTES + (result instanceof CodedError ? 0 : result.byteLength)
+  return ENTRY_BYTES + (result instanceof Uint8Array ? result.byteLength : 0)
 }

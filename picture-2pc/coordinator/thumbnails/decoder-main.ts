@@ -2,8 +2,9 @@
 // Arguments: the limit on pixels, and the limit on its memory in bytes.
 import { writeFile } from 'node:fs/promises'
 import { residentBytes } from '../../../common/process/resident-bytes.ts'
+import { inspect } from './inspect.ts'
 import type { DecoderReply, DecoderRequest } from './messages.ts'
-import { type Dimensions, loadSharp, type Sharp } from './sharp.ts'
+import { type Dimensions, type Image, loadSharp, type Sharp } from './sharp.ts'
 
 const SHORT_SIDE = 320
 const MAX_LONG_SIDE = 1280
@@ -54,8 +55,18 @@ async function answer(sharp: Sharp, picture: Buffer): Promise<void> {
     die()
   }, MEMORY_CHECK_MS)
   try {
-    const webp = await thumbnailOf(sharp, picture)
-    reply({ kind: 'made', webp, residentBytes: residentBytes() })
+    // Many cameras write small faults that every browser overlooks.
+    const options = { autoOrient: true, failOn: 'truncated', limitInputPixels: maxPixels } as const
+    const image = sharp(picture, options)
+    const { pixels, unsupported } = inspect(picture, await image.metadata().catch(() => null))
+    reply({ kind: 'measured', pixels })
+    if (unsupported === null) {
+      const webp = await thumbnailOf(sharp, image)
+      reply({ kind: 'made', webp, residentBytes: residentBytes() })
+    } else {
+      const reason = `the decoder does not support ${unsupported}`
+      reply({ kind: 'declined', reason, residentBytes: residentBytes() })
+    }
   } catch (error) {
     fail(error)
   } finally {
@@ -63,13 +74,7 @@ async function answer(sharp: Sharp, picture: Buffer): Promise<void> {
   }
 }
 
-async function thumbnailOf(sharp: Sharp, picture: Buffer): Promise<Buffer> {
-  // Many cameras write small faults that every browser overlooks.
-  const image = sharp(picture, {
-    autoOrient: true,
-    failOn: 'truncated',
-    limitInputPixels: maxPixels,
-  })
+async function thumbnailOf(sharp: Sharp, image: Image): Promise<Buffer> {
   const { autoOrient: upright } = await image.metadata()
   const { data, info } = await image
     .resize({ ...scaledDown(upright), fit: 'fill' })

@@ -9,6 +9,8 @@ const MAIN = join(import.meta.dirname, 'decoder-main.js')
 /** The nodes get the processor first. With a much lower priority, a decoder would starve on a busy machine. */
 const NICENESS = 5
 
+type Answer = Extract<DecoderReply, { kind: 'made' | 'declined' }>
+
 /** No decoder can be started on this machine, at least not now. */
 export class DecoderUnavailable extends Error {}
 
@@ -20,6 +22,10 @@ export class Decoder {
   #endReason: string | null = null
   /** Rejects the step that is being waited for. */
   #interrupt: (error: CodedError) => void = () => undefined
+  /** Takes the reply that is being waited for. */
+  #onReply: (reply: DecoderReply) => void = () => undefined
+  /** The size of the picture that it works on. 0: it is not known. */
+  #pixels = 0
   #idle: NodeJS.Timeout | undefined
 
   private constructor(limits: ThumbnailLimits, main: string) {
@@ -31,6 +37,7 @@ export class Decoder {
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     })
+    this.#child.on('message', (reply: DecoderReply) => this.#receive(reply))
     this.#child.on('error', ({ message }) => this.end(message))
     this.#child.on('close', (code, signal) => this.end(`the decoder ended with ${signal ?? code}`))
     // On Linux, a priority is inherited by later threads only. So it is set before the process has any.
@@ -53,23 +60,36 @@ export class Decoder {
   }
 
   /**
-   * Makes a thumbnail. The chunks are passed on as they come, so the coordinator never holds a whole picture. Rejects with
-   * CodedError NO_THUMBNAIL, or as `chunks` does.
+   * Makes a thumbnail. The chunks are passed on as they come, so the coordinator never holds a whole picture. `original`:
+   * none can be made, and the picture is small enough to be shown itself. Rejects with CodedError NO_THUMBNAIL, or as
+   * `chunks` does.
    */
-  async decode(size: number, chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  async decode(size: number, chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array | 'original'> {
+    this.#pixels = 0
+    try {
+      const reply = await this.#ask(size, chunks)
+      if (reply.kind === 'declined') throw new CodedError('NO_THUMBNAIL', reply.reason)
+      // A copy, because a view would keep the whole buffer of the channel in the cache.
+      return new Uint8Array(reply.webp)
+    } catch (error) {
+      if (this.#pixels > 0 && this.#pixels <= this.#limits.maxOriginalPixels) return 'original'
+      throw error
+    }
+  }
+
+  async #ask(size: number, chunks: AsyncIterable<Uint8Array>): Promise<Answer> {
     clearTimeout(this.#idle)
     try {
       const replied = this.#nextReply()
-      replied.catch(() => undefined) // it may reject before it is awaited
       await this.#send({ kind: 'begin', size })
       for await (const data of chunks) await this.#send({ kind: 'chunk', data })
       const reply = await this.#step(replied)
-      if (reply.kind !== 'made') throw new CodedError('INTERNAL', `a decoder said ${reply.kind}`)
+      if (!('residentBytes' in reply))
+        throw new CodedError('INTERNAL', `a decoder said ${reply.kind}`)
       // Otherwise the next picture would be blamed for the memory of this one.
       if (reply.residentBytes > this.#limits.maxDecoderBytes / 2) this.end('it has grown')
       else this.#idle = setTimeout(() => this.end('it was idle'), this.#limits.idleMs).unref()
-      // A copy, because a view would keep the whole buffer of the channel in the cache.
-      return new Uint8Array(reply.webp)
+      return reply
     } catch (error) {
       this.end(messageOf(error)) // a library that has failed is not trusted with the next picture
       throw error
@@ -84,13 +104,15 @@ export class Decoder {
     this.#interrupt(new CodedError('NO_THUMBNAIL', reason))
   }
 
+  #receive(reply: DecoderReply): void {
+    if (reply.kind === 'measured') this.#pixels = reply.pixels
+    else if (reply.kind === 'failed') this.end(reply.reason)
+    else this.#onReply(reply)
+  }
+
   #nextReply(): Promise<DecoderReply> {
-    return new Promise((resolve, reject) => {
-      this.#child.once('message', (reply: DecoderReply) => {
-        if (reply.kind !== 'failed') return resolve(reply)
-        reject(new CodedError('NO_THUMBNAIL', reply.reason))
-        this.end(reply.reason)
-      })
+    return new Promise((resolve) => {
+      this.#onReply = resolve
     })
   }
 

@@ -3,6 +3,8 @@ export interface ThumbnailLimits {
   readonly decoders: number
   /** The cameras of phones make up to 16,320 by 12,240. */
   readonly maxPixels: number
+  /** A picture without a thumbnail is shown itself, up to this size. Each pixel takes four bytes in every tab that shows it. */
+  readonly maxOriginalPixels: number
   readonly maxPictureBytes: number
   /** The resident memory of one decoder. */
   readonly maxDecoderBytes: number
@@ -25,6 +27,7 @@ const MiB = 1024 ** 2
 export const LIMITS: ThumbnailLimits = {
   decoders: 2,
   maxPixels: 200_000_000,
+  maxOriginalPixels: 50_000_000,
   maxPictureBytes: 128 * MiB,
   maxDecoderBytes: 512 * MiB,
   decodeMs: 20_000,

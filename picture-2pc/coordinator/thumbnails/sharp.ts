@@ -2,7 +2,7 @@
 // is declared here.
 
 export interface Image {
-  metadata(): Promise<{ readonly autoOrient: Dimensions }>
+  metadata(): Promise<Metadata>
   resize(options: Dimensions & { readonly fit: 'fill' }): Image
   raw(): Image
   webp(options: { readonly quality: number; readonly effort?: number }): Image
@@ -13,6 +13,17 @@ export interface Image {
 export interface Dimensions {
   readonly width: number
   readonly height: number
+}
+
+export interface Metadata {
+  readonly format: string
+  /** Such as `srgb`, `b-w`, `grey16` or `cmyk`. */
+  readonly space: string
+  /** The size after the picture is turned upright. */
+  readonly autoOrient: Dimensions
+  readonly bitsPerSample?: number
+  readonly orientation?: number
+  readonly icc?: Buffer
 }
 
 interface Raw extends Dimensions {

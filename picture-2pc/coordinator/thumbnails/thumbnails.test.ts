@@ -67,6 +67,16 @@ test('a decoder is used again, and replaced when it has grown or crashed', async
   pidIn(await make(gif('c')))
 })
 
+test('a picture of known size is shown itself if the decoder declines it or crashes', async (t) => {
+  const { thumbnails, make } = setUp(t)
+  const first = pidIn(await make(gif('a')))
+  assert.equal(await make(gif('small odd')), 'original')
+  assert.equal(thumbnails.cached(hashOf(gif('small odd'))), 'original')
+  assert.match(String(await make(gif('odd'))), /No thumbnail .*odd/)
+  assert.equal(pidIn(await make(gif('b'))), first)
+  assert.equal(await make(gif('small crash')), 'original')
+})
+
 test('an idle decoder ends, and the next picture starts another', async (t) => {
   const { make } = setUp(t, { idleMs: 10 })
   await ended(pidIn(await make(gif('a'))))
@@ -126,5 +136,7 @@ test('the limits on bytes, pixels and memory', NEEDS_SHARP, async (t) => {
   assert.ok(exact instanceof Uint8Array, String(exact))
   assert.match(String(await withLimits({ maxPictureBytes: bytes.length - 1 })), /has more than/)
   assert.match(String(await withLimits({ maxPixels: 3e6 - 1 })), /pixel limit/)
-  assert.match(String(await withLimits({ maxDecoderBytes: 1e6 })), /bytes of memory/)
+  assert.equal(await withLimits({ maxDecoderBytes: 1e6, maxOriginalPixels: 3e6 }), 'original')
+  const tooLarge = await withLimits({ maxDecoderBytes: 1e6, maxOriginalPixels: 3e6 - 1 })
+  assert.match(String(tooLarge), /bytes of memory/)
 })

@@ -92,7 +92,7 @@ export class Thumbnails {
     this.#refuseIfStopping()
     if (performance.now() < (this.#unavailable?.until ?? 0)) return 'unavailable'
     const made = await this.#readAndDecode(hash, read).catch((error) => this.#explain(error))
-    if (typeof made !== 'string') this.#cache.set(hash, made, performance.now())
+    if (made !== 'changed' && made !== 'unavailable') this.#cache.set(hash, made, performance.now())
     return made
   }
 
@@ -136,7 +136,7 @@ export class Thumbnails {
     }
   }
 
-  async #decode(size: number, bytes: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  async #decode(size: number, bytes: AsyncIterable<Uint8Array>): Promise<Result> {
     // The most recently used one comes first, so that a second one can become idle and end.
     let decoder = this.#idle.pop()
     while (decoder?.hasEnded === true) decoder = this.#idle.pop()

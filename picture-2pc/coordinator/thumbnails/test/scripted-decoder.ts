@@ -6,9 +6,11 @@ const reply = (message: DecoderReply) => process.send?.(message)
 process.on('message', (request: DecoderRequest) => {
   if (request.kind === 'begin') return
   const text = Buffer.from(request.data).toString()
+  if (text.includes('small')) reply({ kind: 'measured', pixels: 1 })
   if (text.includes('crash')) process.kill(process.pid, 'SIGKILL')
   if (text.includes('hang')) return
   const residentBytes = text.includes('grow') ? 2 ** 40 : 0
-  reply({ kind: 'made', webp: Buffer.from(String(process.pid)), residentBytes })
+  if (text.includes('odd')) reply({ kind: 'declined', reason: 'odd', residentBytes })
+  else reply({ kind: 'made', webp: Buffer.from(String(process.pid)), residentBytes })
 })
 reply({ kind: 'ready' })
