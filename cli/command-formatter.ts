@@ -15,8 +15,14 @@ export const byNpm: CommandFormatter = (words) => {
 /** An installed program is called by its name. Only npx finds one that was not installed with -g. */
 export function byName(root: string, environment: NodeJS.ProcessEnv): CommandFormatter {
   const isNpx = environment['npm_lifecycle_event'] === 'npx'
-  const command = isNpx ? `npx ${quoted(packageOfNpx(root))}` : 'votelab'
+  const command = isNpx ? byNpx(packageOfNpx(root)) : 'votelab'
   return (words) => `${command} ${words}`
+}
+
+/** npm 12 refuses a Git address without this option. */
+function byNpx(source: string): string {
+  const isGit = /^(?:git[+:@]|(?:github|gitlab|bitbucket|gist):)|\.git(?:#|$)/.test(source)
+  return `npx ${isGit ? '--allow-git=all ' : ''}${quoted(source)}`
 }
 
 /** A command only finds the clusters if it names the same data. */

@@ -323,7 +323,7 @@ test('a hint names the data, and what npx has installed', {
   await mkdir(root, { recursive: true })
   for (const [noted, source] of [
     [{ _npx: { packages: ['./a.tgz'] } }, './a.tgz'],
-    [{ dependencies: { votelab: 'git+file:///clone' } }, 'git+file:///clone'],
+    [{ dependencies: { votelab: 'git+file:///clone' } }, '--allow-git=all git+file:///clone'],
     [{ dependencies: { votelab: 'file:../../a.tgz' } }, `file:${home}/a.tgz`],
     [{ dependencies: { votelab: '^1.0.0' } }, 'votelab'],
   ] as const) {

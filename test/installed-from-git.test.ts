@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
@@ -12,7 +13,14 @@ test('an ordinary user installs the program from a Git address', {
 }, async (context) => {
   const user = await OrdinaryUser.create(context)
   const repository = await repositoryOf(user)
-  await user.run('npm', 'install', '--no-audit', '--no-fund', `git+file://${repository}`)
+  await user.run(
+    'npm',
+    'install',
+    '--no-audit',
+    '--no-fund',
+    '--allow-git=all',
+    `git+file://${repository}`,
+  )
   assert.match(await user.run('votelab', '--version'), /\(commit [0-9a-f]+\)/)
   await tryOut(user)
   await findAgain(user)
@@ -28,6 +36,28 @@ test('npm pack in a fresh clone makes a file that npx runs, also the second time
     await user.run('npx', '--yes', './packed.tgz', '--help'),
     /npx \.\/packed\.tgz start/,
   )
+})
+
+test('the commands of the manual work with the newest npm', {
+  skip: needsLinux,
+}, async (context) => {
+  const user = await OrdinaryUser.create(context)
+  await user.run('npm', 'config', 'set', 'prefix', user.folder)
+  await user.run('npm', 'install', '--global', '--no-audit', '--no-fund', 'npm@latest')
+  const version = /^\d+(?=\.)/m.exec(await user.run('npm', '--version'))
+  assert.ok(Number(version?.[0]) >= 12, String(version))
+  const address = `file://${await repositoryOf(user)}`
+  const manual = await readFile('docs/INSTALL.md', 'utf8')
+  const run = (purpose: string, more = '') => {
+    const row = manual.split('\n').find((line) => line.startsWith(`| ${purpose}`))
+    const command = /`([^`]*ADDRESS[^`]*)`/.exec(row ?? '')?.[1] ?? assert.fail(purpose)
+    return user.run('sh', '-c', command.replace('ADDRESS', address) + more)
+  }
+  assert.match(await run('open [the lab]'), /lab\.html/)
+  assert.match(await run('run both clusters', ' --help'), /npx --allow-git=all git\+file:\S+ start/)
+  await run('stop them')
+  await run('install the command')
+  assert.match(await user.run('votelab', '--version'), /\(commit [0-9a-f]+\)/)
 })
 
 /** A copy of this repository that belongs to the user. */
