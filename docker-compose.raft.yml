@@ -65,7 +65,7 @@ x-raft-environment: &environment
   # For music-queue, the command line.
   QUEUE_ENDPOINTS: &endpoints raft-node1:50051,raft-node2:50051,raft-node3:50051,raft-node4:50051,raft-node5:50051
   PEERS: &peers 1=raft-node1:50050,2=raft-node2:50050,3=raft-node3:50050,4=raft-node4:50050,5=raft-node5:50050
-  # The addresses of the pages for a browser on this machine. The pages have links to each other.
+  # The addresses of the pages for a browser on this machine. A page goes on with another one when its node fails.
   PAGES: 1=http://localhost:18081/,2=http://localhost:18082/,3=http://localhost:18083/,4=http://localhost:18084/,5=http://localhost:18085/,6=http://localhost:18086/
   GATEWAY_PAGE: http://localhost:18080/
   PORT: '50051'

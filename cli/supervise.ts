@@ -139,7 +139,8 @@ function listed(ports: Member['ports'], host: string): string {
   return urls.join(', ')
 }
 
-function pagesOf(members: readonly Member[], host: string): string {
+/** The sentence that names the page of each cluster. */
+export function pagesOf(members: readonly Member[], host: string): string {
   const pages = members.flatMap(({ page, ports }) => {
     const [address] = listed(ports, host).split(', ')
     return page === undefined ? [] : [`${page} at ${address}`]

@@ -31,6 +31,13 @@ export async function readList(
   return listOf(body, false)
 }
 
+/** Resolves with an empty track if this id is not queued. Rejects without a confirmed answer. */
+export async function readTrack(id: string): Promise<Track> {
+  const { status, body } = await callQueue('GetMetadata', { id }, {})
+  if (status !== 200) throw new Error(`answer ${status}`)
+  return trackOf(body)
+}
+
 /** The last write, and when it was first sent. Writes are sent one after the other. */
 let last = { requestId: 0, since: 0 }
 

@@ -1,15 +1,24 @@
 import { signal } from '@preact/signals'
 import { countText } from '../../common/web/model/time-format.ts'
+import type { Decision } from '../lists/decision.ts'
+import { QueuedSongs } from '../lists/queued-songs.ts'
 import type { NewTrack } from '../queue/validate.ts'
+import { readTrack } from './api.ts'
+import { readQueue } from './lists.ts'
 import { afterBatch, finished, NOT_BEGUN, nextBatch, type Progress } from './model/batches.ts'
 import { isOpen } from './model/outbox.ts'
 import { forgetVotes } from './voter.ts'
 import { abandon, change, writes } from './writer.ts'
 
-/** A playlist that is being loaded, or was. */
-export interface Load {
+/** The songs of a file, and how it was understood. */
+export interface Songs {
   readonly name: string
   readonly tracks: readonly NewTrack[]
+  readonly decision: Pick<Decision, 'countsRows' | 'columns'>
+}
+
+/** A playlist that is being loaded, or was. */
+export interface Load extends Songs {
   readonly progress: Progress
   readonly running: boolean
 }
@@ -18,22 +27,45 @@ export const load = signal<Load | null>(null)
 let stopped = false
 
 /** Adds the tracks in their order. Each batch is one write of this page, so a retry takes effect once. */
-export async function loadTracks(
-  name: string,
-  tracks: readonly NewTrack[],
-  from: Progress = NOT_BEGUN,
-): Promise<void> {
+export async function loadTracks(songs: Songs, from: Progress = NOT_BEGUN): Promise<void> {
   stopped = false
+  const queued = new QueuedSongs({ all: async () => (await readQueue()).items, track: readTrack })
+  const { countsRows, columns } = songs.decision
   let progress = { ...from, problem: '' }
-  while (!stopped && progress.problem === '' && finished(progress) < tracks.length) {
-    load.value = { name, tracks, progress, running: true }
-    const batch = nextBatch(tracks, progress)
-    const words = `Add ${countText(batch.length)} of`
-    const write = await change({ rpc: 'AddTracks', body: { tracks: batch }, words, subject: name })
-    forgetVotes(batch.filter((_, at) => write.codes?.[at] === 'APPLIED').map(({ id }) => id))
-    progress = afterBatch(progress, write)
+  load.value = { ...songs, progress, running: true }
+  try {
+    // An earlier load of this list may have added some of its songs under the numbers of their rows.
+    const renames = countsRows && columns.id === undefined
+    const tracks = renames ? await queued.underQueuedIds(songs.tracks) : songs.tracks
+    while (!stopped && progress.problem === '' && finished(progress) < tracks.length) {
+      load.value = { ...songs, progress, running: true }
+      const batch = nextBatch(tracks, progress)
+      const words = `Add ${countText(batch.length)} of`
+      const write = await change({
+        rpc: 'AddTracks',
+        body: { tracks: batch },
+        words,
+        subject: songs.name,
+      })
+      const { codes = [] } = write
+      forgetVotes(batch.filter((_, at) => codes[at] === 'APPLIED').map(({ id }) => id))
+      const before = progress
+      // The batch counts, also if the queue cannot be read now.
+      progress = afterBatch(before, write)
+      const others = await queued.othersUnder(
+        batch,
+        codes.slice(0, finished(progress) - finished(before)),
+      )
+      progress = afterBatch(
+        before,
+        write,
+        others.map((other) => other !== null),
+      )
+    }
+  } catch {
+    progress = { ...progress, problem: 'the queue cannot be read' }
   }
-  load.value = { name, tracks, progress, running: false }
+  load.value = { ...songs, progress, running: false }
 }
 
 /** Sends no more batches. One that is on its first attempt is awaited, so that its outcome is known. */

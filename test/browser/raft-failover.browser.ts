@@ -5,6 +5,7 @@ import type { Browser } from 'playwright-core'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { eventually } from '../child.ts'
 import { RaftPage, votesOf } from './raft-page.ts'
+import { watchSocketWords } from './socket-words.ts'
 import { OFFLINE, openBrowser, Tab } from './tab.ts'
 
 const env = { ...LONG_TIMEOUTS, FAULTS: 'true' }
@@ -54,6 +55,7 @@ for (const [fault, { says, begin, end }] of Object.entries(FAULTS)) {
     const { page } = raft
     raft.tab.expect(OFFLINE)
     raft.tab.expect(/status of (503|504)/)
+    const socketWords = await watchSocketWords(page)
     const addresses: string[] = []
     page.on('request', (request) => addresses.push(request.url()))
     await raft.show('Queue')
@@ -86,7 +88,6 @@ for (const [fault, { says, begin, end }] of Object.entries(FAULTS)) {
     await raft.connected('live')
     await raft.assertLooksRight('the queue at another node')
     await raft.show('Cluster')
-    assert.doesNotMatch(await page.locator('body').innerHTML(), /E[A-Z]{4,}|[^/]127\.0\.0\.1/)
     const kill = page.getByRole('button', { name: `Kill node ${leader.id}` })
     assert.equal(await kill.isEnabled(), fault === 'cut off', 'only its own node takes commands')
 
@@ -94,6 +95,7 @@ for (const [fault, { says, begin, end }] of Object.entries(FAULTS)) {
     await page.getByTestId('detour').waitFor({ state: 'detached' })
     await cluster.agree()
     assert.equal(await votesOf(await cluster.leader(), fault), 1)
+    assert.deepEqual(await socketWords(), [])
     assert.deepEqual(
       addresses.filter((address) => /[?#@]/.test(address.replace('?cluster=1', ''))),
       [],

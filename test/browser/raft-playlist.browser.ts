@@ -81,6 +81,26 @@ for (const screen of SCREENS) {
   })
 }
 
+test('a song whose id belongs to another song is not called queued, and is added without the ids', async () => {
+  await using raft = await RaftPage.open(browser, leader)
+  const { page } = raft
+  const load = async (titles: readonly string[], result: RegExp, idColumn = 'id') => {
+    const rows = titles.map((title, at) => `${at + 1},${title},Counted,3:00\n`)
+    await raft.drop('counted.csv', `id,title,artist,duration\n${rows.join('')}`)
+    await page.getByLabel('Id column').selectOption({ label: idColumn })
+    await page.getByRole('button', { name: `Add ${titles.length} songs` }).click()
+    await page.getByTestId('load').getByText(result).waitFor()
+  }
+  await load(['A', 'B', 'C'], /^3 added\.$/)
+  await load(['A', 'X', 'Y', 'Z'], /^1 added, 1 already queued\. 2 left out, .*Id column: None/)
+  await load(['A', 'X', 'Y', 'Z'], /^2 added, 2 already queued\.$/, 'None')
+  assert.deepEqual(
+    await songsOf('Counted'),
+    [...'ABCZXY'].map((title) => `${title} 180`),
+  )
+  await raft.tab.assertSound()
+})
+
 test('a long playlist shows its progress, can be stopped, and a batch whose answer is lost counts once', async () => {
   await using raft = await RaftPage.open(browser, leader, { size: 'small' })
   const { page } = raft

@@ -9,6 +9,7 @@ import {
   short,
 } from '../../lists/decision.ts'
 import { openList } from '../../lists/list.ts'
+import { QueuedSongs, type QueueReader } from '../../lists/queued-songs.ts'
 import { MAX_TRACKS_AT_ONCE, type NewTrack } from '../../queue/validate.ts'
 import type { QueueClient } from '../client.ts'
 import { CallFailed } from '../retry.ts'
@@ -16,7 +17,6 @@ import { visible } from '../table.ts'
 import { type Terminal, UsageError } from '../terminal.ts'
 import { fileSource } from './file.ts'
 import { ProgressBar } from './progress.ts'
-import { QueuedSongs } from './queued-songs.ts'
 
 export interface LoadOptions extends ListOptions {
   /** A path; `-` is standard input. */
@@ -126,6 +126,21 @@ function isFromSystem(error: unknown): error is Error {
   return error instanceof Error && 'syscall' in error
 }
 
+function readerOf(client: QueueClient): QueueReader {
+  return {
+    track: async (id) => (await client.getMetadata(id)).answer,
+    all: async () => {
+      const tracks: NewTrack[] = []
+      for (let more = true; more; ) {
+        const { answer } = await client.getQueue({ offset: tracks.length })
+        for (const track of answer.queue) tracks.push(track)
+        more = answer.more && answer.queue.length > 0
+      }
+      return tracks
+    },
+  }
+}
+
 class Load {
   readonly #result: LoadResult = {
     ok: false,
@@ -151,7 +166,7 @@ class Load {
 
   constructor(client: QueueClient, bar: ProgressBar, from: number, decision: Decision) {
     this.#decision = decision
-    this.#queued = new QueuedSongs(client)
+    this.#queued = new QueuedSongs(readerOf(client))
     this.#client = client
     this.#bar = bar
     this.#from = from

@@ -4,18 +4,20 @@ import type { Write } from './outbox.ts'
 /** A node takes 64 KiB in one HTTP request. */
 const MAX_BATCH_BYTES = 60 * 1024
 
-/** How far a playlist is loaded. The next track to send is the one at `added + alreadyQueued`. */
+/** How far a playlist is loaded. The next track to send is the one after those that are counted. */
 export interface Progress {
   readonly added: number
   readonly alreadyQueued: number
+  /** Left out, because another song in the queue has the same id. */
+  readonly idTaken: number
   /** Why it cannot go on. '' if it can. */
   readonly problem: string
 }
 
-export const NOT_BEGUN: Progress = { added: 0, alreadyQueued: 0, problem: '' }
+export const NOT_BEGUN: Progress = { added: 0, alreadyQueued: 0, idTaken: 0, problem: '' }
 
-export function finished({ added, alreadyQueued }: Progress): number {
-  return added + alreadyQueued
+export function finished({ added, alreadyQueued, idTaken }: Progress): number {
+  return added + alreadyQueued + idTaken
 }
 
 /** As many of the remaining tracks as fit into one AddTracks. */
@@ -28,10 +30,14 @@ export function nextBatch(tracks: readonly NewTrack[], progress: Progress): read
   })
 }
 
-/** Counts the answer to a batch. A batch whose outcome is unknown can be sent again: an id is queued only once. */
+/**
+ * Counts the answer to a batch. A batch whose outcome is unknown can be sent again: an id is queued only once.
+ * `isOther`: for each track, whether its id belongs to another song in the queue.
+ */
 export function afterBatch(
   before: Progress,
   { state, message, codes = [] }: Pick<Write, 'state' | 'message' | 'codes'>,
+  isOther: readonly boolean[] = [],
 ): Progress {
   if (state === 'abandoned') {
     return { ...before, problem: 'it is not known whether the last songs were added' }
@@ -42,9 +48,11 @@ export function afterBatch(
   const full = codes.indexOf('QUEUE_FULL')
   const taken = full === -1 ? codes : codes.slice(0, full)
   const added = taken.filter((code) => code === 'APPLIED').length
+  const idTaken = taken.filter((code, at) => code !== 'APPLIED' && isOther[at] === true).length
   return {
     added: before.added + added,
-    alreadyQueued: before.alreadyQueued + taken.length - added,
+    alreadyQueued: before.alreadyQueued + taken.length - added - idTaken,
+    idTaken: before.idTaken + idTaken,
     problem: full === -1 ? '' : 'the queue is full',
   }
 }

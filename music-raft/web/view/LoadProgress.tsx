@@ -17,7 +17,7 @@ export function LoadProgress() {
       <div class="load-head">
         <UserText text={name} oneLine />
         {!isWhole && (
-          <Button onClick={running ? stopLoad : () => void loadTracks(name, tracks, progress)}>
+          <Button onClick={running ? stopLoad : () => void loadTracks(current, progress)}>
             {running ? 'Stop' : 'Go on'}
           </Button>
         )}
@@ -31,12 +31,16 @@ export function LoadProgress() {
   )
 }
 
-function words({ tracks, progress, running }: Load): string {
-  const { added, alreadyQueued, problem } = progress
+function words({ tracks, decision, progress, running }: Load): string {
+  const { added, alreadyQueued, idTaken, problem } = progress
   const part = `${countText(finished(progress))} of ${countText(tracks.length)}`
   if (running) return `Loading: ${part}`
   const already = alreadyQueued === 0 ? '' : `, ${countText(alreadyQueued)} already queued`
-  const counts = `${countText(added)} added${already}.`
+  const taken = ` ${countText(idTaken)} left out, because other songs in the queue have the same ids.`
+  const advice = decision.countsRows
+    ? ' The ids only count the rows: load it again with “Id column: None”.'
+    : ''
+  const counts = `${countText(added)} added${already}.${idTaken === 0 ? '' : taken + advice}`
   if (finished(progress) === tracks.length) return counts
   return `Stopped at ${part}${problem === '' ? '' : `: ${problem.replace(/\.$/, '')}`}. ${counts}`
 }

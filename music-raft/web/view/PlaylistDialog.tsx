@@ -32,7 +32,8 @@ export function PlaylistDialog({ file, onClose }: PlaylistDialogProps) {
   const tracks = isCurrent && playlist?.kind === 'understood' ? playlist.tracks : []
   const begin = () => {
     onClose()
-    void loadTracks(file.name, tracks)
+    if (playlist?.kind !== 'understood') return
+    void loadTracks({ name: file.name, tracks, decision: playlist.decision })
   }
   const foot = (
     <>

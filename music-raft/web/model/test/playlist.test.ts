@@ -22,7 +22,7 @@ test('a batch fits into one request, also if JSON makes its texts longer', () =>
 test('a load goes on at the first track that is not known to be queued', () => {
   const codes = ['APPLIED', 'ALREADY_QUEUED', 'QUEUE_FULL', 'ALREADY_QUEUED']
   const full = afterBatch(NOT_BEGUN, { state: 'done', message: '', codes })
-  assert.deepEqual(full, { added: 1, alreadyQueued: 1, problem: 'the queue is full' })
+  assert.deepEqual(full, { added: 1, alreadyQueued: 1, idTaken: 0, problem: 'the queue is full' })
   const unknown = afterBatch(full, { state: 'abandoned', message: '' })
   assert.match(unknown.problem, /not known/)
   assert.equal(nextBatch(tracks(''), unknown)[0]?.id, 't2')

@@ -1,15 +1,20 @@
-import { isSameSong, songKey } from '../../lists/clash.ts'
-import type { NewTrack } from '../../queue/validate.ts'
-import type { QueueClient } from '../client.ts'
+import type { NewTrack } from '../queue/validate.ts'
+import { isSameSong, songKey } from './clash.ts'
 
-/** What a load knows of the queue. The queue is read once, when that is first needed. Calls reject with CallFailed. */
+export interface QueueReader {
+  all(): Promise<readonly NewTrack[]>
+  /** Resolves with an empty track if this id is not queued. */
+  track(id: string): Promise<NewTrack>
+}
+
+/** What a load knows of the queue. The queue is read once, when that is first needed. Calls reject if the reader does. */
 export class QueuedSongs {
-  readonly #client: QueueClient
+  readonly #reader: QueueReader
   #byId: Map<string, NewTrack> | null = null
   #idsBySong: Map<string, string> | null = null
 
-  constructor(client: QueueClient) {
-    this.#client = client
+  constructor(reader: QueueReader) {
+    this.#reader = reader
   }
 
   /** For each code of the response to AddTracks: the other song that has the id of its track, or null. */
@@ -22,7 +27,7 @@ export class QueuedSongs {
     const otherThan = async (track: NewTrack, at: number) => {
       if (codes[at] === 'APPLIED') byId.set(track.id, track)
       // Somebody else may have added it since the queue was read.
-      const queued = byId.get(track.id) ?? (await this.#client.getMetadata(track.id)).answer
+      const queued = byId.get(track.id) ?? (await this.#reader.track(track.id))
       return isSameSong(queued, track) ? null : queued
     }
     return Promise.all(tracks.slice(0, codes.length).map(otherThan))
@@ -39,15 +44,7 @@ export class QueuedSongs {
   }
 
   async #read(): Promise<Map<string, NewTrack>> {
-    if (this.#byId !== null) return this.#byId
-    const byId = new Map<string, NewTrack>()
-    for (let offset = 0, more = true; more; ) {
-      const { answer } = await this.#client.getQueue({ offset })
-      for (const track of answer.queue) byId.set(track.id, track)
-      offset += answer.queue.length
-      more = answer.more && answer.queue.length > 0
-    }
-    this.#byId = byId
-    return byId
+    this.#byId ??= new Map((await this.#reader.all()).map((track) => [track.id, track]))
+    return this.#byId
   }
 }
