@@ -146,11 +146,11 @@ export const server: readonly Mutation[] = [
     rule: 'The replicas compare hashes of their state, and report a difference.',
     edits: [
       edit(
-        'music-raft/server/replica.ts',
+        'music-raft/shell/state-check.ts',
         'if (own === undefined || own === leader) return;',
         'if (own !== leader || own === leader) return;',
       ),
     ],
-    killer: killedBy('music-raft/server/replica.test.ts', 'one other entry is found out'),
+    killer: killedBy('music-raft/shell/state-check.test.ts', 'another state is found out'),
   },
 ]

@@ -2,6 +2,7 @@ import { type FileSystem, nodeFileSystem } from '../../common/disk/file-system.t
 import { writeIdentity } from '../../common/disk/identity.ts'
 import { StorageFailure } from '../../common/disk/storage-errors.ts'
 import type { LogPosition, Member, NodeId, Term } from '../raft/messages.ts'
+import { UNNAMED_MACHINE } from '../shell/state-machine.ts'
 import { openDisk } from '../shell/storage/disk.ts'
 import { emptyDisk, type Identity } from '../shell/storage/identity.ts'
 import { RaftStorage } from '../shell/storage/raft-storage.ts'
@@ -19,6 +20,8 @@ export interface Origin {
 /** The node whose data are written, and its cluster. */
 export interface NewCluster {
   readonly nodeId: NodeId
+  /** The name of the state machine, if it is not the music queue. */
+  readonly machine?: string
   readonly voters: readonly Member[]
   /**
    * Called when the state has been read. The cluster id must be a new one, so that the new cluster refuses every disk of
@@ -41,7 +44,7 @@ export interface DiskOptions {
 export async function writeNewCluster(
   directory: string,
   { term, last, state }: Origin,
-  { nodeId, voters, identity }: NewCluster,
+  { nodeId, machine = UNNAMED_MACHINE, voters, identity }: NewCluster,
   { fileSystem = nodeFileSystem, segmentBytes }: DiskOptions = {},
 ): Promise<string> {
   const configuration = { voters, learners: [] }
@@ -56,14 +59,22 @@ export async function writeNewCluster(
     const nothing = { snapshot: null, truncateFrom: null, entries: [] }
     await storage.save([{ ...nothing, id: 1, hardState, discardLog: true }])
     const bootstrapped = { hasBegun: true, initialConfiguration: configuration }
-    await writeIdentity(directory, { ...emptyDisk(nodeId), ...bootstrapped, ...ids }, fileSystem)
+    await writeIdentity(
+      directory,
+      { ...emptyDisk(nodeId, machine), ...bootstrapped, ...ids },
+      fileSystem,
+    )
   } finally {
     await storage.close()
   }
-  const readBack = await openDisk(nodeId, DISCARD, {
-    directory,
-    fileSystem: readOnlyFileSystem(fileSystem),
-  })
+  const readBack = await openDisk(
+    nodeId,
+    { ...DISCARD, name: machine },
+    {
+      directory,
+      fileSystem: readOnlyFileSystem(fileSystem),
+    },
+  )
   await readBack.storage.close()
   if (
     readBack.storage.snapshot.current?.checksum !== storage.snapshot.current?.checksum ||
@@ -77,6 +88,7 @@ export async function writeNewCluster(
 
 /** A state machine that keeps nothing. Reading a snapshot checks its checksum. */
 const DISCARD = {
+  kinds: {},
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     for await (const _ of chunks);
   },

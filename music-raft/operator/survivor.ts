@@ -4,8 +4,9 @@ import type { Configuration, LogIndex, LogPosition, NodeId, Term } from '../raft
 import { checkedOptions } from '../raft/options.ts'
 import { restartedState } from '../raft/state.ts'
 import type { RaftConfig } from '../server/config.ts'
-import { type Divergence, Replica } from '../server/replica.ts'
+import { Replica } from '../server/replica.ts'
 import { encodeEntry } from '../shell/entry-codec.ts'
+import { type Divergence, StateCheck } from '../shell/state-check.ts'
 import { openDisk } from '../shell/storage/disk.ts'
 import type { Identity } from '../shell/storage/identity.ts'
 import { readOnlyFileSystem } from '../shell/storage/read-only.ts'
@@ -51,7 +52,11 @@ export async function readSurvivor(
     lostDisk: true, // matters only if the disk has no term and vote
   })
   const all = Number.MAX_SAFE_INTEGER
-  for (const entry of state.log.slice(state.lastApplied + 1, all, all)) replica.apply(entry)
+  const check = new StateCheck(replica)
+  for (const entry of state.log.slice(state.lastApplied + 1, all, all)) {
+    replica.apply(entry)
+    check.applied(entry)
+  }
   const { term, index } = state.log.last
   return {
     directory,
@@ -63,7 +68,7 @@ export async function readSurvivor(
     last: { term, index },
     configuration: state.configurations.current,
     recovering: state.recovering !== 0,
-    divergence: replica.divergence,
+    divergence: check.divergence,
     replica,
     machine: replica.machine,
   }

@@ -18,16 +18,6 @@ export type CommandName = Operation['kind']
  */
 export const REPEAT = 'REPEAT'
 
-const COMMAND_NAMES: readonly string[] = [
-  ...(['ADD', 'ADDS', 'REMOVE', 'VOTE', 'PLAY'] satisfies CommandName[]),
-  REPEAT,
-]
-
-/** Whether this value of `raft.LogEntry.command` belongs to the queue. */
-export function isQueueCommand(name: string): boolean {
-  return COMMAND_NAMES.includes(name)
-}
-
 /** A change as all nodes apply it. */
 export interface Command {
   /** null: the client sent no idempotency key. Then a retry is applied again. */

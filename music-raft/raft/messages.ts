@@ -71,6 +71,12 @@ interface Envelope {
   readonly sequence: number
 }
 
+/** Sums up the entries of the sender's log after the index `after`. The shell adds and checks it; the core ignores it. */
+export interface LogDigest {
+  readonly after: LogIndex
+  readonly sum: number
+}
+
 /** Figure 3.1. `from` is the paper's candidateId. */
 export interface RequestVote extends Envelope {
   readonly type: 'RequestVote'
@@ -99,6 +105,8 @@ export interface AppendEntries extends Envelope {
   readonly recoveryNonce: number
   /** That node may vote again when it holds this entry and the entry is committed. 0: not known yet. */
   readonly recoveryBarrier: LogIndex
+  /** Up to prevLogIndex. */
+  readonly logDigest?: LogDigest
 }
 
 export interface AppendEntriesResponse extends Envelope {
@@ -146,6 +154,8 @@ export interface ReadIndexResponse extends Envelope {
   /** False: this node does not lead, or does not know yet. The follower retries. */
   readonly success: boolean
   readonly readIndex: LogIndex
+  /** Up to readIndex. */
+  readonly logDigest?: LogDigest
 }
 
 export type Request = RequestVote | AppendEntries | InstallSnapshot | TimeoutNow | ReadIndex

@@ -3,6 +3,7 @@ import { handleCompact, type SnapshotPoint, snapshotPoint } from './compaction.t
 import { countOwnVote, electionTimeout, retire, suspectLeader } from './election.ts'
 import { baselineOf, checkInvariants } from './invariants.ts'
 import { flushLeader, handlePropose, idleLeaderTicks, tickLeader } from './leader.ts'
+import type { RaftLog } from './log.ts'
 import { handleChange } from './membership.ts'
 import { type Entry, type NodeId, unreachable } from './messages.ts'
 import { checkedOptions, type Options, type RequiredOptions, type RestartState } from './options.ts'
@@ -15,6 +16,9 @@ import { resetElectionTimer } from './role.ts'
 import { hardStateOf, restartedState, type State } from './state.ts'
 import { type Status, statusOf } from './status.ts'
 import { abortTransferTo, handleTransfer } from './transfer.ts'
+
+/** The log, for reading only. */
+export type LogView = Pick<RaftLog, 'firstIndex' | 'lastIndex' | 'entry' | 'term'>
 
 /** With a snapshot at `point`, this is all that a disk must hold. */
 export interface Memory {
@@ -30,10 +34,12 @@ export interface Memory {
  * the object cannot be used: the process must stop.
  */
 export class RaftNode {
+  readonly log: LogView
   readonly #state: State
 
   constructor(options: Pick<Options, RequiredOptions> & Partial<Options>, restart: RestartState) {
     this.#state = restartedState(checkedOptions(options), restart)
+    this.log = this.#state.log
     resetElectionTimer(this.#state)
   }
 

@@ -8,27 +8,22 @@ import type { AdminServiceDefinition } from '../../protos/types/admin/AdminServi
 import type { Member as WireMember } from '../../protos/types/admin/Member.ts'
 import type { WatchReply } from '../../protos/types/admin/WatchReply.ts'
 import type { WatchRequest__Output } from '../../protos/types/admin/WatchRequest.ts'
-import type { NodeId } from '../raft/messages.ts'
-import type { MembershipChange, Refusal } from '../raft/ready.ts'
-import type { ClusterMember } from '../shell/member.ts'
+import type { MembershipChange } from '../raft/ready.ts'
+import type { ReplicatedNode } from '../shell/assembly.ts'
+import { REFUSAL_TEXT } from '../shell/errors.ts'
+import { TRANSFER_ENDED } from '../shell/event-logger.ts'
+import { checkAddress, checkNodeId } from '../shell/member-changes.ts'
 import { Refused } from '../shell/pending-requests.ts'
 import { NoMember } from '../shell/removal.ts'
-import type { AutoJoin } from './auto-join.ts'
-import { TRANSFER_ENDED } from './events.ts'
-import { QuorumProbe } from './quorum-probe.ts'
 import type { StateSaver } from './state-saver.ts'
 import type { NodeStatus } from './status.ts'
 
 const adminService = loadService<AdminServiceDefinition>('admin.proto', 'admin.AdminService')
 
-/** After a transfer, the response waits at most this long for the new leader. */
-const ELECTION_MS = 3000
-
 export interface AdminServiceDependencies {
   /** undefined: everybody who can reach the port may change the cluster. */
   readonly token: string | undefined
-  readonly member: ClusterMember<unknown>
-  readonly autoJoin: Pick<AutoJoin, 'hasMade'>
+  readonly node: ReplicatedNode
   readonly saver: Pick<StateSaver, 'diskState' | 'save'>
   /** Resolves with what is damaged, or with ''. */
   verifyDisk(): Promise<string>
@@ -43,12 +38,10 @@ export interface AdminServiceDependencies {
  * AdminService. Only the leader can change the cluster. The other nodes refuse and name the leader in x-leader.
  */
 export function bindAdminService(deps: AdminServiceDependencies): BoundService {
-  const quorumProbe = new QuorumProbe(deps.member)
-  deps.member.observe(quorumProbe)
   const changing = async <T>(call: CallContext, work: () => Promise<T>): Promise<T> => {
     try {
       checkToken(deps.token, call)
-      if (deps.member.isOutside) throw new NoMember()
+      if (deps.node.member.isOutside) throw new NoMember()
       return await work()
     } catch (error) {
       throw adminError(error)
@@ -58,14 +51,7 @@ export function bindAdminService(deps: AdminServiceDependencies): BoundService {
   }
   const membership = (call: CallContext, change: () => MembershipChange) =>
     changing(call, async () => {
-      const requested = change()
-      if (deps.member.leadership.role === 'leader' && deps.autoJoin.hasMade(requested)) {
-        return { index: deps.member.raft.configurationIndex, members: wireMembers(deps.status()) }
-      }
-      await quorumProbe.before(requested)
-      const { index } = await deps.member.request((requestId) => {
-        return { kind: 'changeMembership', requestId, change: requested }
-      })
+      const index = await deps.node.changeMembers(change())
       return { index, members: wireMembers(deps.status()) }
     })
   /** Calls that come during a check share it. */
@@ -92,20 +78,17 @@ export function bindAdminService(deps: AdminServiceDependencies): BoundService {
       },
       AddLearner: (request, call) =>
         membership(call, () => {
-          const member = { id: nodeId(request.id), address: addressOf(request.address) }
+          const member = { id: checkNodeId(request.id), address: checkAddress(request.address) }
           return { kind: 'addLearner', member }
         }),
       Promote: (request, call) =>
-        membership(call, () => ({ kind: 'promote', id: nodeId(request.id) })),
+        membership(call, () => ({ kind: 'promote', id: checkNodeId(request.id) })),
       RemoveServer: (request, call) =>
-        membership(call, () => ({ kind: 'remove', id: nodeId(request.id) })),
+        membership(call, () => ({ kind: 'remove', id: checkNodeId(request.id) })),
       TransferLeadership: (request, call) =>
         changing(call, async () => {
-          const target = request.to === 0 ? null : nodeId(request.to, 'to')
-          await deps.member.request((requestId) => ({ kind: 'transfer', requestId, target }))
-          const { leadership } = deps.member
-          if (leadership.leaderId === null) await leadership.waitForNewLeader(ELECTION_MS)
-          return { leaderId: leadership.leaderId ?? 0 }
+          const target = request.to === 0 ? null : checkNodeId(request.to, 'to')
+          return { leaderId: (await deps.node.transferLeadership(target)) ?? 0 }
         }),
     },
     serverStream: { Watch: (_request, call) => deps.watch(call) },
@@ -115,32 +98,6 @@ export function bindAdminService(deps: AdminServiceDependencies): BoundService {
 function checkToken(token: string | undefined, { metadata }: CallContext): void {
   if (token === undefined || matchesSecret(token, metadata.get('x-admin-token')[0])) return
   throw new CodedError('TOKEN_REQUIRED')
-}
-
-function nodeId(id: number, field = 'id'): NodeId {
-  if (Number.isSafeInteger(id) && id >= 1 && id <= 2 ** 31 - 1) return id
-  throw new CodedError('INVALID_ARGUMENT', `${field} must be a node id from 1 to 2147483647`)
-}
-
-function addressOf(address: string): string {
-  const [, port] = /^(?:\[[0-9A-Fa-f:.]+\]|[0-9A-Za-z._-]{1,253}):(\d{1,5})$/.exec(address) ?? []
-  if (port !== undefined && Number(port) >= 1 && Number(port) <= 65_535) return address
-  throw new CodedError('INVALID_ARGUMENT', 'address must be host:port of the peer port')
-}
-
-const REFUSAL_TEXT: Partial<Record<Refusal, string>> = {
-  transferring: 'leadership is being handed over; try again in a moment',
-  changePending: 'the previous change is not committed yet; try again in a moment',
-  noOwnTermCommit: 'the leader was elected just now; try again in a moment',
-  notCaughtUp: 'the node has not caught up with the log yet; try again later',
-  tooFewAnswer:
-    'too few of the nodes that would vote then are answering; start them, or first remove those that are down',
-  unknownServer: 'there is no such member',
-  alreadyMember: 'the node is a member already',
-  notLearner: 'the node votes already',
-  notVoter: 'the node does not vote',
-  lastVoter: 'the node is the only one that votes',
-  alreadyLeader: 'this node leads already',
 }
 
 const NOT_TRANSFERRED: Partial<Record<Refused['reason'], string>> = TRANSFER_ENDED

@@ -12,7 +12,7 @@ import {
 } from '../../common/process/config.ts'
 import { ConfigError } from '../../common/process/config-error.ts'
 import { DEFAULT_LIMITS, type Limits } from '../queue/validate.ts'
-import type { MemberSettings } from '../shell/member.ts'
+import { inTicks, type NodeSettings } from '../shell/settings.ts'
 
 const schema = {
   ...commonSchema,
@@ -55,16 +55,14 @@ const schema = {
 
 type Environment = ReturnType<typeof readConfig<typeof schema>>
 
-export interface RaftConfig extends Environment, MemberSettings {
+export interface RaftConfig extends Environment, NodeSettings {
   readonly peerPort: number
   /** Limits of the queue. Each command carries them. */
   readonly limits: Limits
 }
 
-/** With longer ticks, election timeouts would be less random. Shorter ticks would cost CPU time. */
-const MAX_TICK_MS = 50
-const MIN_TICK_MS = 5
-const TICKS_PER_HEARTBEAT = 20
+/** Longer than the start of a process on a busy machine. */
+const BOOTSTRAP_GRACE_MS = 5000
 
 /** Throws ConfigError naming each variable that is wrong. */
 export function readRaftConfig(
@@ -76,24 +74,19 @@ export function readRaftConfig(
   const members = read.PEERS.map(({ name, address }) => ({ id: Number(name), address }))
   const own = members.find(({ id }) => id === read.NODE_ID)
   const voters = [...members].sort((a, b) => a.id - b.id)
-  const tickMs = Math.min(
-    MAX_TICK_MS,
-    Math.max(MIN_TICK_MS, Math.round(read.HEARTBEAT_INTERVAL_MS / TICKS_PER_HEARTBEAT)),
-  )
-  const heartbeatTicks = Math.max(1, Math.round(read.HEARTBEAT_INTERVAL_MS / tickMs))
-  const min = Math.round(read.ELECTION_TIMEOUT_MIN_MS / tickMs)
-  const electionTimeoutMinTicks = Math.max(heartbeatTicks + 1, min)
-  const max = Math.round(read.ELECTION_TIMEOUT_MAX_MS / tickMs)
   return {
     ...read,
     id: read.NODE_ID,
     members,
     peerPort: Number(own?.address.slice(own.address.lastIndexOf(':') + 1)),
     initialConfiguration: { voters: read.JOIN === 'true' ? [] : voters, learners: [] },
-    tickMs,
-    heartbeatTicks,
-    electionTimeoutMinTicks,
-    electionTimeoutMaxTicks: Math.max(electionTimeoutMinTicks + 1, max),
+    ...inTicks(
+      read.HEARTBEAT_INTERVAL_MS,
+      read.ELECTION_TIMEOUT_MIN_MS,
+      read.ELECTION_TIMEOUT_MAX_MS,
+    ),
+    bootstrapGraceMs: BOOTSTRAP_GRACE_MS,
+    fastFailover: read.FAST_FAILOVER === 'true',
     requestTimeoutMs: read.REQUEST_TIMEOUT_MS,
     maxRequests: read.MAX_PENDING_REQUESTS,
     maxLogBytes: read.MAX_LOG_BYTES,

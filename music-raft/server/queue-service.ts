@@ -16,19 +16,17 @@ import {
   type Limits,
   type Page,
 } from '../queue/validate.ts'
-import type { ClusterMember } from '../shell/member.ts'
+import type { ReplicatedNode } from '../shell/assembly.ts'
+import { codedError, readError, SessionExpired } from '../shell/errors.ts'
 import { NoMember } from '../shell/removal.ts'
 import type { AppliedTimes } from './applied-times.ts'
-import { codedError, readError } from './responses.ts'
-import type { Router } from './routing.ts'
 import { encodeCommand } from './wire/queue-command.ts'
 import { encodeList, MAX_LIST_TRACKS } from './wire/queue-list.ts'
 import { queueService, type WriteMethod } from './wire/queue-wire.ts'
 
 export interface QueueServiceDependencies {
   readonly limits: Limits
-  readonly router: Pick<Router, 'route'>
-  readonly member: Pick<ClusterMember<unknown>, 'read'>
+  readonly node: Pick<ReplicatedNode, 'write' | 'read'>
   readonly replica: { readonly machine: QueueMachine }
   readonly applied: Pick<AppliedTimes, 'before' | 'newest'>
   describe(trailer: Metadata): void
@@ -49,10 +47,11 @@ function writes(deps: QueueServiceDependencies) {
     call: CallContext,
     operation: () => Operation,
     noLeader?: Reply,
-  ): Promise<Buffer | Reply> => {
+  ): Promise<Uint8Array | Reply> => {
     try {
       return await submit(deps, method, call, operation)
     } catch (error) {
+      if (error instanceof SessionExpired) throw new SessionExpired('look at the queue')
       const coded = codedError(error, 'NO_LEADER')
       const isLeaderless = coded.code === 'NO_LEADER' && !(coded instanceof NoMember)
       if (isLeaderless && noLeader !== undefined) return noLeader
@@ -95,10 +94,10 @@ function writes(deps: QueueServiceDependencies) {
 }
 
 function reads(deps: QueueServiceDependencies) {
-  const { member, replica } = deps
+  const { node, replica } = deps
   const read = async <T>(call: CallContext, view: () => T): Promise<T> => {
     try {
-      if (call.metadata.get('x-consistency')[0] !== 'stale') await member.read()
+      if (call.metadata.get('x-consistency')[0] !== 'stale') await node.read()
       return view()
     } catch (error) {
       throw readError(error)
@@ -127,13 +126,13 @@ function reads(deps: QueueServiceDependencies) {
   }
 }
 
-/** Checks and encodes the request, and gives it to the router. */
+/** Checks and encodes the request, and gives it to the node. */
 function submit(
   deps: QueueServiceDependencies,
   method: WriteMethod,
   call: CallContext,
   operation: () => Operation,
-): Promise<Buffer> {
+): Promise<Uint8Array> {
   const { command, data, isIdempotent, triedFrom } = checked(() => {
     const requested = operation()
     const who = checkIdentity(
@@ -147,7 +146,7 @@ function submit(
     return { command: requested.kind, data, isIdempotent: identity !== null, triedFrom }
   })
   const brief = call.metadata.get('x-answer')[0] === 'brief'
-  return deps.router.route(
+  return deps.node.write(
     { method, command, data, brief, isIdempotent, triedFrom },
     call.deadline - Date.now(),
   )

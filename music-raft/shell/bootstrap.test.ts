@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { Clock } from '../../common/clock.ts'
 import { createLogger } from '../../common/process/logger.ts'
 import { type Discovery, discoverCluster } from './bootstrap.ts'
-import type { PositionInfo } from './peers/peer.ts'
+import type { PositionInfo } from './network.ts'
 import { NOTHING_KNOWN } from './rollback-detector.ts'
 
 const voters = [1, 2, 3, 4, 5].map((id) => ({ id, address: `node${id}:1` }))

@@ -1,7 +1,7 @@
 import { type Clock, sleep } from '../../common/clock.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import type { Member, NodeId, Term } from '../raft/messages.ts'
-import type { Peers } from './peers/peers.ts'
+import type { Transport } from './network.ts'
 
 const POLL_MS = 200
 /** The timeout of the first round. It doubles with each later round. */
@@ -45,7 +45,7 @@ export const NEW_CLUSTER: Discovery = { clusterId: '', term: 0, hadEntries: fals
 export async function discoverCluster(
   self: NodeId,
   voters: readonly Member[],
-  peers: Pick<Peers, 'position'>,
+  peers: Pick<Transport, 'position'>,
   clock: Clock,
   log: Logger,
   signal: AbortSignal,

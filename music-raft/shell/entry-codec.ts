@@ -1,13 +1,11 @@
 import { loadFastMessage } from '../../common/rpc/proto.ts'
 import type { LogEntry, LogEntry__Output } from '../../protos/types/raft/LogEntry.ts'
 import type { Entry, LogIndex, Term } from '../raft/messages.ts'
+import { KIND_NAME } from './entry-kinds.ts'
 
 // An entry is encoded once, as raft.LogEntry, by the leader that takes the command. The same bytes are sent
 // to all nodes and stored on their disks.
 const codec = loadFastMessage<LogEntry, LogEntry__Output>('raft.proto', 'raft.LogEntry')
-
-/** A command name consists of capital letters, like ADD. */
-const COMMAND_NAME = /^[A-Z]{1,16}$/
 
 /** Every encoded entry begins with this byte, the protobuf tag of `term`. No other record on disk does. */
 export const ENTRY_FIRST_BYTE = 8
@@ -28,7 +26,7 @@ export function decodeEntry(bytes: Uint8Array): Entry | null {
   if (bytes[0] !== ENTRY_FIRST_BYTE) return null
   try {
     const { term, index, command, data } = codec.deserialize(bytes)
-    if (!isCount(term) || !isCount(index) || !COMMAND_NAME.test(command)) return null
+    if (!isCount(term) || !isCount(index) || !KIND_NAME.test(command)) return null
     return { term, index, command, data: data.length === 0 ? NOTHING : data, encoded: bytes }
   } catch {
     return null

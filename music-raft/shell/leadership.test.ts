@@ -10,7 +10,7 @@ const leads = { kind: 'roleChanged', role: 'leader', term: 2, leaderId: 1, reaso
 test('a member that does not answer leaves time for the others', async () => {
   const clock = new ManualClock()
   const leadership = new Leadership(2, clock)
-  leadership.event(leads)
+  leadership.leaderChanged(leads)
   const asked: Input[] = []
   const member = {
     raft: { id: 1, successors: [2, 3] },
@@ -29,6 +29,6 @@ test('a member that does not answer leaves time for the others', async () => {
     [2, 3],
   )
   assert(clock.now() <= 1600, `after ${clock.now()} ms`)
-  leadership.event({ ...leads, role: 'follower', leaderId: 3, reason: 'higherTerm' })
+  leadership.leaderChanged({ ...leads, role: 'follower', leaderId: 3, reason: 'higherTerm' })
   await done
 })

@@ -1,8 +1,8 @@
 import { type Clock, systemClock } from '../../common/clock.ts'
 import type { NodeId, Term } from '../raft/messages.ts'
-import type { Input, RaftEvent, RequestId, RoleKind } from '../raft/ready.ts'
+import type { Input, RequestId, RoleKind } from '../raft/ready.ts'
 import type { Status } from '../raft/status.ts'
-import type { Observer } from './observer.ts'
+import type { LeaderEvent, Observer } from './observer.ts'
 
 /** Who leads, as far as this node knows. Kept up to date by the events of the core. */
 export class Leadership implements Observer {
@@ -11,7 +11,8 @@ export class Leadership implements Observer {
   term: Term = 0
   readonly #clock: Clock
   #lostAt: number
-  #watchers = new Set<(leaderId: NodeId | null) => void>()
+  /** For each wait: its condition, and what ends it. */
+  readonly #watchers = new Map<(leaderId: NodeId | null) => boolean, () => void>()
 
   constructor(term: Term, clock: Clock = systemClock) {
     this.#clock = clock
@@ -24,13 +25,17 @@ export class Leadership implements Observer {
     return this.leaderId === null ? this.#clock.now() - this.#lostAt : 0
   }
 
-  event(event: RaftEvent): void {
-    if (event.kind !== 'roleChanged' && event.kind !== 'leaderChanged') return
+  leaderChanged(event: LeaderEvent): void {
     if (event.kind === 'roleChanged') this.role = event.role
     this.term = event.term
     if (this.leaderId !== null) this.#lostAt = this.#clock.now()
     this.leaderId = event.leaderId
-    for (const watch of [...this.#watchers]) watch(this.leaderId)
+    for (const [isReached, done] of [...this.#watchers]) if (isReached(this.leaderId)) done()
+  }
+
+  /** The node has ended, so nothing will change any more. */
+  endWaiting(): void {
+    for (const done of [...this.#watchers.values()]) done()
   }
 
   /** Resolves when another node has become leader, or after this time. */
@@ -48,14 +53,11 @@ export class Leadership implements Observer {
     return new Promise((resolve) => {
       const done = () => {
         cancel()
-        this.#watchers.delete(watch)
+        this.#watchers.delete(isReached)
         resolve()
       }
-      const watch = (leaderId: NodeId | null) => {
-        if (isReached(leaderId)) done()
-      }
       const cancel = this.#clock.after(Math.max(0, timeoutMs), done)
-      this.#watchers.add(watch)
+      this.#watchers.set(isReached, done)
     })
   }
 }
@@ -63,6 +65,7 @@ export class Leadership implements Observer {
 /** What is needed of the node that transfers leadership. */
 interface Leader {
   readonly raft: Pick<Status, 'id' | 'successors'>
+  readonly isEnded?: boolean
   /** Rejects if the transfer failed. */
   request(input: (requestId: RequestId) => Input): Promise<unknown>
 }
@@ -80,7 +83,7 @@ export async function transferLeadership(
 ): Promise<void> {
   const until = clock.now() + timeoutMs
   const asked = new Set<NodeId>()
-  while (leadership.role === 'leader' && clock.now() < until) {
+  while (leadership.role === 'leader' && !member.isEnded && clock.now() < until) {
     const { id, successors } = member.raft
     const [target, ...others] = successors.filter((each) => !asked.has(each))
     if (target === undefined) return
@@ -94,5 +97,21 @@ export async function transferLeadership(
         () => undefined,
       )
     await Promise.race([lost, taken])
+  }
+}
+
+/** A leader with a full disk tries to transfer leadership this often. */
+const STEP_DOWN_INTERVAL_MS = 5000
+
+/** Returns a function that makes a leader offer its leadership, however often it is called. */
+export function steppingDown(
+  member: Leader & { readonly leadership: Leadership },
+  clock: Clock,
+): () => void {
+  let nextAt = Number.NEGATIVE_INFINITY
+  return () => {
+    if (member.leadership.role !== 'leader' || clock.now() < nextAt) return
+    nextAt = clock.now() + STEP_DOWN_INTERVAL_MS
+    void transferLeadership(member, member.leadership, clock, STEP_DOWN_INTERVAL_MS)
   }
 }

@@ -1,10 +1,11 @@
 import type { Clock } from '../../common/clock.ts'
 import type { LogIndex, Message, Term } from '../raft/messages.ts'
-import type { Memory, RaftNode } from '../raft/node.ts'
+import type { RaftNode } from '../raft/node.ts'
 import type { Input, RaftEvent, Ready, Save } from '../raft/ready.ts'
 import type { Status } from '../raft/status.ts'
+import { INTERNAL_KINDS } from './entry-kinds.ts'
+import type { Transport } from './network.ts'
 import type { Observer } from './observer.ts'
-import type { Peers } from './peers/peers.ts'
 import type { PendingRequests } from './pending-requests.ts'
 import type { StateMachine } from './state-machine.ts'
 import type { Compactor } from './storage/compaction.ts'
@@ -40,10 +41,10 @@ export interface ReadyLoopDependencies<Outcome> {
     readonly snapshot: Pick<RaftStorage['snapshot'], 'read' | 'discard'>
   }
   readonly machine: Pick<StateMachine<Outcome>, 'apply' | 'restore'>
-  readonly compactor: Pick<Compactor, 'applied' | 'maybeSnapshot' | 'stop'>
-  readonly peers: Pick<Peers, 'send'>
+  readonly compactor: Pick<Compactor, 'applied' | 'maybeSnapshot' | 'replaceDamaged' | 'stop'>
+  readonly peers: Pick<Transport, 'send'>
   readonly requests: PendingRequests<Outcome>
-  readonly observers: readonly Observer[]
+  readonly observers: Iterable<Observer>
   readonly clock: Clock
   readonly tickMs: number
   readonly heartbeatTicks: number
@@ -71,13 +72,15 @@ interface PendingApply {
  * already. Every other part talks to the core by `submit`, which never waits.
  */
 export class ReadyLoop<Outcome> {
+  /** The state machine includes the entries up to here. */
+  lastApplied: LogIndex
   readonly #core: RaftNode
   readonly #storage: ReadyLoopDependencies<Outcome>['storage']
   readonly #machine: ReadyLoopDependencies<Outcome>['machine']
   readonly #compactor: ReadyLoopDependencies<Outcome>['compactor']
   readonly #peers: ReadyLoopDependencies<Outcome>['peers']
   readonly #requests: PendingRequests<Outcome>
-  readonly #observers: readonly Observer[]
+  readonly #observers: Iterable<Observer>
   readonly #clock: Clock
   readonly #tickMs: number
   readonly #heartbeatTicks: number
@@ -107,6 +110,7 @@ export class ReadyLoop<Outcome> {
 
   constructor(deps: ReadyLoopDependencies<Outcome>) {
     this.#core = deps.core
+    this.lastApplied = deps.core.status().lastApplied
     this.#storage = deps.storage
     this.#machine = deps.machine
     this.#compactor = deps.compactor
@@ -117,18 +121,19 @@ export class ReadyLoop<Outcome> {
     this.#tickMs = deps.tickMs
     this.#heartbeatTicks = deps.heartbeatTicks
     this.#fatal = (error) => {
-      this.#isStopped = true
+      this.abort()
       deps.fatal(error)
     }
   }
 
   start(): void {
     this.#ticked = this.#clock.now()
+    for (const observer of this.#observers) observer.started?.()
     this.#schedule()
   }
 
   get status(): Status {
-    this.#skipIdleTicks() // the status says the time since the last contact with each peer
+    if (!this.#isStopped) this.#skipIdleTicks() // the status says the time since the last contact with each peer
     return this.#core.status()
   }
 
@@ -159,16 +164,19 @@ export class ReadyLoop<Outcome> {
         else this.#idle.push(resolve)
       })
     }
-    this.#isStopped = true
-    this.#cancelTick()
+    this.abort()
     await this.#compactor.stop()
   }
 
-  /** Takes no more inputs from now on, and returns what the core holds. null: it goes on, because it restores a snapshot. */
-  halt(): Memory | null {
-    const memory = this.#isRestoring ? null : this.#core.memory()
-    if (memory !== null) this.#isStopped = true
-    return memory
+  /** Takes no more inputs from now on, and begins no send, save or apply. */
+  abort(): void {
+    this.#isStopped = true
+    this.#cancelTick()
+  }
+
+  /** The snapshot on the disk is corrupt: takes another one soon. */
+  replaceSnapshot(): void {
+    this.#compactor.replaceDamaged()
   }
 
   #schedule(): void {
@@ -192,7 +200,13 @@ export class ReadyLoop<Outcome> {
     this.#cancelTick = this.#clock.after(ticks * this.#tickMs, () => {
       this.#tickAt = Number.POSITIVE_INFINITY
       // A tick comes after the messages that have arrived. So a heartbeat among them still prevents an election.
-      this.#clock.soon(() => this.#tick())
+      this.#clock.soon(() => {
+        try {
+          this.#tick()
+        } catch (error) {
+          this.#fatal(error)
+        }
+      })
     })
   }
 
@@ -227,6 +241,7 @@ export class ReadyLoop<Outcome> {
     const now = this.#clock.now()
     this.#requests.expire(now)
     this.#turn()
+    if (this.#isStopped) return
     if (!this.#isRestoring) this.#compactor.maybeSnapshot(now)
     for (const observer of this.#observers) observer.ticked?.()
   }
@@ -272,6 +287,7 @@ export class ReadyLoop<Outcome> {
     for (let ready = this.#core.ready(); ready !== null; ready = this.#core.ready()) {
       this.#handleReady(ready)
       hasSent ||= ready.sendNow.length > 0
+      if (this.#isStopped) break
       if (this.#clock.now() < until) continue
       this.#schedule()
       break
@@ -315,7 +331,7 @@ export class ReadyLoop<Outcome> {
   }
 
   #release(index: LogIndex | null): void {
-    if (index !== null) this.#storage.release(index).catch(this.#fatal)
+    if (index !== null && !this.#isStopped) this.#storage.release(index).catch(this.#fatal)
   }
 
   /**
@@ -331,16 +347,24 @@ export class ReadyLoop<Outcome> {
     this.#isSaveScheduled = true
     this.#clock.soon(() => {
       this.#isSaveScheduled = false
-      if (!this.#isStopped) this.#save()
+      this.#save()
     })
   }
 
   /** Group commit: one write for all pending saves. */
   #save(): void {
+    if (this.#isStopped) return
     const group = this.#pendingSaves
     this.#pendingSaves = []
     this.#saving = { group, since: this.#clock.now() }
-    this.#storage.save(group.map(({ save }) => save)).then(() => this.#saved(group), this.#fatal)
+    this.#storage
+      .save(group.map(({ save }) => save))
+      .then(() => this.#saved(group))
+      .catch((error: unknown) => {
+        this.#saving = null
+        this.#fatal(error)
+        for (const resolve of this.#idle.splice(0)) resolve()
+      })
   }
 
   #saved(group: readonly PendingSave[]): void {
@@ -356,6 +380,7 @@ export class ReadyLoop<Outcome> {
   }
 
   #send(messages: readonly Message[]): void {
+    if (this.#isStopped) return
     for (const message of messages) {
       for (const observer of this.#observers) observer.sent?.(message)
       this.#peers.send(message)
@@ -363,7 +388,7 @@ export class ReadyLoop<Outcome> {
   }
 
   #applyPending(): void {
-    while (!this.#isRestoring) {
+    while (!this.#isRestoring && !this.#isStopped) {
       const pending = this.#pendingApplies.shift()
       if (pending === undefined) return
       if (pending.state === null) this.#apply(pending.ready)
@@ -373,7 +398,8 @@ export class ReadyLoop<Outcome> {
 
   #apply(ready: Ready): void {
     for (const entry of ready.apply) {
-      const outcome = this.#machine.apply(entry)
+      const outcome = INTERNAL_KINDS.has(entry.command) ? null : this.#machine.apply(entry)
+      this.lastApplied = entry.index
       for (const observer of this.#observers) observer.applied?.(entry)
       this.#requests.applied(entry, outcome)
       if (entry.term === this.#leaderTerm && !this.#hasNotifiedLeading)
@@ -397,6 +423,8 @@ export class ReadyLoop<Outcome> {
       .restore(state)
       .then(() => {
         this.#isRestoring = false
+        this.lastApplied = index
+        if (this.#isStopped) return
         this.#requests.covered(index)
         this.#core.step({ kind: 'applied', index })
         this.#apply(ready)
@@ -407,6 +435,9 @@ export class ReadyLoop<Outcome> {
   }
 
   #notify(event: RaftEvent): void {
+    if (event.kind === 'roleChanged' || event.kind === 'leaderChanged') {
+      for (const observer of this.#observers) observer.leaderChanged?.(event)
+    }
     for (const observer of this.#observers) observer.event?.(event)
     if (event.kind !== 'roleChanged') return
     this.#leaderTerm = event.role === 'leader' ? event.term : null

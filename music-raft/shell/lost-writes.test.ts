@@ -2,14 +2,20 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { CorruptLog } from '../../common/disk/storage-errors.ts'
-import type { AppendEntries, Entry } from '../raft/messages.ts'
+import { RaftLog } from '../raft/log.ts'
+import type { AppendEntries, Entry, Message } from '../raft/messages.ts'
+import { LogDigests } from './log-digests.ts'
 import { LostWriteDetector } from './lost-writes.ts'
 import { emptyDisk, type Identity } from './storage/identity.ts'
+import { add } from './test/list-machine.ts'
 
-const NO_BYTES = new Uint8Array()
+function entry(index: number, term: number, text = ''): Entry {
+  return add(index, term, text)
+}
 
-function entry(index: number, term: number): Entry {
-  return { index, term, command: 'NOOP', data: NO_BYTES, encoded: NO_BYTES }
+function logOf(texts: string): RaftLog {
+  const entries = [...texts].map((text, at) => entry(at + 1, at < 3 ? 1 : 2, text))
+  return new RaftLog({ term: 0, index: 0 }, entries)
 }
 
 /** The leader of `term` sends the entries with these terms, after the one at `prevLogIndex`. */
@@ -27,25 +33,52 @@ function append(term: number, prevLogIndex: number, prevLogTerm: number, ...term
   return { type, term, prevLogIndex, prevLogTerm, entries, ...rest } satisfies AppendEntries
 }
 
-/** A node in term 4 that has seen entry 5 of term 2 committed. Its state includes the entries up to `index`. */
-function restarted(index = 0) {
+/** A node that has seen entry 5 of term 2 committed. Its state includes the entries up to `index`. */
+function restarted(index = 0, term = 4, leaderId: number | null = null) {
   const errors: unknown[] = []
   const fatals: unknown[] = []
-  const member = {
-    identity: { ...emptyDisk(1), committed: { term: 2, index: 5 } } as Identity,
-    updateIdentity(fields: Partial<Identity>) {
-      member.identity = { ...member.identity, ...fields }
-    },
-    saveIdentity: async () => undefined,
-  }
+  const member = { identity: { ...emptyDisk(1), committed: { term: 2, index: 5 } } as Identity }
   const detector = new LostWriteDetector({
-    member,
-    position: () => ({ term: 4, index }),
-    isMember: (id) => id <= 3,
+    member: {
+      id: 1,
+      log: logOf('abcde'),
+      raft: { commitIndex: index, lastApplied: index },
+      leadership: { term, leaderId },
+      membership: { isMember: (id) => id <= 3 },
+    },
+    identity: {
+      get current() {
+        return member.identity
+      },
+      update(fields) {
+        member.identity = { ...member.identity, ...fields }
+      },
+      track: () => undefined,
+      save: async () => undefined,
+    },
     log: { error: (text: unknown) => void errors.push(text) },
+    clock: { now: () => 0 },
     fatal: (error) => void fatals.push(error),
   })
+  detector.started()
   return { detector, member, errors, fatals }
+}
+
+/** As a leader with this log sends it. */
+function from(texts: string, message: Message): Message {
+  return new LogDigests(logOf(texts)).stamped(message)
+}
+
+function readIndex(term: number, index: number, sequence = 1): Message {
+  return {
+    type: 'ReadIndexResponse',
+    from: 2,
+    to: 1,
+    term,
+    sequence,
+    success: true,
+    readIndex: index,
+  }
 }
 
 test('a later leader with another entry in the place of a committed one proves a loss, which is said once', () => {
@@ -78,4 +111,46 @@ test('a node whose state includes the lost entry ends', async () => {
   assert.equal(detector.admits(append(5, 4, 2, 5)), false)
   await nextTurn()
   assert(fatals[0] instanceof CorruptLog)
+})
+
+test('a node that goes on after a loss does not end when its state reaches that index', () => {
+  const { detector, member, fatals } = restarted(4)
+  assert(detector.admits(append(5, 4, 2, 5)))
+  detector.applied(entry(5, 5))
+  assert(detector.admits(append(5, 5, 5)))
+  assert.deepEqual([member.identity.forked, fatals], [undefined, []])
+})
+
+test('other entries with the same terms and indexes end the node for good, whatever its state includes', async () => {
+  for (const message of [append(2, 5, 2), append(5, 5, 2), readIndex(2, 5)]) {
+    assert(restarted(0, 2).detector.admits(from('abcde', message)))
+    const { detector, member, errors, fatals } = restarted(0, 2)
+    assert.equal(detector.admits(from('abcXe', message)), false)
+    assert.equal(detector.admits(from('abcde', message)), false, 'nothing more reaches its core')
+    await nextTurn()
+    const { forked, lostWrite } = member.identity
+    assert.deepEqual([forked, lostWrite, errors.length], [true, { term: 2, index: 5 }, 1])
+    assert(fatals[0] instanceof CorruptLog)
+  }
+})
+
+test('only the leader is believed that the logs differ', () => {
+  const message = from('abcXe', append(2, 5, 2))
+  assert(restarted(5, 3).detector.admits(message), 'a leader of an earlier term')
+  assert(restarted(5, 2, 3).detector.admits(message), 'a second leader of this term')
+  assert(restarted(5, 2).detector.admits({ ...message, from: 9 }))
+  assert(!restarted(5, 2, 2).detector.admits(message))
+})
+
+test('a read index before a committed entry proves a loss, unless the read was asked for earlier', () => {
+  const { detector, member } = restarted(5, 2)
+  const ask = (sequence: number) =>
+    detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })
+  ask(1)
+  detector.applied(entry(6, 2))
+  assert(detector.admits(readIndex(2, 5, 1)))
+  ask(2)
+  assert(detector.admits(readIndex(2, 5, 1)))
+  assert(!detector.admits(readIndex(2, 5, 2)))
+  assert.equal(member.identity.forked, true)
 })

@@ -1,13 +1,18 @@
 import type { Logger } from '../../common/process/logger.ts'
 import { NO_CONFIGURATION } from '../raft/configuration.ts'
 import type { Configuration, Member, NodeId } from '../raft/messages.ts'
-import { LOG_VERSION, versionOf } from './entry-kinds.ts'
+import { type EntryKinds, entryKinds } from './entry-kinds.ts'
 import type { ClusterMembership } from './peers/membership-check.ts'
+import type { NodeSettings } from './settings.ts'
+import type { StateMachine } from './state-machine.ts'
 import type { RaftStorage } from './storage/raft-storage.ts'
 
 /** The id of this node, its cluster id, and the members of the cluster. */
 export class Membership implements ClusterMembership {
   readonly id: NodeId
+  readonly machine: string
+  readonly kinds: EntryKinds
+  readonly logVersion: number
   readonly #configured: readonly Member[]
   readonly #storage: Pick<RaftStorage, 'clusterId' | 'adoptCluster'>
   readonly #log: Logger
@@ -28,13 +33,16 @@ export class Membership implements ClusterMembership {
   readonly #logVersions = new Map<NodeId, number>()
 
   constructor(
-    id: NodeId,
-    configured: readonly Member[],
+    { id, members }: Pick<NodeSettings, 'id' | 'members'>,
+    machine: Pick<StateMachine<unknown>, 'name' | 'kinds'>,
     storage: Pick<RaftStorage, 'clusterId' | 'adoptCluster'>,
     log: Logger,
   ) {
     this.id = id
-    this.#configured = configured
+    this.machine = machine.name
+    this.kinds = entryKinds(machine.kinds)
+    this.logVersion = Math.max(...this.kinds.values())
+    this.#configured = members
     this.#storage = storage
     this.#log = log
   }
@@ -78,12 +86,12 @@ export class Membership implements ClusterMembership {
    * version.
    */
   allSupport(kind: string): boolean {
-    const needed = versionOf(kind)
+    const needed = this.kinds.get(kind) ?? Number.POSITIVE_INFINITY
     if (needed === 1) return true
     const { voters, learners } = this.configuration
     const others = [...voters, ...learners].filter(({ id }) => id !== this.id)
     const versions = others.map(({ id }) => this.#logVersions.get(id) ?? 1)
-    return Math.min(LOG_VERSION, ...versions) >= needed
+    return Math.min(this.logVersion, ...versions) >= needed
   }
 
   /** A leader sends its cluster id. */

@@ -1,14 +1,21 @@
 import type { Entry, Message, Term } from '../raft/messages.ts'
 import type { RaftEvent } from '../raft/ready.ts'
 
+/** The role of this node, or the leader that it knows, has changed. */
+export type LeaderEvent = Extract<RaftEvent, { kind: 'roleChanged' | 'leaderChanged' }>
+
 /** Its methods are called when something happens in a node. The loop waits for them, so they must be quick. */
 export interface Observer {
+  /** The core exists, and gets inputs from now on. */
+  started?(): void
+  /** Comes before `event` of any observer. */
+  leaderChanged?(event: LeaderEvent): void
   event?(event: RaftEvent): void
   /** This node leads `term` and has applied an entry of it. null: it no longer leads. */
   leadershipChanged?(term: Term | null): void
   sent?(message: Message): void
   received?(message: Message): void
-  /** The state machine has applied this entry. */
+  /** This entry is applied: by the state machine, if it is of one of its kinds. */
   applied?(entry: Entry): void
   /** Time has passed: one tick while the node has work, and less than an election timeout while it has none. */
   ticked?(): void

@@ -4,30 +4,24 @@ import { CodedError } from '../../common/errors.ts'
 import type { Input } from '../raft/ready.ts'
 import { PendingRequests, type Refused } from './pending-requests.ts'
 
-/** A request in flight. With `position`, its entry is in the log there. */
-function open(requests: PendingRequests<null>, position?: { index: number; term: number }) {
-  let requestId = 0
+function open(requests: PendingRequests<null>, kind: 'read' | 'propose') {
   const done = requests.open(
     () => undefined,
-    (id): Input => {
-      requestId = id
-      return { kind: 'read', requestId: id }
-    },
+    (requestId): Input => ({ kind, requestId, command: 'ADD', data: new Uint8Array() }),
   )
   const told = done.then(
     () => 'done',
     (error: unknown) => (error instanceof CodedError ? error.code : (error as Refused).reason),
   )
-  if (position !== undefined) requests.answer({ kind: 'accepted', requestId, ...position })
   return told
 }
 
 const requests = () => new PendingRequests<null>(1000, 10)
 
-test('when the node stops, what is in the log may yet take effect; the rest was refused', async () => {
+test('when the node stops, a write may yet take effect, and a read was refused', async () => {
   const pending = requests()
-  const [inLog, notYet] = [open(pending, { index: 7, term: 2 }), open(pending)]
+  const [write, read] = [open(pending, 'propose'), open(pending, 'read')]
   pending.rejectAll(new CodedError('STOPPING'))
-  assert.deepEqual([await inLog, await notYet], ['OUTCOME_UNKNOWN', 'STOPPING'])
+  assert.deepEqual([await write, await read], ['OUTCOME_UNKNOWN', 'STOPPING'])
   assert.equal(pending.size, 0)
 })

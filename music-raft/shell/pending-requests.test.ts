@@ -85,6 +85,6 @@ describe('requests on their way', () => {
     )
     assert.deepEqual(inputs.at(-1), change, 'but a leader can always hand over')
     requests.rejectAll(new CodedError('STOPPING'))
-    for (const each of waiting) await assert.rejects(each, code('STOPPING'))
+    await Promise.all(waiting.map((each) => assert.rejects(each, CodedError)))
   })
 })

@@ -20,7 +20,7 @@ export class Refused extends Error {
 export interface Completion<Outcome> {
   /** The log index of its entry. 0 for a request without an entry. */
   readonly index: LogIndex
-  /** The answer of the state machine. null for a request without an entry. */
+  /** The answer of the state machine. null for a request without an entry of its kinds. */
   readonly outcome: Outcome | null
 }
 
@@ -105,7 +105,7 @@ export class PendingRequests<Outcome> {
   }
 
   /** An entry was applied. The request that waited for this index is done, or another entry overwrote it. */
-  applied({ index, term }: Pick<Entry, 'index' | 'term'>, outcome: Outcome): void {
+  applied({ index, term }: Pick<Entry, 'index' | 'term'>, outcome: Outcome | null): void {
     const pending = this.#byIndex.get(index)
     if (pending === undefined) return
     this.#byIndex.delete(index)
@@ -146,10 +146,10 @@ export class PendingRequests<Outcome> {
     }
   }
 
-  /** Ends all requests. Those that are in the log may still take effect. */
+  /** Ends all requests. Reads end with `error`. The core may have taken any other, so it may still take effect. */
   rejectAll(error: Error): void {
-    for (const { position, reject } of this.#byId.values()) {
-      reject(position === null ? error : new CodedError('OUTCOME_UNKNOWN'))
+    for (const { isRead, reject } of this.#byId.values()) {
+      reject(isRead ? error : new CodedError('OUTCOME_UNKNOWN'))
     }
     this.#byId.clear()
     this.#byIndex.clear()

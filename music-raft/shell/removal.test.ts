@@ -17,9 +17,11 @@ function learner(told: { clusterId: string; absentAt: number }) {
     world.asked += 1
     return { lastIndex: 9, term: 1, hasNoWrites: false, ...NOTHING_KNOWN, ...told }
   }
-  const raft = { id: 1, configuration, configurationIndex: 5 }
+  const raft = { id: 1, configuration, configurationIndex: 5, commitIndex: 5 }
+  const requests = new PendingRequests(5000, 10)
   const check = new RemovalCheck(
-    { raft, isOutside: false, leadership: { role: 'follower' }, membership, peers: { position } },
+    { raft, isOutside: false, leadership: { role: 'follower' }, membership, requests },
+    { position },
     1000,
     { now: () => world.now },
   )

@@ -1,12 +1,13 @@
-import { type Clock, systemClock } from '../../common/clock.ts'
+import type { Clock } from '../../common/clock.ts'
 import { CodedError } from '../../common/errors.ts'
 import { isMember } from '../raft/configuration.ts'
 import type { LogIndex, Message, NodeId } from '../raft/messages.ts'
 import type { Status } from '../raft/status.ts'
 import type { Leadership } from './leadership.ts'
 import type { Membership } from './membership.ts'
+import type { Transport } from './network.ts'
 import type { Observer } from './observer.ts'
-import type { Peers } from './peers/peers.ts'
+import type { PendingRequests } from './pending-requests.ts'
 
 /** Why a node that is outside the configuration serves no client. */
 export const NO_MEMBER =
@@ -30,11 +31,11 @@ export function absentAt(
 
 /** What the check needs of this node's ClusterMember. */
 interface CheckedMember {
-  readonly raft: Pick<Status, 'id' | 'configuration' | 'configurationIndex'>
+  readonly raft: Pick<Status, 'id' | 'configuration' | 'configurationIndex' | 'commitIndex'>
   readonly isOutside: boolean
   readonly leadership: Pick<Leadership, 'role'>
   readonly membership: Pick<Membership, 'clusterId' | 'isReportedRemoved'>
-  readonly peers: Pick<Peers, 'position'>
+  readonly requests: Pick<PendingRequests<unknown>, 'abandon'>
 }
 
 /**
@@ -44,6 +45,7 @@ interface CheckedMember {
  */
 export class RemovalCheck implements Observer {
   readonly #member: CheckedMember
+  readonly #peers: Pick<Transport, 'position'>
   readonly #intervalMs: number
   readonly #clock: Pick<Clock, 'now'>
   /** When the others are asked, unless a leader makes contact first. At the start: at once. */
@@ -51,7 +53,13 @@ export class RemovalCheck implements Observer {
   #leaderMessages = 0
 
   /** `intervalMs`: the others are asked after this time without a leader, and then again at this interval. */
-  constructor(member: CheckedMember, intervalMs: number, clock: Pick<Clock, 'now'> = systemClock) {
+  constructor(
+    member: CheckedMember,
+    peers: Pick<Transport, 'position'>,
+    intervalMs: number,
+    clock: Pick<Clock, 'now'>,
+  ) {
+    this.#peers = peers
     this.#member = member
     this.#intervalMs = intervalMs
     this.#clock = clock
@@ -64,25 +72,26 @@ export class RemovalCheck implements Observer {
     this.#member.membership.isReportedRemoved = false
   }
 
-  /** The core's first event comes at the start, long before its first tick. */
-  event(): void {
-    if (this.#askAt === Number.NEGATIVE_INFINITY) this.ticked()
+  started(): void {
+    this.ticked()
   }
 
   ticked(): void {
+    const member = this.#member
+    if (member.isOutside) member.requests.abandon(member.raft.commitIndex, new NoMember())
     const now = this.#clock.now()
     if (now < this.#askAt) return
     this.#askAt = now + this.#intervalMs
-    const { leadership, membership, isOutside, raft } = this.#member
+    const { leadership, membership, isOutside, raft } = member
     if (leadership.role === 'leader' || isOutside || membership.clusterId() === '') return
     const { voters, learners } = raft.configuration
     for (const { id } of [...voters, ...learners]) if (id !== raft.id) void this.#ask(id)
   }
 
   async #ask(id: NodeId): Promise<void> {
-    const { peers, membership } = this.#member
+    const { membership } = this.#member
     const before = this.#leaderMessages
-    const answer = await peers.position(id, this.#intervalMs)
+    const answer = await this.#peers.position(id, this.#intervalMs)
     if (answer?.clusterId !== membership.clusterId() || this.#leaderMessages !== before) return
     // An older configuration may be from the time before this node was added.
     if (answer.absentAt > this.#member.raft.configurationIndex) membership.isReportedRemoved = true

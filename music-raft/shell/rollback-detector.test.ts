@@ -11,6 +11,7 @@ import {
 import { openDisk } from './storage/disk.ts'
 import type { DiskLogPosition } from './storage/identity.ts'
 import { type Identity, readIdentity } from './storage/identity.ts'
+import { IdentityFile } from './storage/identity-file.ts'
 import { ListMachine } from './test/list-machine.ts'
 
 /** What node 1 knows. `again` is node 1 after a restart. */
@@ -24,18 +25,18 @@ async function node1(
     segmentBytes: 2048,
   })
   disk.storage.adoptCluster('c')
+  const identity = new IdentityFile(disk, fileSystem, (error) => assert.fail(String(error)))
   const known = new RollbackDetector({
-    disk,
-    fileSystem,
+    identity,
+    storage: disk.storage,
     peers: { position: async () => null },
     clock: systemClock,
-    status: () => ({
-      configuration: { voters: [{ id: 3, address: 'c' }], learners: [] },
-      lastApplied: 0,
-    }),
     fatal: (error) => assert.fail(String(error)),
     ...deps,
   })
+  const configuration = { voters: [{ id: 3, address: 'c' }], learners: [] }
+  const start = () => known.checkAtStartup(() => ({ configuration, lastApplied: 0 }))
+  await start() // its disk has no position yet, so it asks nobody
   const confirms = (term: number, matchIndex: number) =>
     known.received({
       ...{ type: 'AppendEntriesResponse', from: 3, to: 1, sequence: 1, term, matchIndex },
@@ -47,11 +48,20 @@ async function node1(
     const isOlder = place.term < knownTerm || (place.term === knownTerm && place.index < knownIndex)
     return !isReplaced && !isOlder
   }
-  return { disk, accepts, confirms, known, again: () => node1(fileSystem.kill()), fileSystem }
+  return {
+    disk,
+    identity,
+    start,
+    accepts,
+    confirms,
+    known,
+    again: () => node1(fileSystem.kill()),
+    fileSystem,
+  }
 }
 
 test('a disk that lacks what its node has confirmed is an older copy, also after a restart of the others', async () => {
-  const { accepts, confirms, known, again } = await node1()
+  const { accepts, confirms, identity, again } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 4 }), true)
   assert.equal(await accepts({ disk: 'a', term: 2, index: 3 }), false, 'it has told of more')
   confirms(2, 7)
@@ -60,7 +70,7 @@ test('a disk that lacks what its node has confirmed is an older copy, also after
   assert.equal(await accepts({ disk: 'a', term: 3, index: 6 }), true, 'a later leader replaced it')
   assert.equal(await accepts({ disk: 'a', term: 2, index: 99 }), false)
   confirms(3, 8)
-  await known.save()
+  await identity.save()
   const restarted = await again()
   assert.equal(await restarted.accepts({ disk: 'a', term: 3, index: 7 }), false)
   assert.equal(await restarted.accepts({ disk: 'a', term: 3, index: 8 }), true)
@@ -105,9 +115,9 @@ test('a node that was too slow at the start is asked again before its requests a
       end = resolve
     })
     const peers = { position: async () => answers.shift() ?? null }
-    const { known, disk } = await node1(new MemoryDisk(), { peers, fatal: end })
+    const { known, start, disk } = await node1(new MemoryDisk(), { peers, fatal: end })
     await disk.storage.bootstrap(1, 2)
-    await known.checkAtStartup()
+    await start()
     known.afterCheck(3, () => end('taken'))
     assert.deepEqual(await ended, knownIndex === 0 ? 'taken' : new OlderCopy())
   }
@@ -127,16 +137,16 @@ test('the only member of a recovered cluster asks the nodes that it awaits', asy
   const node = await node1(new MemoryDisk(), { peers })
   node.disk.identity = { ...node.disk.identity, awaited: [4] }
   await node.disk.storage.bootstrap(1, 2)
-  await assert.rejects(node.known.checkAtStartup(), OlderCopy)
+  await assert.rejects(node.start(), OlderCopy)
 })
 
 test('a copy from before the first election is an older copy too', async () => {
   const log = { clusterId: 'c', lastIndex: 7, term: 1, hasNoWrites: false, absentAt: 0 }
   for (const knownTerm of [0, 1]) {
     const peers = { position: async () => ({ ...log, ...NOTHING_KNOWN, knownTerm }) }
-    const { known, disk } = await node1(new MemoryDisk(), { peers })
+    const { start, disk } = await node1(new MemoryDisk(), { peers })
     await disk.storage.bootstrap(1, 0)
-    if (knownTerm === 0) await known.checkAtStartup()
-    else await assert.rejects(known.checkAtStartup(), OlderCopy)
+    if (knownTerm === 0) await start()
+    else await assert.rejects(start(), OlderCopy)
   }
 })

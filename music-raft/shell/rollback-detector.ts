@@ -1,13 +1,13 @@
 import type { Clock } from '../../common/clock.ts'
-import type { FileSystem } from '../../common/disk/file-system.ts'
-import { writeIdentity } from '../../common/disk/identity.ts'
-import { DiskFull, OlderCopy, TooManyOpenFiles } from '../../common/disk/storage-errors.ts'
+import { OlderCopy } from '../../common/disk/storage-errors.ts'
+import { NO_CONFIGURATION } from '../raft/configuration.ts'
 import type { LogIndex, LogPosition, Message, NodeId, Term } from '../raft/messages.ts'
 import type { Status } from '../raft/status.ts'
-import type { PositionInfo } from './peers/peer.ts'
-import type { Peers } from './peers/peers.ts'
-import type { Disk } from './storage/disk.ts'
+import type { PositionInfo, Transport } from './network.ts'
+import type { Observer } from './observer.ts'
 import type { DiskLogPosition, Identity } from './storage/identity.ts'
+import type { IdentityFile } from './storage/identity-file.ts'
+import type { RaftStorage } from './storage/raft-storage.ts'
 
 /** What a node tells another one about its disk. */
 export type KnownPosition = Pick<PositionInfo, 'isReplaced' | 'knownTerm' | 'knownIndex'>
@@ -15,13 +15,14 @@ export type KnownPosition = Pick<PositionInfo, 'isReplaced' | 'knownTerm' | 'kno
 export const NOTHING_KNOWN: KnownPosition = { isReplaced: false, knownTerm: 0, knownIndex: 0 }
 
 export interface RollbackDetectorDependencies {
-  readonly disk: Pick<Disk, 'directory' | 'identity' | 'storage'>
-  readonly fileSystem: FileSystem | undefined
-  readonly peers: Pick<Peers, 'position'>
+  readonly identity: IdentityFile
+  readonly storage: Pick<RaftStorage, 'clusterId' | 'position'>
+  readonly peers: Pick<Transport, 'position'>
   readonly clock: Clock
-  status(): Pick<Status, 'configuration' | 'lastApplied'>
   fatal(error: unknown): void
 }
+
+type CoreStatus = () => Pick<Status, 'configuration' | 'lastApplied'>
 
 /** A start waits this long for nodes that may be down. */
 const STARTUP_TIMEOUT_MS = 1000
@@ -47,7 +48,7 @@ export const UNKNOWN_DISK = '?'
  * Log positions are compared by their terms first. In one term, a follower never drops an entry that it has
  * acknowledged.
  */
-export class RollbackDetector {
+export class RollbackDetector implements Observer {
   readonly #deps: RollbackDetectorDependencies
   readonly #positions: Map<NodeId, Identity['heard'][string]>
   /** The nodes that did not answer at the start, and the second request to them, while that is in flight. */
@@ -55,17 +56,19 @@ export class RollbackDetector {
   /** The position gossiped in the last round. */
   #lastGossiped = ''
   #nextGossipAt = 0
-  #saved = ''
-  #saving: Promise<void> = Promise.resolve()
+  /** null until the node has a core. */
+  #status: CoreStatus | null = null
 
   constructor(deps: RollbackDetectorDependencies) {
     this.#deps = deps
-    const heard = Object.entries(deps.disk.identity.heard)
+    const heard = Object.entries(deps.identity.current.heard)
     this.#positions = new Map(heard.map(([id, position]) => [Number(id), position]))
+    deps.identity.track(() => ({ heard: Object.fromEntries(this.#positions) }))
   }
 
   /** Asks the other nodes before this one takes part. Rejects with OlderCopy. */
-  async checkAtStartup(): Promise<void> {
+  async checkAtStartup(status: CoreStatus): Promise<void> {
+    this.#status = status
     const checking = this.#others.map(async (id) => {
       if (!(await this.#exchange(id, STARTUP_TIMEOUT_MS))) this.#missed.set(id, null)
     })
@@ -91,8 +94,8 @@ export class RollbackDetector {
    */
   received(message: Message): void {
     const { from, type, term } = message
-    const { clock, disk } = this.#deps
-    if (disk.storage.clusterId === '') return // nothing is acknowledged before the cluster has an id
+    const { clock, storage } = this.#deps
+    if (storage.clusterId === '') return // nothing is acknowledged before the cluster has an id
     if (type === 'AppendEntriesResponse' && message.success && message.recovering === 0) {
       if (!this.#positions.has(from)) {
         this.#positions.set(from, { disk: UNKNOWN_DISK, term, index: 0, replaced: [] })
@@ -106,18 +109,13 @@ export class RollbackDetector {
   }
 
   #gossip(): void {
-    const { clock, fatal } = this.#deps
+    const { clock, identity, fatal } = this.#deps
     this.#nextGossipAt = clock.now() + GOSSIP_INTERVAL_MS
-    void this.save()
+    void identity.save()
     const position = JSON.stringify(this.#position)
     if (position === this.#lastGossiped) return
     this.#lastGossiped = position
     for (const id of this.#others) this.#exchange(id, RPC_TIMEOUT_MS).catch(fatal)
-  }
-
-  /** The last known log positions of all peers. */
-  get heard(): Identity['heard'] {
-    return Object.fromEntries(this.#positions)
   }
 
   /** The last known log position of a peer. */
@@ -140,7 +138,8 @@ export class RollbackDetector {
     const answer = isSame
       ? { isReplaced: false, knownTerm: known.term, knownIndex: known.index }
       : NOTHING_KNOWN
-    if (!isOfThisCluster) return answer
+    // Until it is bootstrapped, the node writes its identity itself.
+    if (!isOfThisCluster || this.#status === null) return answer
     // Another disk with an earlier position may be an old one that this node has never seen.
     if (known !== undefined && isBefore(position, known)) return answer
     const replaced = known === undefined || isSame ? [] : [known.disk]
@@ -148,24 +147,8 @@ export class RollbackDetector {
       ...position,
       replaced: [...(known?.replaced ?? []), ...replaced].slice(-MAX_REPLACED),
     })
-    if (!isSame) await this.save()
+    if (!isSame) await this.#deps.identity.save()
     return answer
-  }
-
-  /** Writes the identity of the disk, if it has changed. If that is not possible now, the next call writes it. */
-  save(): Promise<void> {
-    const { disk, fileSystem, fatal } = this.#deps
-    const write = async () => {
-      const { heard } = this
-      const identity = { ...disk.identity, cluster: disk.storage.clusterId, heard }
-      const text = JSON.stringify(identity)
-      if (text !== this.#saved) await writeIdentity(disk.directory, identity, fileSystem)
-      this.#saved = text
-    }
-    this.#saving = this.#saving.then(write).catch((error: unknown) => {
-      if (!(error instanceof DiskFull || error instanceof TooManyOpenFiles)) fatal(error)
-    })
-    return this.#saving
   }
 
   #acknowledged(id: NodeId, term: Term, index: LogIndex): void {
@@ -175,9 +158,9 @@ export class RollbackDetector {
   }
 
   get #others(): NodeId[] {
-    const { voters, learners } = this.#deps.status().configuration
+    const { voters, learners } = this.#status?.().configuration ?? NO_CONFIGURATION
     // A copy from just after a recovery names no other member, though the awaited nodes may have joined since.
-    const { nodeId, awaited = [] } = this.#deps.disk.identity
+    const { nodeId, awaited = [] } = this.#deps.identity.current
     const members = [...voters, ...learners].map(({ id }) => id)
     return [...new Set([...members, ...awaited])].filter((id) => id !== nodeId)
   }
@@ -187,11 +170,11 @@ export class RollbackDetector {
    * caught up. Term 0 is a position too: a copy from before the first election would vote a second time.
    */
   get #position(): DiskLogPosition | null {
-    const { disk, status } = this.#deps
-    const { position: durable } = disk.storage
+    const { identity, storage } = this.#deps
+    const { position: durable } = storage
     if (durable === null) return null
-    const index = Math.min(durable.index, status().lastApplied)
-    return { disk: disk.identity.disk, term: durable.term, index }
+    const index = Math.min(durable.index, this.#status?.().lastApplied ?? 0)
+    return { disk: identity.current.disk, term: durable.term, index }
   }
 
   /**
@@ -199,14 +182,14 @@ export class RollbackDetector {
    * OlderCopy.
    */
   async #exchange(id: NodeId, timeoutMs: number): Promise<boolean> {
-    const { peers, disk } = this.#deps
+    const { peers, storage } = this.#deps
     const position = this.#position
     if (position === null) return true
     const answer = await peers.position(id, timeoutMs, position)
     if (answer === null) return false
     // Meanwhile this node may have acknowledged more. So its disk is compared as it is now, and not as it was asked
     // about.
-    const now = disk.storage.position ?? position
+    const now = storage.position ?? position
     const known = { term: answer.knownTerm, index: answer.knownIndex }
     if (answer.isReplaced || isBefore(now, known)) throw new OlderCopy()
     return true

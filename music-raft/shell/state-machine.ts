@@ -1,21 +1,49 @@
-import type { Entry } from '../raft/messages.ts'
+import type { Entry, LogIndex } from '../raft/messages.ts'
+
+/** The content of a log entry. */
+export interface Command {
+  /** The kind of the entry. */
+  readonly command: string
+  readonly data: Uint8Array
+}
+
+/** A client's write, checked and encoded, as the leader gets it. */
+export interface Proposal extends Command {
+  /** The first attempt has this index in the log, or a later one. 0: this is the first attempt. */
+  readonly triedFrom: LogIndex
+  /** The name of the client's call, for `respond` and for the log line of a forwarded write. */
+  readonly method: string
+  /** For `respond`: the client asked for a short response. */
+  readonly brief: boolean
+}
 
 /**
  * The state that all nodes keep a copy of. The same entries in the same order must give the same state
  * on every node, so the result may depend only on the entries.
  */
 export interface StateMachine<Outcome> {
-  /** Whether `apply` can read this command of a client. The leader takes no other into the log. */
-  canRead(command: string, data: Uint8Array): boolean
+  /** A node refuses the disks and the messages of a machine with another name. */
+  readonly name: string
+  /** Its kinds of log entries, each with the version of the log that brought it (entry-kinds.ts). */
+  readonly kinds: Readonly<Record<string, number>>
+  /** Checks a write that another node has forwarded to this leader. Throws CodedError INVALID_ARGUMENT. */
+  check(write: Proposal): void
   /**
-   * Applies the next committed entry. The outcome goes to the client that proposed it. Entries that Raft
-   * needs for itself (NOOP, CONFIG, CLUSTER) come too and must change nothing.
+   * The entry of a retry, which must say since when the write was tried (raft/sessions.ts). Without this method, or
+   * while a member does not know the kind of that entry, a retry is proposed like a first attempt.
    */
+  asRetry?(data: Uint8Array, triedFrom: LogIndex): Command
+  /** Applies the next committed entry of one of `kinds`. If it throws, the node fails. */
   apply(entry: Entry): Outcome
-  /**
-   * The current state, in chunks. Each chunk is made lazily; later entries do not change them.
-   */
+  /** On the leader: encodes the response to a write that was applied. May throw CodedError. */
+  respond(outcome: Outcome, write: Proposal): Uint8Array
+  /** Equal on all nodes that have applied the same entries (state-check.ts). It has no spaces. */
+  stateHash(): string
+  /** The current state, in chunks. They are read later, and entries that are applied meanwhile must not change them. */
   snapshot(): Iterable<Uint8Array>
   /** Replaces the state by that of a snapshot. Rejects with CorruptLog, or with the error of `chunks`. */
   restore(chunks: AsyncIterable<Uint8Array>): Promise<void>
 }
+
+/** The machine of a disk or a message that names none. It was the only one before machines had names. */
+export const UNNAMED_MACHINE = 'votelab/music'

@@ -35,6 +35,7 @@ import { emptyDisk, readIdentity } from '../shell/storage/identity.ts'
 import { LogImage } from '../shell/storage/log-image.ts'
 import { type ControlRecord, decodeControl, encodeControl } from '../shell/storage/records.ts'
 import { SnapshotFile } from '../shell/storage/snapshot-file.ts'
+import { listNode } from '../shell/test/sender.ts'
 
 // Everything of a Raft node that reads bytes from its disk, from other nodes or from people.
 
@@ -213,6 +214,7 @@ testDecoder('a snapshot of the queue: what is taken from it can be played on', {
 })
 
 const { AppendEntries: append, InstallSnapshot: install } = raftService.definition
+const sender = { ...listNode, id: 1, clusterId: () => 'a cluster' }
 const parties = { from: 1, to: 2, sequence: 3, term: 4 }
 const entries = [6, 7].flatMap((index) => decodeEntry(entryBytes(index)) ?? [])
 const appended: AppendEntries = {
@@ -224,17 +226,19 @@ const appended: AppendEntries = {
   leaderCommit: 5,
   recoveryNonce: 0,
   recoveryBarrier: 0,
+  logDigest: { after: 1, sum: 2 ** 32 - 1 },
 }
 
 testDecoder('AppendEntries', {
-  valid: fc.constant(append.requestSerialize(writeRequest(appended, 'a cluster'))),
+  valid: fc.constant(append.requestSerialize(writeRequest(appended, sender))),
   decode: (bytes) => {
     const args = append.requestDeserialize(bytes)
-    const message = readAppend(args, checkEnvelope(args.envelope))
+    const message = readAppend(args, checkEnvelope(args.envelope), listNode.kinds)
     malformed(message.to, message)
     return message
   },
-  encode: (message) => append.requestSerialize(writeRequest(message, 'a cluster')),
+  encode: (message) =>
+    append.requestSerialize(writeRequest(message, { ...sender, id: message.from })),
   refusals: [CodedError],
 })
 
@@ -246,7 +250,7 @@ const installed: InstallSnapshot = {
 }
 
 testDecoder('InstallSnapshot', {
-  valid: fc.constant(install.requestSerialize(encodeSnapshotHeader(installed, 'a cluster'))),
+  valid: fc.constant(install.requestSerialize(encodeSnapshotHeader(installed, sender))),
   decode: (bytes): InstallSnapshot | null => {
     const args = readable(install.requestDeserialize, bytes)
     if (args === null) return null
@@ -256,7 +260,8 @@ testDecoder('InstallSnapshot', {
     malformed(message.to, message)
     return message
   },
-  encode: (message) => install.requestSerialize(encodeSnapshotHeader(message, 'a cluster')),
+  encode: (message) =>
+    install.requestSerialize(encodeSnapshotHeader(message, { ...sender, id: message.from })),
   refusals: [CodedError],
 })
 

@@ -8,17 +8,13 @@ import { edit, patched } from '../../lab/bugs/mutation.ts'
 const BUILD = new URL('../../', import.meta.url).href
 
 const edits = [
-  edit('music-raft/shell/entry-kinds.ts', 'PLAY: 1,', 'PLAY: 1, QUEUE: 3,'),
-  edit('music-raft/queue/command.ts', "'VOTE', 'PLAY']", "'VOTE', 'PLAY', 'QUEUE']"),
+  edit('music-raft/server/replica.ts', 'PLAY: 1,', 'PLAY: 1, QUEUE: 99,'),
   edit(
-    'music-raft/shell/member.ts',
-    'propose(command, data) {',
-    `propose(command, data, isOldForm = false) {
-      if (command === 'ADD' && !isOldForm) {
-        return this.propose('QUEUE', data).catch((error) => {
-          if (error.code !== 'UPGRADE_UNFINISHED') throw error
-          return this.propose(command, data, true)
-        })
+    'music-raft/shell/proposer.ts',
+    'async propose(write) {',
+    `async propose(write) {
+      if (write.command === 'ADD' && this.#deps.member.membership.allSupport('QUEUE')) {
+        write = { ...write, command: 'QUEUE' }
       }`,
   ),
 ]

@@ -13,6 +13,7 @@ import type { WatchRequest__Output } from '../../../protos/types/admin/WatchRequ
 import type { WatchArgs__Output } from '../../../protos/types/raft/WatchArgs.ts'
 import type { Member } from '../../raft/messages.ts'
 import { raftFormatter } from '../../shell/peers/log-formatter.ts'
+import type { Sender } from '../../shell/peers/wire.ts'
 import { certificateName, raftService, wireEnvelope } from '../../shell/peers/wire.ts'
 import type { RaftConfig } from '../config.ts'
 import type { NodeStatus } from '../status.ts'
@@ -24,6 +25,7 @@ export interface EventStreamsDependencies {
   readonly config: RaftConfig
   readonly log: Logger
   status(): NodeStatus
+  sender(): Sender
 }
 
 /** A stream may stay open for ever: it has an idle timeout and no deadline. */
@@ -92,7 +94,7 @@ export class EventStreams {
   }
 
   #source({ id, address }: Member): PeerSource {
-    const { config, log, status } = this.#deps
+    const { config, log, sender } = this.#deps
     return {
       name: String(id),
       address,
@@ -104,11 +106,10 @@ export class EventStreams {
           certificate: certificateName(id),
           formatter: raftFormatter,
         })
-        const parties = { from: config.id, to: id, sequence: 0 }
         const watch = new WatchClient({
           client,
           open: () => {
-            const envelope = wireEnvelope(parties, status().clusterId)
+            const envelope = wireEnvelope({ to: id, sequence: 0 }, sender())
             return client.serverStream('Watch', { envelope }, { deadlineMs: STREAM_MS })
           },
           onEvents,

@@ -8,7 +8,7 @@ import type { StateEvent } from '../../../common/event-stream/event-log.ts'
 import type { TermSpan } from '../../raft/log.ts'
 import type { Message } from '../../raft/messages.ts'
 import type { RaftEvent, RoleKind } from '../../raft/ready.ts'
-import type { MemberStatus } from '../status.ts'
+import type { MemberStatus } from '../../shell/status.ts'
 
 // The events in the stream of a Raft node. docs/EVENTS.md explains them. This file is also part of the page, so it may
 // import only types.

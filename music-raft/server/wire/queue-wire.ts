@@ -17,7 +17,7 @@ export type QueueDefinition = {
   [M in MethodName<QueueServiceDefinition>]: M extends WriteMethod | 'GetQueue' | 'GetHistory'
     ? MethodDefinition<
         RequestOf<QueueServiceDefinition, M>,
-        ReplyOf<QueueServiceDefinition, M> | Buffer,
+        ReplyOf<QueueServiceDefinition, M> | Uint8Array,
         ReceivedOf<QueueServiceDefinition, M>,
         ResponseOf<QueueServiceDefinition, M>
       >

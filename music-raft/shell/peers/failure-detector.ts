@@ -9,7 +9,7 @@ const STAGGER_MS = 150
 /** A dead process refuses a connection at once. This is for a leader that is busy, or whose address is gone. */
 const PROBE_TIMEOUT_MS = 500
 
-/** What the detector needs of this node's ClusterMember. */
+/** What the detector needs of this node. */
 export interface WatchingMember {
   readonly leadership: { readonly leaderId: NodeId | null }
   readonly peers: {

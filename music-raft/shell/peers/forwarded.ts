@@ -14,11 +14,9 @@ import type {
 } from '../../../protos/types/raft/ForwardedReply.ts'
 import type { ForwardedWrite } from '../../../protos/types/raft/ForwardedWrite.ts'
 import type { ForwardedWrites as Sent } from '../../../protos/types/raft/ForwardedWrites.ts'
+import type { ForwardResult } from '../network.ts'
 import { Refused } from '../pending-requests.ts'
 import type { RaftDefinition, WireEnvelope } from './wire.ts'
-
-/** The leader's response to a forwarded write. */
-export type ForwardResult = Omit<ForwardedReply__Output, 'callId'>
 
 type Calls = MultiplexClient<
   Omit<ForwardedWrite, 'callId'>,

@@ -1,12 +1,11 @@
 import { CodedError } from '../../../common/errors.ts'
 import type { NodeId } from '../../raft/messages.ts'
-import type { WireEnvelope } from './wire.ts'
+import type { EntryKinds } from '../entry-kinds.ts'
+import type { Sender, WireEnvelope } from './wire.ts'
 
 /** Which cluster this node belongs to. */
-export interface ClusterMembership {
-  readonly id: NodeId
-  /** '' while this node does not know it. */
-  clusterId(): string
+export interface ClusterMembership extends Sender {
+  readonly kinds: EntryKinds
   /** Whether this node knows it, by its settings or by the log. */
   isMember(id: NodeId): boolean
   /** Takes the id that a leader sends. A leader sends it only when it is committed. */
@@ -15,11 +14,18 @@ export interface ClusterMembership {
   noteLogVersion(id: NodeId, logVersion: number): void
 }
 
-/** Refuses a message that is meant for another node. Throws CodedError WRONG_CLUSTER. */
+/** Refuses a message that is meant for another node, or for another state machine. Throws CodedError WRONG_CLUSTER. */
 export function checkRecipient(
-  { id }: Pick<ClusterMembership, 'id'>,
-  { to, from }: WireEnvelope,
+  { id, machine: own }: Sender,
+  { to, from, machine }: WireEnvelope,
 ): void {
+  if (machine !== own) {
+    const theirs = JSON.stringify(machine.slice(0, 200))
+    throw new CodedError(
+      'WRONG_CLUSTER',
+      `node ${from} runs the state machine ${theirs}, and this node "${own}"`,
+    )
+  }
   if (to !== id)
     throw new CodedError('WRONG_CLUSTER', `the message is for node ${to}, and this is node ${id}`)
   if (from === id)

@@ -3,13 +3,13 @@ import { type TestContext, test } from 'node:test'
 import { CodedError } from '../../../common/errors.ts'
 import { createLogger } from '../../../common/process/logger.ts'
 import { startServer } from '../../../common/rpc/server.ts'
-import type { ForwardedReply } from '../../../protos/types/raft/ForwardedReply.ts'
-import type { ForwardedWrite__Output } from '../../../protos/types/raft/ForwardedWrite.ts'
 import { eventually } from '../../../test/child.ts'
 import { freePort } from '../../../test/ports.ts'
 import { Relay } from '../../../test/proof/relay.ts'
 import type { AppendEntries, Request, Response } from '../../raft/messages.ts'
+import type { Endpoint } from '../network.ts'
 import { Refused } from '../pending-requests.ts'
+import { listNode } from '../test/sender.ts'
 import { ForwardServer } from './forwarded.ts'
 import { raftFormatter } from './log-formatter.ts'
 import { Peer } from './peer.ts'
@@ -18,11 +18,13 @@ import { bindRaftService } from './service.ts'
 
 const PATIENT_MS = 60_000
 
+const responding = (response: Uint8Array) => ({ code: '', detail: '', response })
+
 interface Other {
   readonly id?: number
   /** The response of node 2's core to a message. null: it does not answer. */
   readonly core?: (message: Request) => Response | null
-  readonly write?: (write: ForwardedWrite__Output) => Promise<ForwardedReply>
+  readonly write?: Endpoint['forwarded']
   readonly clusterId?: string
   /** Called with the cluster's id that node 2 takes. */
   readonly adopted?: string[]
@@ -42,26 +44,28 @@ async function serveNode(t: TestContext, other: Other) {
   const port = await freePort()
   const replies = new ReplyStreams()
   const forwarded = new ForwardServer()
+  const membership = {
+    ...listNode,
+    id,
+    clusterId: () => clusterId,
+    isMember: () => false,
+    adoptCluster: (id: string) => adopted.push(id),
+    noteLogVersion: () => undefined,
+  }
   const served = bindRaftService({
-    member: {
-      membership: {
-        id,
-        clusterId: () => clusterId,
-        isMember: () => false,
-        adoptCluster: (id) => adopted.push(id),
-        noteLogVersion: () => undefined,
-      },
-      snapshot: { receive: async () => null },
+    membership,
+    snapshot: { receive: async () => null },
+    endpoint: {
+      forwarded: write ?? (async () => ({ code: 'NOT_LEADER', detail: '', response: Buffer.of() })),
       position: async () => assert.fail('nobody asks'),
       receive: (message) => {
         const answer = core?.(message) ?? null
-        if (answer !== null) setImmediate(() => replies.send(answer, clusterId))
+        if (answer !== null) setImmediate(() => replies.send(answer, membership))
       },
     },
     replies,
     forwarded,
     watch: async () => undefined,
-    write: write ?? (async ({ callId }) => ({ callId, code: 'NOT_LEADER' })),
   })
   const server = await startServer({
     host: '127.0.0.1',
@@ -90,6 +94,7 @@ function connect(t: TestContext, port: number, silenceMs = PATIENT_MS) {
     id: 2,
     address: `127.0.0.1:${port}`,
     membership: {
+      ...listNode,
       id: 1,
       clusterId: () => 'c1',
       isMember: () => true,
@@ -176,10 +181,10 @@ test('another cluster behind the address refuses, and nothing is believed', asyn
 
 test('writes of one turn are one message, and each has an answer of its own', async (t) => {
   const { peer, lines } = await start(t, {
-    write: async ({ callId, data }) =>
+    write: async ({ data }) =>
       data.length > 1
-        ? { callId, code: 'NOT_APPLIED', detail: 'too long' }
-        : { callId, response: data },
+        ? { ...responding(Buffer.of()), code: 'NOT_APPLIED', detail: 'too long' }
+        : responding(data),
   })
   const write = { method: 'AddTrack', command: 'ADD' }
   const answers = await Promise.all([
@@ -198,10 +203,10 @@ test('answers of one turn that fill more than a message are all heard', async (t
   })
   let begun = 0
   const { peer } = await start(t, {
-    write: async ({ callId }) => {
+    write: async () => {
       begun += 1
       await applied
-      return { callId, response: Buffer.alloc(60_000, callId) }
+      return responding(Buffer.alloc(60_000))
     },
   })
   const write = { method: 'AddTrack', command: 'ADD', data: Buffer.from('a') }
@@ -240,7 +245,7 @@ test('a write that waits for a connection to a dead leader is refused as soon as
 test('writes reach the leader again as soon as its name leads to it, although another node had answered there', async (t) => {
   const other = await serveNode(t, { id: 3 })
   const leader = await serveNode(t, {
-    write: async ({ callId, data }) => ({ callId, response: data }),
+    write: async ({ data }) => responding(data),
   })
   const relay = await Relay.start(await freePort(), other.server.port)
   t.after(() => relay.close())
@@ -264,9 +269,9 @@ test('a node that stops answers the writes under way before it ends their stream
     apply = resolve
   })
   const { peer, forwarded, stop } = await start(t, {
-    write: async ({ callId, data }) => {
+    write: async ({ data }) => {
       await applied
-      return { callId, response: data }
+      return responding(data)
     },
   })
   const write = { method: 'AddTrack', command: 'ADD', data: Buffer.from('a') }

@@ -1,15 +1,18 @@
 import type { ClientDuplexStream } from '@grpc/grpc-js'
+import { CodedError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import { createClient, type RpcClient, type RpcClientOptions } from '../../../common/rpc/client.ts'
 import type { LogFormatter } from '../../../common/rpc/logging.ts'
+import type { Certificates } from '../../../common/tls/certificates.ts'
 import type { Envelope__Output } from '../../../protos/types/raft/Envelope.ts'
 import type { ForwardedWrite } from '../../../protos/types/raft/ForwardedWrite.ts'
-import type { LogIndex, NodeId, Request, Response, Term } from '../../raft/messages.ts'
-import type { Input } from '../../raft/ready.ts'
+import type { NodeId, Request, Response } from '../../raft/messages.ts'
+import type { Endpoint, ForwardResult, PositionInfo } from '../network.ts'
 import { Refused } from '../pending-requests.ts'
+import { UNNAMED_MACHINE } from '../state-machine.ts'
 import type { DiskLogPosition } from '../storage/identity.ts'
 import type { SnapshotFile } from '../storage/snapshot-file.ts'
-import { ForwardClient, type ForwardResult } from './forwarded.ts'
+import { ForwardClient } from './forwarded.ts'
 import type { ClusterMembership } from './membership-check.ts'
 import { SnapshotSender } from './snapshot-transfer.ts'
 import {
@@ -23,11 +26,7 @@ import {
 } from './wire.ts'
 
 /** Receives a peer's responses, and is told when messages did not reach it. */
-export interface PeerListener {
-  submit(input: Input): void
-  /** The snapshot on this node's disk is corrupt. */
-  replaceSnapshot(): void
-}
+export type PeerListener = Pick<Endpoint, 'submit' | 'replaceSnapshot'>
 
 export interface PeerOptions {
   readonly id: NodeId
@@ -37,20 +36,9 @@ export interface PeerOptions {
   readonly listener: PeerListener
   readonly log: Logger
   readonly formatter: LogFormatter
+  readonly certificates?: Certificates | null | undefined
   /** A connection that is idle for longer counts as lost. */
   readonly keepaliveMs: number
-}
-
-/** What a node answers about its log. See raft.PositionReply. */
-export interface PositionInfo {
-  readonly clusterId: string
-  readonly lastIndex: LogIndex
-  readonly term: Term
-  readonly isReplaced: boolean
-  readonly hasNoWrites: boolean
-  readonly knownTerm: Term
-  readonly knownIndex: LogIndex
-  readonly absentAt: LogIndex
 }
 
 /** A client's write waits this long for a connection to the leader. */
@@ -101,6 +89,7 @@ export class Peer {
       node: String(membership.id),
       peer: String(id),
       certificate: certificateName(id),
+      certificates: options.certificates,
       formatter,
       channel,
       onWrongNode: () => {
@@ -114,7 +103,7 @@ export class Peer {
       client: this.#entries,
       snapshot,
       log,
-      clusterId: () => membership.clusterId(),
+      sender: membership,
       onReply: (reply) => this.#receive('InstallSnapshot', reply),
       unavailable: () => listener.submit({ kind: 'snapshotUnavailable', peer: id }),
       damaged: () => listener.replaceSnapshot(),
@@ -127,11 +116,11 @@ export class Peer {
       return
     }
     const stream = this.#streams.get(message.type) ?? this.#open(message.type)
-    stream.write(writeRequest(message, this.#options.membership.clusterId()))
+    stream.write(writeRequest(message, this.#options.membership))
   }
 
   /**
-   * Forwards a client's write to this peer, the leader, where `handleForwarded` in server/responses.ts does it. Rejects
+   * Forwards a client's write to this peer, the leader, where proposer.ts takes it. Rejects
    * with Refused if the leader certainly did not get it, else with CodedError OUTCOME_UNKNOWN.
    */
   async forward(write: Omit<ForwardedWrite, 'callId'>, deadlineMs: number): Promise<ForwardResult> {
@@ -187,14 +176,17 @@ export class Peer {
     const { envelope: received, ...answer } = await this.#elections.unary('Position', args, {
       deadlineMs,
     })
-    const { from, clusterId, logVersion } = checkEnvelope(received)
+    const { from, clusterId, logVersion, machine } = checkEnvelope(received)
     const { membership } = this.#options
+    // A release that knows no names answers every machine.
+    if (machine !== membership.machine) throw new CodedError('WRONG_CLUSTER')
     if (clusterId !== '' && clusterId === membership.clusterId())
       membership.noteLogVersion(from, logVersion)
     return { clusterId, ...answer }
   }
 
   close(): void {
+    for (const settle of this.#connecting) settle(false)
     this.#snapshots.close()
     this.#writes.close()
     const streams = [...this.#streams.values()]
@@ -206,7 +198,7 @@ export class Peer {
 
   #envelope() {
     const { id, membership } = this.#options
-    return wireEnvelope({ from: membership.id, to: id, sequence: 0 }, membership.clusterId())
+    return wireEnvelope({ to: id, sequence: 0 }, membership)
   }
 
   #open(kind: StreamedKind): Stream {
@@ -230,8 +222,9 @@ export class Peer {
     const { id, membership, listener } = this.#options
     const { envelope = null, ...answer } = reply
     if (envelope === null) return
-    const { from, to, sequence, clusterId, logVersion } = envelope
+    const { from, to, sequence, clusterId, logVersion, machine } = envelope
     if (from !== id || to !== membership.id) return
+    if ((machine || UNNAMED_MACHINE) !== membership.machine) return
     const own = membership.clusterId()
     if (clusterId !== '' && own !== '' && clusterId !== own) return
     membership.noteLogVersion(from, logVersion)

@@ -2,6 +2,7 @@ import type { EventEmitter } from 'node:events'
 import type { ServerDuplexStream } from '@grpc/grpc-js'
 import { CodedError } from '../../../common/errors.ts'
 import type { NodeId, Request, Response } from '../../raft/messages.ts'
+import type { Sender } from './wire.ts'
 import { KIND_OF, writeReply } from './wire.ts'
 
 type Call<Args> = ServerDuplexStream<Args, object>
@@ -36,9 +37,9 @@ export class ReplyStreams {
     return this.#streams.AppendEntries.has(from)
   }
 
-  send(message: Response, clusterId: string): void {
+  send(message: Response, sender: Sender): void {
     const stream = this.#streams[KIND_OF[message.type]].get(message.to)
-    stream?.reply(writeReply(message, clusterId))
+    if (!this.#isStopping) stream?.reply(writeReply(message, sender))
   }
 
   /**

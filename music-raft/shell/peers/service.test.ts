@@ -6,6 +6,7 @@ import { createClient } from '../../../common/rpc/client.ts'
 import { defaultFormatter } from '../../../common/rpc/logging.ts'
 import { startServer } from '../../../common/rpc/server.ts'
 import { freePort } from '../../../test/ports.ts'
+import { listNode } from '../test/sender.ts'
 import { ForwardServer } from './forwarded.ts'
 import { ReplyStreams } from './reply-streams.ts'
 import { bindRaftService } from './service.ts'
@@ -16,22 +17,23 @@ async function start(t: TestContext) {
   const { log } = createLogger({ node: '1', level: 'silent', format: 'json' })
   const received: unknown[] = []
   const served = bindRaftService({
-    member: {
-      membership: {
-        id: 1,
-        clusterId: () => 'c1',
-        isMember: (id) => id === 2,
-        adoptCluster: () => undefined,
-        noteLogVersion: () => undefined,
-      },
-      snapshot: { receive: async () => null },
+    membership: {
+      ...listNode,
+      id: 1,
+      clusterId: () => 'c1',
+      isMember: (id) => id === 2,
+      adoptCluster: () => undefined,
+      noteLogVersion: () => undefined,
+    },
+    snapshot: { receive: async () => null },
+    endpoint: {
+      forwarded: async () => assert.fail('nobody writes'),
       position: async () => assert.fail('nobody asks'),
       receive: (message) => received.push(message),
     },
     replies: new ReplyStreams(),
     forwarded: new ForwardServer(),
     watch: async () => undefined,
-    write: async ({ callId }) => ({ callId }),
   })
   const server = await startServer({
     host: '127.0.0.1',

@@ -1,16 +1,13 @@
 import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js'
 import { type BoundService, bindService } from '../../../common/rpc/server.ts'
-import type { ForwardedReply } from '../../../protos/types/raft/ForwardedReply.ts'
-import type { ForwardedWrite__Output } from '../../../protos/types/raft/ForwardedWrite.ts'
 import type { PositionReply } from '../../../protos/types/raft/PositionReply.ts'
 import type { WatchArgs__Output } from '../../../protos/types/raft/WatchArgs.ts'
 import type { WatchReply } from '../../../protos/types/raft/WatchReply.ts'
 import type { NodeId, Request } from '../../raft/messages.ts'
-import type { DiskLogPosition } from '../storage/identity.ts'
+import type { Endpoint } from '../network.ts'
 import type { SnapshotFile } from '../storage/snapshot-file.ts'
 import type { ForwardServer } from './forwarded.ts'
 import { type ClusterMembership, checkMembership, checkRecipient } from './membership-check.ts'
-import type { PositionInfo } from './peer.ts'
 import type { ReplyStreams } from './reply-streams.ts'
 import { receiveSnapshot } from './snapshot-transfer.ts'
 import {
@@ -25,22 +22,12 @@ import {
   wireEnvelope,
 } from './wire.ts'
 
-/** What peers need of this node's ClusterMember. */
-export interface RaftHandler {
+export interface RaftServiceOptions {
+  readonly endpoint: Pick<Endpoint, 'receive' | 'position' | 'forwarded'>
   readonly membership: ClusterMembership
   readonly snapshot: Pick<SnapshotFile, 'receive'>
-  /** Gives a message to the core. Throws CodedError STARTING while there is none. */
-  receive(message: Request): void
-  /** Answers another node. `position`: that node's log position. null: it has an empty disk. */
-  position(from: NodeId, position: DiskLogPosition | null, clusterId: string): Promise<PositionInfo>
-}
-
-export interface RaftServiceOptions {
-  readonly member: RaftHandler
   readonly replies: ReplyStreams
   readonly forwarded: ForwardServer
-  /** Takes a client's write that another node has checked and encoded. Never rejects. */
-  write(write: ForwardedWrite__Output): Promise<ForwardedReply>
   /** Sends a peer the events of this node, until the peer ends the call. */
   watch(call: ServerWritableStream<WatchArgs__Output, WatchReply>): Promise<void>
 }
@@ -49,8 +36,7 @@ type Envelope = Parameters<typeof checkEnvelope>[0]
 
 /** What peers call. Every message is checked here before the core sees it. */
 export function bindRaftService(options: RaftServiceOptions): BoundService {
-  const { member, replies, forwarded, write, watch } = options
-  const { membership } = member
+  const { endpoint, membership, snapshot, replies, forwarded, watch } = options
   /** `named`: the sender's id in the message itself, if it has one. It must be that of the envelope. */
   const accept = (given: Envelope, fromLeader = false, named?: NodeId): WireEnvelope => {
     const envelope = checkEnvelope(given)
@@ -66,7 +52,7 @@ export function bindRaftService(options: RaftServiceOptions): BoundService {
     (call: ServerDuplexStream<Args, object>) =>
       replies.serve(call, (args) => {
         const message = read(args)
-        member.receive(message)
+        endpoint.receive(message)
         return message
       })
   return bindService<RaftDefinition>(raftService, {
@@ -74,11 +60,15 @@ export function bindRaftService(options: RaftServiceOptions): BoundService {
       Position: async (args): Promise<PositionReply> => {
         const asked = checkEnvelope(args.envelope)
         checkRecipient(membership, asked)
-        const { from, to, sequence, clusterId } = asked
+        const { from, sequence, clusterId } = asked
         const own = readPosition(args)
         if (clusterId !== '') checkMembership(membership, asked, false)
-        const { clusterId: answered, ...answer } = await member.position(from, own, clusterId)
-        return { envelope: wireEnvelope({ from: to, to: from, sequence }, answered), ...answer }
+        const { clusterId: answered, ...answer } = await endpoint.position(from, own, clusterId)
+        const envelope = {
+          ...wireEnvelope({ to: from, sequence }, membership),
+          clusterId: answered,
+        }
+        return { envelope, ...answer }
       },
     },
     serverStream: {
@@ -92,7 +82,7 @@ export function bindRaftService(options: RaftServiceOptions): BoundService {
         readVote(args, accept(args.envelope, false, args.candidateId)),
       ),
       AppendEntries: streamOf((args) =>
-        readAppend(args, accept(args.envelope, true, args.leaderId)),
+        readAppend(args, accept(args.envelope, true, args.leaderId), membership.kinds),
       ),
       TimeoutNow: streamOf(({ term, envelope }) => {
         const { from, to, sequence } = accept(envelope)
@@ -103,12 +93,12 @@ export function bindRaftService(options: RaftServiceOptions): BoundService {
         return { type: 'ReadIndex', from, to, sequence, term }
       }),
       InstallSnapshot: async (call) => {
-        const message = await receiveSnapshot(call, member.snapshot, ({ term, envelope }) => {
+        const message = await receiveSnapshot(call, snapshot, ({ term, envelope }) => {
           const { from, to, sequence } = accept(envelope, true)
           return { type: 'InstallSnapshot', from, to, sequence, term }
         })
         const answer = replies.snapshotReplyTo(message.from, call)
-        member.receive(message)
+        endpoint.receive(message)
         call.write(await answer)
       },
       Forward: (call) =>
@@ -117,7 +107,7 @@ export function bindRaftService(options: RaftServiceOptions): BoundService {
             accept(envelope)
             return writes
           },
-          handle: write,
+          handle: async (write) => ({ callId: write.callId, ...(await endpoint.forwarded(write)) }),
         }),
     },
   })

@@ -10,6 +10,7 @@ import type {
 } from '../../../protos/types/raft/SnapshotReply.ts'
 import type { Request, SnapshotMetadata } from '../../raft/messages.ts'
 import type { SnapshotFile } from '../storage/snapshot-file.ts'
+import type { Sender } from './wire.ts'
 import {
   decodeSnapshotMetadata,
   encodeSnapshotHeader,
@@ -28,7 +29,7 @@ export interface SnapshotSenderDependencies {
   readonly client: RpcClient<RaftDefinition>
   readonly snapshot: Pick<SnapshotFile, 'openChecked'>
   readonly log: Logger
-  clusterId(): string
+  readonly sender: Sender
   onReply(reply: SnapshotReply__Output): void
   /** The snapshot is no longer there. The core then sends the newest one. */
   unavailable(): void
@@ -79,7 +80,7 @@ export class SnapshotSender {
     chunks: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<void> {
-    const { client, clusterId, onReply } = this.#deps
+    const { client, sender, onReply } = this.#deps
     // A transfer may take as long as it needs. But if it makes no progress for IDLE_TIMEOUT_MS, it ends.
     const deadlineMs = Number.POSITIVE_INFINITY
     const stream = client.bidirectional('InstallSnapshot', { deadlineMs, signal })
@@ -93,7 +94,7 @@ export class SnapshotSender {
       isOver = true
     })
     try {
-      await withIdleTimeout(over, written(stream, encodeSnapshotHeader(message, clusterId())))
+      await withIdleTimeout(over, written(stream, encodeSnapshotHeader(message, sender)))
       for await (const data of chunks) {
         if (isOver) return
         await withIdleTimeout(over, written(stream, { data: data as Buffer }))

@@ -25,7 +25,8 @@ import type {
 } from '../../raft/messages.ts'
 import { CONFIG } from '../../raft/messages.ts'
 import { decodeEntry } from '../entry-codec.ts'
-import { LOG_VERSION, versionOf } from '../entry-kinds.ts'
+import type { EntryKinds } from '../entry-kinds.ts'
+import { UNNAMED_MACHINE } from '../state-machine.ts'
 import type { DiskLogPosition } from '../storage/identity.ts'
 
 // Translates between the messages of the core and those of raft.proto. The core checks the numbers in them.
@@ -61,6 +62,17 @@ function deserializeAppend(bytes: Buffer): AppendBytes__Output {
   }
 }
 
+/** What a node says about itself in every message. */
+export interface Sender {
+  readonly id: NodeId
+  /** The name of its state machine. */
+  readonly machine: string
+  /** The newest version of the log that it knows. */
+  readonly logVersion: number
+  /** '' while this node does not know it. */
+  clusterId(): string
+}
+
 /** raft.Envelope. */
 export interface WireEnvelope {
   readonly clusterId: string
@@ -69,6 +81,8 @@ export interface WireEnvelope {
   readonly sequence: number
   /** The newest version of the log that the sender knows. */
   readonly logVersion: number
+  /** The name of the sender's state machine. */
+  readonly machine: string
 }
 
 /** The requests that share one stream for each kind. Every snapshot has a stream of its own. */
@@ -88,14 +102,15 @@ export function isResponse(message: Message): message is Response {
 }
 
 export function wireEnvelope(
-  { from, to, sequence }: Pick<Message, 'from' | 'to' | 'sequence'>,
-  clusterId: string,
+  { to, sequence }: Pick<Message, 'to' | 'sequence'>,
+  sender: Sender,
 ): WireEnvelope {
-  return { clusterId, from, to, sequence, logVersion: LOG_VERSION }
+  const { id: from, logVersion, machine } = sender
+  return { clusterId: sender.clusterId(), from, to, sequence, logVersion, machine }
 }
 
-export function writeRequest(message: StreamedRequest, clusterId: string): object {
-  const envelope = wireEnvelope(message, clusterId)
+export function writeRequest(message: StreamedRequest, sender: Sender): object {
+  const envelope = wireEnvelope(message, sender)
   const { term } = message
   switch (message.type) {
     case 'AppendEntries':
@@ -109,6 +124,7 @@ export function writeRequest(message: StreamedRequest, clusterId: string): objec
         envelope,
         recoveryNonce: message.recoveryNonce,
         recoveryBarrier: message.recoveryBarrier,
+        logDigest: message.logDigest,
       }
     case 'RequestVote': {
       const { lastLogIndex, lastLogTerm, preVote, leadershipTransfer } = message
@@ -125,15 +141,20 @@ export function writeRequest(message: StreamedRequest, clusterId: string): objec
 
 /** A reply has the same fields in the core and in raft.proto. */
 export function writeReply(
-  { type: _, from, to, sequence, ...reply }: Response,
-  clusterId: string,
+  { type: _type, from: _from, to, sequence, ...reply }: Response,
+  sender: Sender,
 ): object {
-  return { ...reply, envelope: wireEnvelope({ from, to, sequence }, clusterId) }
+  return { ...reply, envelope: wireEnvelope({ to, sequence }, sender) }
 }
 
 /** Throws CodedError INVALID_ARGUMENT. */
-export function readAppend(args: AppendBytes__Output, envelope: WireEnvelope): AppendEntries {
+export function readAppend(
+  args: AppendBytes__Output,
+  envelope: WireEnvelope,
+  kinds: EntryKinds,
+): AppendEntries {
   const { from, to, sequence } = envelope
+  const { logDigest } = args
   return {
     type: 'AppendEntries',
     from,
@@ -142,19 +163,20 @@ export function readAppend(args: AppendBytes__Output, envelope: WireEnvelope): A
     term: args.term,
     prevLogIndex: args.prevLogIndex,
     prevLogTerm: args.prevLogTerm,
-    entries: args.entries.map(readEntry),
+    entries: args.entries.map((bytes) => readEntry(bytes, kinds)),
     leaderCommit: args.leaderCommit,
     recoveryNonce: args.recoveryNonce,
     recoveryBarrier: args.recoveryBarrier,
+    ...(logDigest && { logDigest: { after: logDigest.after, sum: logDigest.sum } }),
   }
 }
 
-function readEntry(bytes: Buffer): Entry {
+function readEntry(bytes: Buffer, kinds: EntryKinds): Entry {
   const entry = decodeEntry(bytes) ?? invalid('an entry cannot be read')
   if (entry.command === CONFIG && decodeConfiguration(entry.data) === null) {
     return invalid('a configuration cannot be read')
   }
-  if (versionOf(entry.command) <= LOG_VERSION) return entry
+  if (kinds.has(entry.command)) return entry
   return invalid(`this node cannot read entries of the kind ${entry.command}: upgrade it`)
 }
 
@@ -194,8 +216,9 @@ export const raftSenders: Senders = {
 export function checkEnvelope(envelope: Envelope__Output | null): WireEnvelope {
   if (envelope === null) return invalid('envelope is missing')
   const { clusterId, from, to, sequence, logVersion } = envelope
+  const machine = envelope.machine || UNNAMED_MACHINE
   return [from, to, sequence, logVersion].every(isCount)
-    ? { clusterId, from, to, sequence, logVersion }
+    ? { clusterId, from, to, sequence, logVersion, machine }
     : invalid('envelope is out of range')
 }
 
@@ -208,12 +231,12 @@ export function invalid(detail: string): never {
 }
 
 /** The message that begins a snapshot. */
-export function encodeSnapshotHeader(message: InstallSnapshot, clusterId: string): SnapshotArgs {
+export function encodeSnapshotHeader(message: InstallSnapshot, sender: Sender): SnapshotArgs {
   const { lastIncludedIndex, lastIncludedTerm, configuration, size, checksum } = message.snapshot
   const { voters, learners } = configuration
   return {
     term: message.term,
-    envelope: wireEnvelope(message, clusterId),
+    envelope: wireEnvelope(message, sender),
     snapshot: {
       lastIncludedIndex,
       lastIncludedTerm,

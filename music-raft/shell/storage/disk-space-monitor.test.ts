@@ -23,7 +23,7 @@ test('a full disk is seen, leadership given away, and all is well again by itsel
     },
     assert.ifError,
   )
-  const ticks = setInterval(() => guard.check(), 50)
+  const ticks = setInterval(() => guard.ticked(), 50)
   try {
     room = false
     await eventually('it is full', () => guard.isFull)

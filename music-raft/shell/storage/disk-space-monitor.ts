@@ -1,6 +1,7 @@
 import { type Clock, systemClock } from '../../../common/clock.ts'
 import { CodedError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/process/logger.ts'
+import type { Observer } from '../observer.ts'
 import type { RaftStorage } from './raft-storage.ts'
 
 const CHECK_MS = 500
@@ -15,7 +16,7 @@ type Space = Pick<RaftStorage, 'hasReserve' | 'tryReserve' | 'waitsForSpace'>
  * Watches the free space for the log. While the disk is full, the node takes no writes, and a leader transfers
  * leadership. When there is room again, the node goes on without a restart.
  */
-export class DiskSpaceMonitor {
+export class DiskSpaceMonitor implements Observer {
   readonly #storage: Space
   readonly #log: Logger
   readonly #stepDown: () => void
@@ -49,10 +50,10 @@ export class DiskSpaceMonitor {
   }
 
   /** Polls the free space, unless it has just done so. */
-  check(): void {
+  ticked(): void {
     if (this.#clock.now() < this.#checkAt) return
     this.#checkAt = this.#clock.now() + CHECK_MS
-    void this.#probe()
+    if (this.#full || !this.#storage.hasReserve(Number.POSITIVE_INFINITY)) void this.#probe()
   }
 
   /**

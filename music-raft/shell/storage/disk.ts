@@ -1,9 +1,10 @@
 import { writeIdentity } from '../../../common/disk/identity.ts'
-import { CorruptLog } from '../../../common/disk/storage-errors.ts'
+import { CorruptLog, foreignDataError } from '../../../common/disk/storage-errors.ts'
 import { ConfigError } from '../../../common/process/config-error.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import type { NodeId } from '../../raft/messages.ts'
 import type { RestartState } from '../../raft/options.ts'
+import { entryKinds } from '../entry-kinds.ts'
 import type { StateMachine } from '../state-machine.ts'
 import { emptyDisk, type Identity, readIdentity } from './identity.ts'
 import { RaftStorage, type RecoveredState, type StorageOptions } from './raft-storage.ts'
@@ -21,9 +22,9 @@ export interface Disk {
 /** Opens the data and restores the state machine. Rejects with ConfigError, CorruptLog or StorageFailure. */
 export async function openDisk(
   id: NodeId,
-  machine: Pick<StateMachine<unknown>, 'restore'>,
+  machine: Pick<StateMachine<unknown>, 'name' | 'kinds' | 'restore'>,
   options: StorageOptions,
-  ifEmpty: Identity = emptyDisk(id),
+  ifEmpty: Identity = emptyDisk(id, machine.name),
 ): Promise<Disk> {
   const { directory, fileSystem } = options
   let identity = await readIdentity(directory, fileSystem)
@@ -31,17 +32,28 @@ export async function openDisk(
     identity = ifEmpty
     await writeIdentity(directory, identity, fileSystem)
   }
+  if (identity.machine !== machine.name) {
+    throw foreignDataError(`the state machine "${identity.machine}", and this is "${machine.name}"`)
+  }
   if (identity.nodeId !== id) {
     throw new ConfigError([
       `NODE_ID is "${id}": allowed is ${identity.nodeId}, whose data is in DATA_DIR.`,
     ])
   }
-  const { storage, found } = await RaftStorage.open(options)
+  const { storage, found } = await RaftStorage.open({
+    ...options,
+    kinds: entryKinds(machine.kinds),
+  })
   // Without its log, a node still refuses the messages of other clusters.
   if (identity.cluster !== '' && found.clusterId === '') storage.adoptCluster(identity.cluster)
   const disk = { directory, identity, storage, found }
-  checkConsistency(disk)
-  if (storage.snapshot.current !== null) await machine.restore(storage.snapshot.read())
+  try {
+    checkConsistency(disk)
+    if (storage.snapshot.current !== null) await machine.restore(storage.snapshot.read())
+  } catch (error) {
+    await storage.close()
+    throw error
+  }
   return disk
 }
 

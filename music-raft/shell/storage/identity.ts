@@ -10,6 +10,7 @@ import {
 import { DiskFull } from '../../../common/disk/storage-errors.ts'
 import { isConfiguration, NO_CONFIGURATION } from '../../raft/configuration.ts'
 import type { Configuration, LogPosition, NodeId } from '../../raft/messages.ts'
+import { UNNAMED_MACHINE } from '../state-machine.ts'
 
 /** While the disk is full, the next attempt comes after this time. */
 const SPACE_RETRY_MS = 250
@@ -20,6 +21,8 @@ const position = z.object({ term: z.int(), index: z.int() })
 /** What a Raft node adds to the identity of its disk. */
 const own = {
   nodeId: z.int(),
+  /** The name of the state machine whose data these are. */
+  machine: z.string().default(UNNAMED_MACHINE),
   /**
    * The members that the cluster was bootstrapped with. Empty for a node that is added to a cluster later. It never
    * changes.
@@ -42,12 +45,16 @@ const own = {
       }),
     )
     .default({}),
-  /** The nodes that this one adds to its cluster when they start with empty disks (server/auto-join.ts). */
+  /** The nodes that this one adds to its cluster when they start with empty disks (auto-join.ts). */
   awaited: z.array(z.int()).readonly().optional(),
   /** The ids of the clusters from which this one was recovered. */
   predecessors: z.array(z.string()).readonly().optional(),
   /** The last entry that this node has seen committed (lost-writes.ts). */
   committed: position.optional(),
+  /** The term of this node when `committed` was saved. */
+  committedInTerm: z.int().optional(),
+  /** The digest of the log up to an applied entry (log-digests.ts). */
+  logDigest: position.extend({ after: z.int(), sum: z.int() }).optional(),
   /** A committed entry that a later leader did not have (lost-writes.ts). */
   lostWrite: position.optional(),
   /** The log of this disk is of another history than the cluster's, so the node does not start (lost-writes.ts). */
@@ -64,9 +71,9 @@ export interface DiskLogPosition extends LogPosition {
 }
 
 /** The identity of an empty disk. The node is not bootstrapped, so it does not know yet what its cluster is. */
-export function emptyDisk(nodeId: NodeId): Identity {
+export function emptyDisk(nodeId: NodeId, machine = UNNAMED_MACHINE): Identity {
   const unknown = { initialConfiguration: NO_CONFIGURATION, lostDisk: false, outdated: [] }
-  return { ...newIdentity(), nodeId, ...unknown, heard: {} }
+  return { ...newIdentity(), nodeId, machine, ...unknown, heard: {} }
 }
 
 /** null: the disk is new. Rejects with ConfigError, CorruptLog or StorageFailure. */

@@ -2,7 +2,7 @@ import { CorruptLog, newerBuildError } from '../../../common/disk/storage-errors
 import type { Entry, LogIndex } from '../../raft/messages.ts'
 import type { HardState } from '../../raft/ready.ts'
 import { decodeEntry } from '../entry-codec.ts'
-import { LOG_VERSION, versionOf } from '../entry-kinds.ts'
+import type { EntryKinds } from '../entry-kinds.ts'
 import { type ControlRecord, decodeControl, isEntry } from './records.ts'
 
 /** A record of the log. */
@@ -11,6 +11,7 @@ export type LogRecord = Entry | ControlRecord
 /** Replays the records of the write-ahead log into the hard state and the entries. */
 export class LogImage {
   readonly #path: string
+  readonly #kinds: EntryKinds | undefined
   hardState: HardState | null = null
   clusterId = ''
   /** Entries up to here may be missing: the snapshot covers them. */
@@ -21,7 +22,8 @@ export class LogImage {
   #next: LogIndex | null = null
 
   /** `path` is named in the error if the log is corrupt. */
-  constructor(path: string) {
+  constructor(path: string, kinds?: EntryKinds) {
+    this.#kinds = kinds
     this.#path = path
   }
 
@@ -36,7 +38,7 @@ export class LogImage {
     const record = isEntry(bytes) ? decodeEntry(Buffer.from(bytes)) : decodeControl(bytes)
     // The write-ahead log has checked the bytes. So they are as they were written, but this build does not know them.
     if (record === null) throw newerBuildError(`record ${sequence} of ${this.#path}`)
-    if ('command' in record && versionOf(record.command) > LOG_VERSION) {
+    if ('command' in record && this.#kinds?.has(record.command) === false) {
       throw newerBuildError(`log entries of the kind ${record.command}`)
     }
     this.note(sequence, record)

@@ -14,6 +14,7 @@ import type {
   Term,
 } from '../../raft/messages.ts'
 import type { HardState, Save } from '../../raft/ready.ts'
+import type { EntryKinds } from '../entry-kinds.ts'
 import { LogImage, type LogRecord } from './log-image.ts'
 import { type ControlRecord, encodeControl } from './records.ts'
 import { SnapshotFile } from './snapshot-file.ts'
@@ -37,6 +38,8 @@ export interface StorageOptions {
   readonly fileSystem?: FileSystem
   readonly writeMode?: WriteMode
   readonly clock?: Clock
+  /** If it is given, a log with another kind of entry is refused. */
+  readonly kinds?: EntryKinds
 }
 
 /** What was on disk. */
@@ -83,14 +86,14 @@ export class RaftStorage {
     this.#clusterId = deps.image.clusterId
   }
 
-  /** Rejects with CorruptLog, DiskFull or StorageFailure. */
+  /** Rejects with ConfigError, CorruptLog, DiskFull or StorageFailure. */
   static async open(
     options: StorageOptions,
   ): Promise<{ storage: RaftStorage; found: RecoveredState }> {
     const { directory, segmentBytes = SEGMENT_BYTES, clock = systemClock } = options
     const { fileSystem = nodeFileSystem, writeMode } = options
     const snapshot = await SnapshotFile.open(directory, fileSystem)
-    const image = new LogImage(`the Raft log in ${directory}`)
+    const image = new LogImage(`the Raft log in ${directory}`, options.kinds)
     const log = await RecordLog.open({
       directory,
       segmentBytes,
@@ -100,10 +103,15 @@ export class RaftStorage {
     })
     const hasRoom = async () => (await fileSystem.freeBytes(directory)) >= segmentBytes
     const storage = new RaftStorage({ log, image, snapshot, clock }, hasRoom)
-    const entries = storage.#entriesAfterSnapshot(directory)
-    await snapshot.removeTemporaryFiles()
-    const { hardState, clusterId } = image
-    return { storage, found: { hardState, entries, clusterId } }
+    try {
+      const entries = storage.#entriesAfterSnapshot(directory)
+      await snapshot.removeTemporaryFiles()
+      const { hardState, clusterId } = image
+      return { storage, found: { hardState, entries, clusterId } }
+    } catch (error) {
+      await log.close()
+      throw error
+    }
   }
 
   /** Throws CorruptLog if the log begins after the end of the snapshot. */

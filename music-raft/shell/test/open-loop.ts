@@ -50,6 +50,7 @@ export function openLoop(
     compactor: {
       applied: () => undefined,
       maybeSnapshot: () => undefined,
+      replaceDamaged: () => undefined,
       stop: async () => undefined,
     },
     peers: { send: () => undefined },

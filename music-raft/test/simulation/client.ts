@@ -1,8 +1,7 @@
 import { Random } from '../../../lab/world/random.ts'
 import type { Operation } from '../linearizability/history.ts'
-import type { QueueInput, QueueOutput } from '../linearizability/queue-history.ts'
 import { nameOf } from './plan.ts'
-import { type Answer, type Call, serve } from './serve.ts'
+import type { Answer, Call } from './workload.ts'
 import type { World } from './world.ts'
 
 /** One attempt is given up after this, in milliseconds. */
@@ -10,7 +9,6 @@ const ATTEMPT_TIMEOUTS_MS = [500, 2_000, 6_000] as const
 /** A request without an answer is given up after so many attempts, while troubles last. */
 const MAX_ATTEMPTS = 8
 const RETRY_MS = 250
-const WRITES = ['AddTrack', 'AddTracks', 'VoteTrack', 'RemoveTrack', 'PlayNext'] as const
 
 /** What a client has under way, as the history will show it. */
 interface PendingOperation {
@@ -24,7 +22,7 @@ interface PendingOperation {
 /** Sends one request after another to any node, and repeats those that were not answered. */
 export class Client {
   readonly name: string
-  readonly history: Operation<QueueInput, QueueOutput>[] = []
+  readonly history: Operation<unknown, unknown>[] = []
   readonly #world: World
   readonly #random: Random
   readonly #clientId: string | null
@@ -39,12 +37,13 @@ export class Client {
     this.#random = new Random(world.plan.seed, `client ${number}`)
     const hex = number.toString(16).padStart(12, '0')
     const plain = this.#random.chance(world.plan.clients.plain)
-    this.#clientId = plain ? null : `00000000-0000-4000-8000-${hex}`
+    this.#clientId =
+      plain || !world.workload.hasRequestIds ? null : `00000000-0000-4000-8000-${hex}`
   }
 
   /** Nothing that changes anything is under way. */
   get isSettled(): boolean {
-    return this.#pending === null || isRead(this.#pending.call.input)
+    return this.#pending === null || this.#world.workload.isRead(this.#pending.call.input)
   }
 
   get isIdle(): boolean {
@@ -52,7 +51,9 @@ export class Client {
   }
 
   start(): void {
-    this.#later(() => this.#ask(this.#phase === 'busy' ? this.#input() : { rpc: 'GetQueue' }))
+    const { workload, plan } = this.#world
+    const next = () => workload.input(this.#random, plan.clients, this.name)
+    this.#later(() => this.#ask(this.#phase === 'busy' ? next() : workload.read))
   }
 
   /** Only reads from now on. What is under way is repeated until it is answered. */
@@ -68,8 +69,7 @@ export class Client {
   /** One more request, once all is well; `done` when it is answered. */
   probe(done: () => void): void {
     this.#onIdle = done
-    const track = { id: `probe-${this.name}`, title: '', artist: '', duration: 1 }
-    this.#ask({ rpc: 'AddTrack', track })
+    this.#ask(this.#world.workload.probe(this.name))
   }
 
   #later(run: () => void): void {
@@ -79,10 +79,10 @@ export class Client {
     })
   }
 
-  #ask(input: QueueInput): void {
+  #ask(input: unknown): void {
     const { scheduler } = this.#world
     let identity: Call['identity'] = null
-    if (this.#clientId !== null && !isRead(input)) {
+    if (this.#clientId !== null && !this.#world.workload.isRead(input)) {
       this.#requestId += 1
       identity = { clientId: this.#clientId, requestId: this.#requestId }
     }
@@ -112,8 +112,7 @@ export class Client {
     const to = nameOf(node.id)
     world.call(this.name, to, () => {
       const back = (answer: Answer) => world.call(to, this.name, () => settle(answer))
-      if (node.isUp) node.enter(() => serve(node, call, timeoutMs, back))
-      else back({ kind: 'refused' })
+      node.serve(call, timeoutMs, back)
     })
   }
 
@@ -123,7 +122,7 @@ export class Client {
       this.#record(asking, answer.output)
       return
     }
-    const reads = isRead(call.input)
+    const reads = this.#world.workload.isRead(call.input)
     if (answer.kind === 'unknown' && !reads) asking.isDoubtful = true
     const mayRepeat = reads || call.identity !== null || !asking.isDoubtful
     const patient = this.#world.isHealed || asking.attempts < MAX_ATTEMPTS
@@ -133,12 +132,12 @@ export class Client {
     } else this.#record(asking, null)
   }
 
-  #record({ call, since, isDoubtful }: PendingOperation, output: QueueOutput | null): void {
+  #record({ call, since, isDoubtful }: PendingOperation, output: unknown): void {
     const { checks, scheduler } = this.#world
     const { input, identity } = call
     const { now } = scheduler
     const at = { client: this.name, call: since, input, output }
-    const reads = isRead(input)
+    const reads = this.#world.workload.isRead(input)
     if (output !== null) {
       this.#world.count('acknowledged')
       this.history.push({ ...at, return: now })
@@ -152,42 +151,9 @@ export class Client {
       if (!reads) this.history.push({ ...at, return: now, refused: true })
       if (identity !== null) checks.exactlyOnce.refused(identity.clientId, identity.requestId)
     }
-    this.#world.trace(() => `${this.name} ${input.rpc} ${JSON.stringify(output)}`)
+    this.#world.trace(() => `${this.name} ${JSON.stringify(input)} ${JSON.stringify(output)}`)
     this.#pending = null
     this.#onIdle()
     this.start()
   }
-
-  #input(): QueueInput {
-    const random = this.#random
-    const { reads, tracks } = this.#world.plan.clients
-    const id = `t${random.below(tracks)}`
-    if (random.chance(reads)) {
-      const rpc = random.pick(['GetQueue', 'GetQueue', 'GetHistory', 'GetMetadata'] as const)
-      return rpc === 'GetMetadata' ? { rpc, id } : { rpc }
-    }
-    const rpc = random.pick(WRITES)
-    switch (rpc) {
-      case 'AddTrack':
-        return { rpc, track: trackOf(id, this.name) }
-      case 'AddTracks': {
-        const ids = Array.from({ length: 1 + random.below(4) }, () => `t${random.below(tracks)}`)
-        return { rpc, tracks: ids.map((each) => trackOf(each, this.name)) }
-      }
-      case 'VoteTrack':
-        return { rpc, id, up: random.chance(0.6) }
-      case 'RemoveTrack':
-        return { rpc, id }
-      default:
-        return { rpc }
-    }
-  }
-}
-
-function trackOf(id: string, artist: string) {
-  return { id, title: `title of ${id}`, artist, duration: 100 }
-}
-
-function isRead({ rpc }: QueueInput): boolean {
-  return rpc.startsWith('Get')
 }

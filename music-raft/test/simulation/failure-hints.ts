@@ -50,7 +50,7 @@ export class FailureHints {
     for (const node of this.#world.nodes) {
       if (node.id === peer || !isTold()) continue
       this.#world.call(nameOf(peer), nameOf(node.id), () =>
-        node.enter(() => node.server?.submit({ kind: 'peerDown', peer, staggerTicks })),
+        node.enter(() => node.server?.loop?.submit({ kind: 'peerDown', peer, staggerTicks })),
       )
     }
   }

@@ -18,6 +18,7 @@ test('an idle leader keeps leading although its timers come late', async () => {
     late: { ids: [LATE], ms: 200 },
     disk: { ...plan.disk, crashAtStep: 0, latency: [0.1, 0.5] },
     faults: [],
+    isRecovered: false,
     breakEvery: null,
     changeEvery: null,
     transferEvery: null,

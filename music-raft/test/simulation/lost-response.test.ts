@@ -3,7 +3,8 @@ import { test } from 'node:test'
 import { noFaults } from '../../../lab/world/network.ts'
 import type { QueueInput } from '../linearizability/queue-history.ts'
 import { nameOf, planOf } from './plan.ts'
-import { type Answer, type Call, serve } from './serve.ts'
+import { queueOf } from './queue-workload.ts'
+import type { Answer, Call } from './workload.ts'
 import { World } from './world.ts'
 
 const TIMEOUT_MS = 20_000
@@ -15,6 +16,7 @@ async function quietCluster(): Promise<World> {
   const world = new World({
     ...plan,
     cluster: { ...plan.cluster, ...timing, voters: 3, requestTimeoutMs: TIMEOUT_MS },
+    isRecovered: false,
     network: noFaults,
     far: { ids: [], delay: 0 },
     late: { ids: [], ms: 0 },
@@ -37,8 +39,8 @@ async function voteAcrossFailover(identity: Call['identity']) {
   assert(leader !== undefined && follower !== undefined)
   const answers: Answer['kind'][] = []
   const send = (input: QueueInput, identity: Call['identity']) =>
-    serve(follower, { input, identity, triedFrom: 0 }, TIMEOUT_MS, ({ kind }) => answers.push(kind))
-  const votes = () => follower.machine?.track(track.id)?.votes
+    follower.serve({ input, identity, triedFrom: 0 }, TIMEOUT_MS, ({ kind }) => answers.push(kind))
+  const votes = () => queueOf(follower).track(track.id)?.votes
 
   send({ rpc: 'AddTrack', track }, null)
   assert(await scheduler.run(TIMEOUT_MS, () => answers.length === 1))

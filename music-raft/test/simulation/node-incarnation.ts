@@ -1,48 +1,35 @@
-import { DiskFull, OlderCopy } from '../../../common/disk/storage-errors.ts'
-import { CodedError } from '../../../common/errors.ts'
+import { OlderCopy } from '../../../common/disk/storage-errors.ts'
 import type { MemoryDisk } from '../../../common/record-log/test/memory-disk.ts'
-import { defaultFormatter } from '../../../common/rpc/logging.ts'
 import type { ProcessIncarnation } from '../../../lab/world/incarnation.ts'
-import type { Outcome } from '../../queue/outcome.ts'
-import type { InstallSnapshot, Message, Request } from '../../raft/messages.ts'
-import { AppliedTimes } from '../../server/applied-times.ts'
-import { EventLogger } from '../../server/events.ts'
-import { ConsistencyCheck } from '../../server/replica.ts'
-import { ResponseEncoder } from '../../server/responses.ts'
-import { Router } from '../../server/routing.ts'
-import { ClusterMember } from '../../shell/member.ts'
-import { checkMembership } from '../../shell/peers/membership-check.ts'
-import { isResponse, wireEnvelope } from '../../shell/peers/wire.ts'
-import { dataFolder } from '../../shell/storage/data-folder.ts'
-import { type Disk, openDisk } from '../../shell/storage/disk.ts'
-import { emptyDisk } from '../../shell/storage/identity.ts'
-import type { RaftStorage } from '../../shell/storage/raft-storage.ts'
+import { openNode, type ReplicatedNode } from '../../shell/assembly.ts'
+import type { Platform } from '../../shell/platform.ts'
+import type { StateMachine } from '../../shell/state-machine.ts'
 import { SimulatedDisk } from './disk.ts'
-import { SimulatedForwarding } from './forwarding.ts'
+import { SimulatedNetwork } from './network.ts'
 import type { NodeProcess } from './node-process.ts'
-import { ObservedReplica } from './observed.ts'
-import { SimulatedPeers } from './peers.ts'
+import type { Service } from './workload.ts'
 import type { World } from './world.ts'
 
-/** What runs on a node from one start to the next: the product's server in the simulated world. */
+/** What runs on a node from one start to the next: the product's node on a simulated platform, watched by the checkers. */
 export class NodeIncarnation {
   readonly world: World
   readonly node: NodeProcess
   readonly life: ProcessIncarnation
   readonly disk: SimulatedDisk
-  server: ClusterMember<Outcome | null> | null = null
-  replica: ObservedReplica | null = null
-  storage: RaftStorage | null = null
-  peers: SimulatedPeers | null = null
-  data: Disk | null = null
-  responses: ResponseEncoder | null = null
-  router: Router | null = null
+  readonly network = new SimulatedNetwork(this)
+  readonly machine: StateMachine<unknown>
+  /** Both are null while it reads its disk. */
+  replicated: ReplicatedNode | null = null
+  service: Service | null = null
+  /** What the machine has answered to the entry that is being applied. null: it was not asked. */
+  #applied: { readonly outcome: unknown } | null = null
 
   constructor(node: NodeProcess, life: ProcessIncarnation, disk: MemoryDisk) {
     this.node = node
     this.world = node.world
     this.life = life
     this.disk = new SimulatedDisk(disk, node, life)
+    this.machine = node.world.workload.machine(life)
   }
 
   /** Recovers and serves, in virtual time. */
@@ -50,152 +37,89 @@ export class NodeIncarnation {
     this.#begin().catch((error: unknown) => this.fatal(error))
   }
 
+  /** The process ends by its own decision. */
+  fatal(error: unknown): void {
+    if (!this.life.isOver) this.node.stops(error)
+  }
+
   async #begin(): Promise<void> {
-    const { node, world, life: clock } = this
-    const { config } = node
+    const { node, world, life, machine } = this
     const { segmentBytes, writeMode } = world.plan.disk
-    const replica = new ObservedReplica(clock, this)
-    const directory = await dataFolder(node.directory, this.disk)
-    const options = { directory, fileSystem: this.disk, clock, writeMode, segmentBytes }
-    // A name by real chance would make the files, and so the run, differ from one time to the next.
-    const ifEmpty = { ...emptyDisk(node.id), disk: `disk of ${world.scheduler.now}` }
-    const disk = await openDisk(node.id, replica, options, ifEmpty)
-    if (clock.isOver) return
-    this.data = disk
-    if (disk.identity.nodeId !== node.id) world.fail(`n${node.id} runs on the disk of another node`)
+    const hex = () =>
+      node.random
+        .below(2 ** 24)
+        .toString(16)
+        .padStart(6, '0')
+    const platform: Platform = {
+      clock: life,
+      random: node.random.next,
+      uuid: () => `00000000-0000-4000-8000-${hex()}${hex()}`,
+      disk: { directory: node.directory, fileSystem: this.disk, segmentBytes, writeMode },
+      network: this.network,
+    }
+    this.#watchMachine()
+    const log = world.logger(node.id)
+    const replicated = await openNode({ machine, platform, settings: node.settings, log })
+    if (life.isOver) return
+    const { nodeId } = replicated.disk.identity
+    if (nodeId !== node.id) world.fail(`n${node.id} runs on the disk of another node`)
     // If the process that knows better has ended meanwhile, the disk is taken out again.
     if (node.damage === 'other' && !node.hasWitness) throw new OlderCopy()
-    this.#observe(disk)
-    const log = world.logger(node.id)
-    const server = new ClusterMember({
-      settings: config,
-      disk,
-      machine: replica,
-      log,
-      formatter: defaultFormatter,
-      fatal: (error) => this.fatal(error),
-      platform: {
-        clock,
-        fileSystem: this.disk,
-        random: node.random.next,
-        uuid: () => `cluster-${node.id}-${node.random.below(1e9)}`,
-        connect: (options) => {
-          this.peers = new SimulatedPeers(options, node, clock)
-          return this.peers
-        },
-        options: {
-          ...world.plan.cluster.options,
-          trailingEntries: world.plan.cluster.trailingEntries,
-        },
-      },
-    })
-    this.server = server
-    this.replica = replica
     // It could read its disk, so the damage was in a part that nobody needs any more.
     if (node.damage === 'rotten') node.damage = null
-    const logger = new EventLogger(log, node.id, clock)
-    server.observe(logger, new ConsistencyCheck(server, replica, logger), {
-      event: (event) => {
-        if (!clock.isOver) world.observe(node.id, event)
-      },
-    })
-    this.#route(server, replica)
-    server.start()
+    this.replicated = replicated
+    this.#watchDisk(replicated)
+    this.#watchCore(replicated)
+    replicated.stopped.catch((error: unknown) => this.fatal(error))
+    this.service = world.workload.start(replicated, machine, platform)
   }
 
-  /** Connects the shipped Router to the virtual clock and the simulated network. */
-  #route(server: ClusterMember<Outcome | null>, replica: ObservedReplica): void {
-    const { life: clock, node } = this
-    const { id, leadership, membership } = server
-    const applied = new AppliedTimes(clock)
-    const peers = new SimulatedForwarding(this)
-    server.observe(applied, {
+  #watchMachine(): void {
+    const { machine, node, life } = this
+    const { apply, restore } = machine
+    machine.apply = (entry) => {
+      this.#applied = { outcome: apply.call(machine, entry) }
+      return this.#applied.outcome
+    }
+    machine.restore = async (chunks) => {
+      await restore.call(machine, chunks)
+      if (!life.isOver) node.checks.restores(node.id)
+    }
+  }
+
+  #watchCore(replicated: ReplicatedNode): void {
+    const { machine, node, world, life } = this
+    replicated.observe({
       event: (event) => {
-        if (event.kind !== 'roleChanged' && event.kind !== 'leaderChanged') return
-        if (event.leaderId !== null) peers.leaderIs(event.leaderId)
+        if (!life.isOver) world.observe(node, event, replicated.member.leadership.term)
       },
-    })
-    this.responses = new ResponseEncoder(replica)
-    this.router = new Router({
-      member: {
-        id,
-        leadership,
-        membership,
-        peers,
-        get isOutside() {
-          return server.isOutside
-        },
-        propose: (command, data) => server.propose(command, data),
+      applied: (entry) => {
+        const applied = this.#applied
+        this.#applied = null
+        if (life.isOver) return
+        const isFirst = node.checks.applies(node.id, entry, machine.stateHash())
+        if (isFirst && applied) world.workload.applied?.(node.checks, entry, applied.outcome)
       },
-      answers: this.responses,
-      applied,
-      clock,
-      timeoutMs: node.config.requestTimeoutMs,
-      maxForwarded: node.config.MAX_PENDING_REQUESTS,
+      ticked: () => {
+        const { lostWrite } = replicated.disk.identity
+        if (lostWrite === undefined || node.holdsLostWrites) return
+        world.fail(`False alarm: n${node.id} says that entry ${lostWrite.index} is lost`)
+      },
     })
   }
 
-  #observe({ storage, found }: Disk): void {
-    const { checks } = this.world
-    const { id } = this.node
-    this.storage = storage
+  #watchDisk({ disk: { storage, found }, member }: ReplicatedNode): void {
+    const { node, life } = this
+    const { id, checks } = node
     checks.restarts(id, found, storage.snapshot.current)
     const save = storage.save.bind(storage)
     storage.save = async (saves) => {
       checks.saves(id, saves)
-      if (this.node.damage === 'other') this.node.accepted()
+      if (node.damage === 'other') node.accepted()
       await save(saves)
-      if (this.life.isOver) return
+      if (life.isOver) return
       checks.disk.confirms(id, saves)
-      this.node.isBootstrapped = storage.clusterId !== '' && this.server?.raft.recovering === false
+      node.isBootstrapped = storage.clusterId !== '' && !member.raft.recovering
     }
-  }
-
-  /** False: the process does not listen yet. */
-  receive(message: Message, clusterId: string): boolean {
-    const { server, peers } = this
-    if (server === null || peers === null) return false
-    this.life.enter(() => {
-      if (isResponse(message)) peers.answered(message, clusterId)
-      else this.#serve(server, message, clusterId)
-    })
-    return true
-  }
-
-  /** A snapshot, with the bytes that arrived. */
-  receiveSnapshot(message: InstallSnapshot, bytes: Uint8Array, clusterId: string): boolean {
-    const { server, storage } = this
-    if (server === null || storage === null) return false
-    const pieces = async function* () {
-      yield bytes
-    }
-    this.life.enter(() => {
-      storage.snapshot.receive(message.snapshot, pieces()).then(
-        (snapshot) => {
-          if (snapshot === null) this.world.count('damaged transfers')
-          else this.life.enter(() => this.#serve(server, { ...message, snapshot }, clusterId))
-        },
-        (error: unknown) => {
-          if (!(error instanceof DiskFull)) this.fatal(error)
-        },
-      )
-    })
-    return true
-  }
-
-  #serve(server: ClusterMember<unknown>, message: Request, clusterId: string): void {
-    const envelope = wireEnvelope(message, clusterId)
-    try {
-      const fromLeader = message.type === 'AppendEntries' || message.type === 'InstallSnapshot'
-      checkMembership(server.membership, envelope, fromLeader)
-      server.receive(message)
-    } catch (error) {
-      if (!(error instanceof CodedError)) throw error
-    }
-  }
-
-  /** The process ends by its own decision. */
-  fatal(error: unknown): void {
-    if (!this.life.isOver) this.node.stops(error)
   }
 }

@@ -1,24 +1,28 @@
 import { AssertionError } from 'node:assert'
+import { systemClock } from '../../../common/clock.ts'
+import { writeIdentity } from '../../../common/disk/identity.ts'
 import {
   CorruptLog,
   DiskFull,
   OlderCopy,
   StorageFailure,
 } from '../../../common/disk/storage-errors.ts'
-import { CodedError } from '../../../common/errors.ts'
 import { ConfigError } from '../../../common/process/config-error.ts'
 import { MemoryDisk } from '../../../common/record-log/test/memory-disk.ts'
 import type { ClockModel, ProcessIncarnation } from '../../../lab/world/incarnation.ts'
 import { Machine } from '../../../lab/world/machine.ts'
 import { Random } from '../../../lab/world/random.ts'
-import type { Message, NodeId } from '../../raft/messages.ts'
-import { type RaftConfig, readRaftConfig } from '../../server/config.ts'
-import type { PositionInfo } from '../../shell/peers/peer.ts'
+import type { NodeId } from '../../raft/messages.ts'
 import { UNKNOWN_DISK } from '../../shell/rollback-detector.ts'
-import type { DiskLogPosition } from '../../shell/storage/identity.ts'
+import type { NodeSettings } from '../../shell/settings.ts'
+import { dataFolder } from '../../shell/storage/data-folder.ts'
+import { emptyDisk } from '../../shell/storage/identity.ts'
+import { RaftStorage } from '../../shell/storage/raft-storage.ts'
+import type { Checks } from './checkers/all.ts'
 import type { DiskOwner, Step } from './disk.ts'
 import { NodeIncarnation } from './node-incarnation.ts'
 import { addressOf, MAX_NODES, nameOf } from './plan.ts'
+import type { Answer, Call } from './workload.ts'
 import type { World } from './world.ts'
 
 /** A process that ended itself is started again after so many milliseconds. */
@@ -37,7 +41,13 @@ export class NodeProcess extends Machine implements DiskOwner {
   readonly random: Random
   /** The same on all nodes, so that a node finds the data on another one's disk. */
   readonly directory = '/data'
-  config: RaftConfig
+  settings: NodeSettings
+  /** The checkers of the history that its disk belongs to. */
+  checks: Checks
+  /** It has stored entries that its cluster has lost. So it may say so, and end. */
+  holdsLostWrites = false
+  /** Why its last process has ended by itself. */
+  lastError: unknown = null
   running: NodeIncarnation | null = null
   /** Bits on its disk have changed by themselves since it was last wiped. */
   isCorrupted = false
@@ -54,13 +64,16 @@ export class NodeProcess extends Machine implements DiskOwner {
   #disk = new MemoryDisk()
   #roomLeft = Number.POSITIVE_INFINITY
   #hasFailed = false
+  /** Its disk has been full while this process ran. */
+  #wasFull = false
 
   constructor(world: World, id: NodeId, joins: boolean) {
     super(world.scheduler)
     this.world = world
     this.id = id
     this.random = new Random(world.plan.seed, `node ${id}`)
-    this.config = configOf(world, id, joins)
+    this.settings = settingsOf(world, id, joins)
+    this.checks = world.checks
   }
 
   /** Whether it may lack what it promised. */
@@ -68,12 +81,10 @@ export class NodeProcess extends Machine implements DiskOwner {
     return this.damage !== null || !this.isBootstrapped || this.goneSince !== null
   }
 
+  /** null unless it takes part in the cluster, or is about to. */
   get server() {
-    return this.running?.server ?? null
-  }
-
-  get machine() {
-    return this.running?.replica?.machine ?? null
+    const member = this.running?.replicated?.member ?? null
+    return member?.isEnded ? null : member
   }
 
   protected override clock(): ClockModel {
@@ -99,6 +110,7 @@ export class NodeProcess extends Machine implements DiskOwner {
     this.world.trace(() => `n${this.id} starts`)
     this.#disk.limit = this.#roomLeft
     this.#hasFailed = false
+    this.#wasFull = this.#roomLeft < Number.POSITIVE_INFINITY
     this.running = new NodeIncarnation(this, life, this.#disk)
     this.running.disk.onFailure = () => {
       this.#hasFailed = true
@@ -129,24 +141,23 @@ export class NodeProcess extends Machine implements DiskOwner {
     // A file system that takes no more changes needs a restart of the machine.
     const isRestarted = how === 'power' || this.#disk.isReadOnly
     this.#disk = isRestarted ? this.#disk.crash(some) : this.#disk.kill(some)
-    this.world.checks.stopped(this.id)
+    this.checks.stopped(this.id)
     if (how === 'process') this.world.hints.died(this)
     this.world.restartLater(this)
   }
 
   /** SIGTERM: it hands leadership over, finishes what it does, and ends. */
   stop(): void {
-    const { incarnation: life, server, running } = this
-    if (life === null || server === null) return
+    const { incarnation: life, running } = this
+    if (life === null || !running?.service || !running.replicated) return
     this.world.trace(() => `n${this.id} is asked to stop`)
     const gone = () => {
       if (!life.isOver) this.crash()
     }
-    server.drain()
-    server
-      .transferLeadership(3_000)
-      .then(() => server.stop())
-      .then(gone, (error: unknown) => running?.fatal(error))
+    const { service, replicated } = running
+    // A failure on the way ends the process too.
+    const stopping = () => service.stop().then(() => replicated.stopped.then(gone, () => undefined))
+    life.enter(() => this.world.scheduler.runs(stopping()))
     this.world.scheduler.after(STOP_MS, gone)
   }
 
@@ -155,15 +166,18 @@ export class NodeProcess extends Machine implements DiskOwner {
     const { world } = this
     const what = error instanceof Error ? (error.stack ?? error.message) : String(error)
     world.trace(() => `n${this.id} stops: ${what.split('\n')[0]}`)
-    const atStart = this.server === null
-    const mayFill = this.#roomLeft < Number.POSITIVE_INFINITY
+    this.lastError = error
+    const atStart = this.running?.replicated == null
+    const mayFill = this.#wasFull
     const corrupt = error instanceof CorruptLog || error instanceof ConfigError
     const isOther =
       this.damage === 'other' && (error instanceof OlderCopy || error instanceof ConfigError)
+    const isRotten = corrupt && atStart && this.isCorrupted
     const expected =
       !(error instanceof AssertionError) &&
       (isOther ||
         (corrupt && this.isCorrupted) ||
+        (error instanceof CorruptLog && this.holdsLostWrites) ||
         (error instanceof StorageFailure && (this.#hasFailed || mayFill)) ||
         (error instanceof DiskFull && mayFill))
     if (!expected) world.fail(`n${this.id} stopped: ${what}`)
@@ -171,8 +185,8 @@ export class NodeProcess extends Machine implements DiskOwner {
     this.crash()
     if (isOther && !atStart) world.count('old disks refused')
     if (isOther && error instanceof ConfigError) world.count('foreign disks refused')
-    else if (corrupt && atStart) world.count('rot found')
-    if (isOther || (corrupt && atStart)) this.wipe()
+    else if (isRotten) world.count('rot found')
+    if (isOther || isRotten) this.wipe()
   }
 
   /** What somebody could copy now: all that is durable. */
@@ -181,13 +195,32 @@ export class NodeProcess extends Machine implements DiskOwner {
   }
 
   /** Whether that node remembers how far this one has confirmed the log. */
-  isKnownTo({ running }: NodeProcess): boolean {
-    const [own, known] = [
-      this.running?.data?.identity.disk,
-      running?.server?.knownPositionOf(this.id),
-    ]
+  isKnownTo({ running, server }: NodeProcess): boolean {
+    const own = this.running?.replicated?.disk.identity.disk
+    const known = running?.replicated?.status().disk.heard[this.id]
     if (known === undefined || ![own, UNKNOWN_DISK].includes(known.disk)) return false
-    return known.term === running?.server?.raft.currentTerm
+    return known.term === server?.raft.currentTerm
+  }
+
+  /** Makes it the only member of a cluster that awaits the others, as the recovery of a lost majority does. */
+  async recover(awaited: readonly NodeId[]): Promise<void> {
+    const { id, world } = this
+    const fileSystem = this.#disk
+    const directory = await dataFolder(this.directory, fileSystem)
+    const { segmentBytes } = world.plan.disk
+    const { storage } = await RaftStorage.open({ directory, fileSystem, segmentBytes })
+    await storage.bootstrap(id, 0)
+    await storage.close()
+    const { name } = world.workload.machine(systemClock)
+    const recovered = { cluster: 'recovered', disk: 'recovered', hasBegun: true, awaited }
+    const initialConfiguration = world.configuration
+    const identity = { ...emptyDisk(id, name), ...recovered, initialConfiguration }
+    await writeIdentity(directory, identity, fileSystem)
+  }
+
+  /** Somebody puts in this disk, and nobody who knows better is there. Only while it is down. */
+  putBack(copy: MemoryDisk): void {
+    this.#disk = copy
   }
 
   /** Somebody puts in a copy of an earlier disk of this node, or of another node's. */
@@ -199,7 +232,7 @@ export class NodeProcess extends Machine implements DiskOwner {
     this.#disk = copy
     this.damage = 'other'
     this.witness = leader?.running ?? null
-    this.world.checks.wiped(this.id)
+    this.checks.wiped(this.id)
     this.start()
   }
 
@@ -222,14 +255,14 @@ export class NodeProcess extends Machine implements DiskOwner {
     this.damage = 'wiped'
     this.witness = null
     this.isBootstrapped = false
-    this.world.checks.wiped(this.id)
+    this.checks.wiped(this.id)
     // The first members may be gone, so the new disk is told to join the cluster as it is now.
     if (this.world.hasChanged) this.join()
   }
 
   /** It joins a running cluster. */
   join(): void {
-    this.config = configOf(this.world, this.id, true)
+    this.settings = settingsOf(this.world, this.id, true)
   }
 
   /** Flips bits in one sector of one file. False: there is nothing to damage. */
@@ -256,6 +289,7 @@ export class NodeProcess extends Machine implements DiskOwner {
   fill(room: number): void {
     const used = this.#disk.paths.reduce((sum, path) => sum + this.#disk.bytes(path).length, 0)
     this.#roomLeft = used + room
+    this.#wasFull = true
     this.#disk.limit = this.#roomLeft
   }
 
@@ -282,49 +316,43 @@ export class NodeProcess extends Machine implements DiskOwner {
     this.crash(torn ? 'power' : 'process')
   }
 
-  receive(message: Message, clusterId: string): boolean {
-    return this.running?.receive(message, clusterId) ?? false
-  }
-
-  /** What it says to one that starts; null: nothing. */
-  async position(
-    from: NodeId,
-    place: DiskLogPosition | null,
-    clusterId: string,
-  ): Promise<PositionInfo | null> {
-    const { server } = this
-    if (server === null || !this.isRunning) return null
-    return server.position(from, place, clusterId).catch((error: unknown) => {
-      if (error instanceof CodedError) return null
-      throw error
-    })
+  /** A client's call. */
+  serve(call: Call, timeoutMs: number, answer: (answer: Answer) => void): void {
+    const { running } = this
+    if (running === null) return answer({ kind: 'refused' })
+    const { life } = running
+    const serve = async () => {
+      const given = (await running.service?.serve(call, timeoutMs)) ?? { kind: 'refused' as const }
+      life.enter(() => answer(given))
+    }
+    life.enter(() => this.world.scheduler.runs(serve()))
   }
 
   /** Starts again soon after it stopped by itself. */
   static readonly restartAfter = SUPERVISOR_MS
 }
 
-function configOf(world: World, id: NodeId, joins: boolean): RaftConfig {
-  const { cluster } = world.plan
-  const members = Array.from({ length: joins ? MAX_NODES : cluster.voters }, (_, i) => i + 1)
-  const config = readRaftConfig({
-    NODE_ID: String(id),
-    PEERS: members.map((each) => `${each}=${addressOf(each)}`).join(','),
-    DATA_DIR: '/data',
-    JOIN: joins ? 'true' : 'false',
-    PORT: '1000',
-    HTTP_PORT: '1001',
-  })
+function settingsOf(world: World, id: NodeId, joins: boolean): NodeSettings {
+  const { cluster, isRecovered } = world.plan
+  const ids = Array.from({ length: joins ? MAX_NODES : cluster.voters }, (_, i) => i + 1)
+  const members = ids.map((each) => ({ id: each, address: addressOf(each) }))
   const [least, most] = cluster.electionTicks
   return {
-    ...config,
+    id,
+    members,
+    initialConfiguration: { voters: joins ? [] : members, learners: [] },
     tickMs: cluster.tickMs,
     heartbeatTicks: cluster.heartbeatTicks,
     electionTimeoutMinTicks: least,
     electionTimeoutMaxTicks: most,
     requestTimeoutMs: cluster.requestTimeoutMs,
+    maxRequests: 10_000,
     snapshotEntries: cluster.snapshotEntries,
     snapshotIntervalMs: cluster.snapshotIntervalMs,
     maxLogBytes: cluster.maxLogBytes,
+    // A majority of empty disks that does not reach the recovered node would begin another cluster (bootstrap.ts).
+    bootstrapGraceMs: isRecovered ? Number.POSITIVE_INFINITY : 0,
+    fastFailover: false, // see failure-hints.ts
+    core: { ...cluster.options, trailingEntries: cluster.trailingEntries },
   }
 }

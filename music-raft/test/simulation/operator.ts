@@ -6,6 +6,9 @@ import type { NodeProcess } from './node-process.ts'
 import { addressOf, MAX_NODES } from './plan.ts'
 import type { World } from './world.ts'
 
+/** A change may wait this long before the core gets it (shell/member-changes.ts), on a slow clock. */
+const PROBE_MS = 3000
+
 /** The person who runs the cluster: adds, promotes and removes nodes, and moves leadership. */
 export class Operator {
   readonly #world: World
@@ -130,19 +133,22 @@ export class Operator {
   }
 
   #ask(leader: NodeProcess, change: MembershipChange): void {
-    const { id, server } = leader
-    if (server === null) return
+    const { id, server, running } = leader
+    const replicated = running?.replicated ?? null
+    if (server === null || replicated === null) return
     this.#world.trace(() => `n${id} is asked to ${JSON.stringify(change)}`)
     this.#world.count('changes asked')
     const { scheduler, plan } = this.#world
-    this.#unsettledUntil = scheduler.now + 2 * plan.cluster.requestTimeoutMs
+    this.#unsettledUntil = scheduler.now + PROBE_MS + 2 * plan.cluster.requestTimeoutMs
     leader.enter(() => {
-      server
-        .request((requestId) => ({ kind: 'changeMembership', requestId, change }))
-        .then(
-          () => this.#world.count('changes made'),
-          () => this.#world.count('changes refused'),
-        )
+      // The probe of the quorum would spare the core many changes that it must refuse or survive.
+      const asked = this.#random.chance(0.5)
+        ? replicated.changeMembers(change)
+        : server.request((requestId) => ({ kind: 'changeMembership', requestId, change }))
+      asked.then(
+        () => this.#world.count('changes made'),
+        () => this.#world.count('changes refused'),
+      )
     })
   }
 
@@ -155,12 +161,10 @@ export class Operator {
       : null
     this.#world.trace(() => `n${leader.id} is asked to hand over to ${target}`)
     leader.enter(() => {
-      server
-        .request((requestId) => ({ kind: 'transfer', requestId, target }))
-        .then(
-          () => this.#world.count('transfers'),
-          () => this.#world.count('transfers refused'),
-        )
+      leader.running?.replicated?.transferLeadership(target).then(
+        () => this.#world.count('transfers'),
+        () => this.#world.count('transfers refused'),
+      )
     })
   }
 }

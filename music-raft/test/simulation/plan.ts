@@ -62,6 +62,8 @@ export interface ClientModel {
 export interface Plan {
   readonly seed: number
   readonly cluster: ClusterModel
+  /** Node 1 begins as the only member, and adds the others by itself (shell/auto-join.ts). */
+  readonly isRecovered: boolean
   readonly clients: ClientModel
   readonly network: FaultModel
   readonly far: FarNodes
@@ -110,6 +112,7 @@ export function planOf(seed: number): Plan {
   if (kind === 'churn') return churning(plan, random)
   const distance = new Random(seed, 'distance')
   const placed = distance.chance(0.2) ? farApart(plan, distance) : plan
+  if (new Random(seed, 'recovery').chance(0.1)) return recovered(placed)
   if (kind === 'calm') return placed
   const disks = new Random(seed, 'disks')
   const others = DISK_FAULTS.filter(() => disks.chance(0.5))
@@ -122,6 +125,7 @@ function anyPlan(seed: number, random: Random, faultless: boolean): Plan {
   return {
     seed,
     cluster: clusterOf(random, voters),
+    isRecovered: false,
     clients: {
       count: 1 + random.below(6),
       pause: random.pick([150, 500, 1_500, 1_500, 4_000]),
@@ -144,6 +148,12 @@ function anyPlan(seed: number, random: Random, faultless: boolean): Plan {
     askLeader: 0,
     safety: random.pick([45_000, 90_000, 180_000]),
   }
+}
+
+/** Nobody knows when its members change. So no disk may be lost, and no operator changes them too. */
+function recovered(plan: Plan): Plan {
+  const faults = plan.faults.filter((fault) => fault !== 'rot' && fault !== 'wipe')
+  return { ...plan, isRecovered: true, faults, changeEvery: null, breakEvery: null }
 }
 
 /** In some clusters, timers come late on a busy machine. In some with an operator, machines break for good. */

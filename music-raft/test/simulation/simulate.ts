@@ -2,6 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import type { LongRun } from '../../../test/proof/long-run.ts'
 import { FAULTS } from './plan.ts'
 import { runSeed } from './run-seed.ts'
+import type { Workload } from './workload.ts'
 
 /** Lines of the trace that a failure ends with. */
 const TRACE_LINES = 200
@@ -66,8 +67,8 @@ function figures(counts: ReadonlyMap<string, number>): Record<string, number> {
 }
 
 /** How to repeat the run, the end of its trace, and what went wrong. */
-export async function story(seed: number): Promise<string> {
-  const { world, failure } = await runSeed(seed, true)
+export async function story(seed: number, workload?: Workload): Promise<string> {
+  const { world, failure } = await runSeed(seed, true, workload)
   const trace = (world.lines ?? []).slice(-TRACE_LINES).join('\n')
   return `raft seed ${seed}: ${again(seed)}\n${trace}\n\n${failure}`
 }

@@ -3,7 +3,7 @@ import { createLogger, type Logger } from '../../../common/process/logger.ts'
 import { AsyncScheduler } from '../../../lab/test/async-scheduler.ts'
 import { Network } from '../../../lab/world/network.ts'
 import { Random } from '../../../lab/world/random.ts'
-import type { Configuration, Message, NodeId } from '../../raft/messages.ts'
+import type { Configuration, Message, NodeId, Term } from '../../raft/messages.ts'
 import type { RaftEvent } from '../../raft/ready.ts'
 import { Checks } from './checkers/all.ts'
 import { checkLinearizability } from './checkers/linearizability.ts'
@@ -13,6 +13,8 @@ import { Nemesis } from './nemesis.ts'
 import { NodeProcess } from './node-process.ts'
 import { Operator } from './operator.ts'
 import { addressOf, nameOf, type Plan } from './plan.ts'
+import { queueWorkload } from './queue-workload.ts'
+import type { Workload } from './workload.ts'
 
 /** Once all is repaired, the cluster must have recovered within so many virtual milliseconds. */
 const LIVENESS = 120_000
@@ -22,6 +24,7 @@ const silent = createLogger({ node: 'simulation', level: 'silent', format: 'json
 /** One cluster, its clients, its operator and its troubles; everything follows from the plan. */
 export class World {
   readonly plan: Plan
+  readonly workload: Workload
   readonly scheduler = new AsyncScheduler()
   /** It carries messages of Raft, and calls, which have none. */
   readonly network: Network<Message | null>
@@ -42,7 +45,8 @@ export class World {
   readonly #nemesis: Nemesis
   readonly #random: Random
 
-  constructor(plan: Plan, tracing = false) {
+  constructor(plan: Plan, tracing = false, workload: Workload = queueWorkload) {
+    this.workload = workload
     this.plan = plan
     this.lines = tracing ? [] : null
     this.checks = new Checks((what) => this.fail(what))
@@ -58,7 +62,9 @@ export class World {
     this.#nemesis = new Nemesis(this)
     const ids = Array.from({ length: plan.cluster.voters }, (_, place) => place + 1)
     this.configuration = {
-      voters: ids.map((id) => ({ id, address: addressOf(id) })),
+      voters: ids
+        .slice(0, plan.isRecovered ? 1 : undefined)
+        .map((id) => ({ id, address: addressOf(id) })),
       learners: [],
     }
     for (const id of ids) this.nodes.push(new NodeProcess(this, id, false))
@@ -142,9 +148,9 @@ export class World {
     this.failure ??= `at ${this.scheduler.now.toFixed(2)} ms: ${what}`
   }
 
-  observe(id: NodeId, event: RaftEvent): void {
-    const term = this.node(id)?.server?.leadership.term ?? 0
-    this.checks.observe(id, event, term)
+  /** `term`: the node's own. */
+  observe({ id, checks }: NodeProcess, event: RaftEvent, term: Term): void {
+    checks.observe(id, event, term)
     if (event.kind === 'becameLeader') this.#elected(id)
     if (event.kind === 'leaderSuspected') this.hints.suspected(event.leaderId)
     if (event.kind === 'snapshotInstalled') this.count('snapshots installed')
@@ -194,6 +200,8 @@ export class World {
 
   /** First anything may fail, and no promise may be broken. Then all is repaired, and requests must be answered. */
   async run(): Promise<void> {
+    const [first, ...others] = this.nodes
+    if (this.plan.isRecovered) await first?.recover(others.map(({ id }) => id))
     for (const node of this.nodes) node.start()
     for (const client of this.clients) client.start()
     this.operator.start()
@@ -234,15 +242,16 @@ export class World {
     return this.reachable.filter(({ goneSince }) => goneSince === null)
   }
 
-  /** All working members are up, follow one leader, and hold and have applied the same. */
+  /** All working members are ready, follow one leader, and hold and have applied the same. */
   get isSettled(): boolean {
-    const members = this.#working.map(({ server, machine }) => ({ machine, raft: server?.raft }))
+    const members = this.#working.map(({ server, running }) => ({ running, raft: server?.raft }))
     const found = members.find(({ raft }) => raft?.role === 'leader')
     if (found?.raft === undefined) return false
+    if (this.plan.isRecovered && this.configuration.voters.length < this.nodes.length) return false
     const { raft: leader } = found
-    const hash = found.machine?.stateHash()
+    const hash = found.running?.machine.stateHash()
     return members.every(
-      ({ machine, raft }) =>
+      ({ running, raft }) =>
         raft !== undefined &&
         raft.leaderId === leader.id &&
         raft.currentTerm === leader.currentTerm &&
@@ -250,7 +259,7 @@ export class World {
         raft.lastApplied === leader.lastIndex &&
         raft.commitIndex === leader.lastIndex &&
         // A node that installed a snapshot may still be reading it.
-        machine?.stateHash() === hash,
+        running?.machine.stateHash() === hash,
     )
   }
 
@@ -271,17 +280,20 @@ export class World {
 
   #atEnd(): void {
     const members = this.#working
-    const [first, ...others] = members.map(({ machine }) => machine?.snapshot())
+    const [first, ...others] = members.map(
+      ({ running }) => running && this.workload.stateOf(running.machine),
+    )
     if (others.some((other) => !isDeepStrictEqual(other, first))) {
       this.fail('State hash: members end in different states')
     }
     const applied = members.map(({ id, server }) => [id, server?.raft.lastApplied ?? 0] as const)
     this.checks.durability.atEnd(new Map(applied))
+    if (this.plan.isRecovered) this.count('nodes joined by themselves', members.length - 1)
     this.count('entries', this.checks.raft.applied)
     this.count('repeats', this.checks.exactlyOnce.repeats)
     this.count('states compared', this.checks.hashes.compared)
     const history = this.clients.flatMap((client) => client.history)
-    const decided = checkLinearizability(history, (what) => this.fail(what))
+    const decided = checkLinearizability(this.workload.model, history, (what) => this.fail(what))
     this.count(decided ? 'histories' : 'undecided')
   }
 

@@ -1,5 +1,5 @@
 import type { RaftNodeState } from '../../server/event-stream/types.ts'
-import type { MemberStatus } from '../../server/status.ts'
+import type { MemberStatus } from '../../shell/status.ts'
 import type { ClusterModel } from './cluster-model.ts'
 
 /** A node sends its status every second. If nothing has come for this long, the node counts as unresponsive. */

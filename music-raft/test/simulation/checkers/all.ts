@@ -1,6 +1,5 @@
 import type { Fail } from '../../../invariants/checker.ts'
 import { FiveProperties, type TermAt } from '../../../invariants/five-properties.ts'
-import type { Outcome } from '../../../queue/outcome.ts'
 import type { Entry, Message, NodeId, SnapshotMetadata, Term } from '../../../raft/messages.ts'
 import type { RaftEvent, Save } from '../../../raft/ready.ts'
 import type { RecoveredState } from '../../../shell/storage/raft-storage.ts'
@@ -44,11 +43,11 @@ export class Checks {
     this.disk.begins(id, saves)
   }
 
-  applies(id: NodeId, entry: Entry, outcome: Outcome | null, hash: string): void {
+  /** `hash`: of the state after it. Returns whether this node is the first that applies the entry. */
+  applies(id: NodeId, entry: Entry, hash: string): boolean {
     const isFirst = this.raft.applies(id, entry)
-    if (outcome === null) return
     this.hashes.holds(id, entry.index, hash)
-    if (isFirst) this.exactlyOnce.applied(entry, outcome)
+    return isFirst
   }
 
   /** The state machine now holds what a snapshot says. */

@@ -6,6 +6,7 @@ import type { RaftEvent, Save } from '../../../raft/ready.ts'
 import { bytes, entry, message } from '../../../raft/test/build.ts'
 import { encodeCommand } from '../../../server/wire/queue-command.ts'
 import type { QueueOperation } from '../../linearizability/queue-history.ts'
+import { queueModel } from '../../linearizability/queue-model.ts'
 import { Checks } from './all.ts'
 import { checkLinearizability } from './linearizability.ts'
 
@@ -125,7 +126,8 @@ function request(requestId: number, index: number, id = 'a') {
 }
 
 function applies(checks: Checks, id: NodeId, index: number, outcome = done, requestId = index) {
-  checks.applies(id, request(requestId, index), outcome, `hash ${index}`)
+  const applied = request(requestId, index)
+  if (checks.applies(id, applied, `hash ${index}`)) checks.exactlyOnce.applied(applied, outcome)
 }
 
 test('State Machine Safety: another entry at an index, or one left out', () => {
@@ -135,7 +137,7 @@ test('State Machine Safety: another entry at an index, or one left out', () => {
     applies(checks, 3, 3)
   }
   assertSees(/State Machine Safety: two entries applied at 3/, sound, (checks) => {
-    checks.applies(2, request(3, 3, 'b'), done, 'hash 3')
+    checks.applies(2, request(3, 3, 'b'), 'hash 3')
   })
   assertSees(/State Machine Safety: n1 applied 4 after 2/, sound, (checks) => applies(checks, 1, 4))
 })
@@ -143,7 +145,7 @@ test('State Machine Safety: another entry at an index, or one left out', () => {
 test('State hash: replicas that differ after the same entry', () => {
   const sound = (checks: Checks) => applies(checks, 1, 1)
   assertSees(/State hash: n2 applied 1/, sound, (checks) => {
-    checks.applies(2, request(1, 1), done, 'another')
+    checks.applies(2, request(1, 1), 'another')
   })
 })
 
@@ -220,8 +222,8 @@ test('Linearizability: an answer that no order explains', () => {
   })
   const found: string[] = []
   const fail = (what: string) => found.push(what)
-  assert.equal(checkLinearizability([read(1, 0)], fail), true)
+  assert.equal(checkLinearizability(queueModel, [read(1, 0)], fail), true)
   assert.deepEqual(found, [])
-  checkLinearizability([read(1, 0), read(5, 1)], fail)
+  checkLinearizability(queueModel, [read(1, 0), read(5, 1)], fail)
   assert.match(found[0] ?? '', /Linearizability: no order explains/)
 })

@@ -1,5 +1,4 @@
 import type { Fail } from '../../../invariants/checker.ts'
-import { isQueueCommand } from '../../../queue/command.ts'
 import type { Outcome } from '../../../queue/outcome.ts'
 import type { Entry, LogIndex } from '../../../raft/messages.ts'
 import { decodeCommand } from '../../../server/wire/queue-command.ts'
@@ -20,7 +19,7 @@ export class ExactlyOnce {
 
   /** Each index of the log once, in any order. */
   applied(entry: Entry, outcome: Outcome): void {
-    if (!isQueueCommand(entry.command) || NO_EFFECT.includes(outcome.code)) return
+    if (NO_EFFECT.includes(outcome.code)) return
     const identity = decodeCommand(entry.data, entry.index)?.identity ?? null
     if (identity === null) return
     const key = keyOf(identity.clientId, identity.requestId)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Logger } from '../../common/process/logger.ts'
-import { EventLogger } from './events.ts'
+import { EventLogger } from './event-logger.ts'
 
 function lines(): { log: Logger; printed: string[] } {
   const printed: string[] = []

@@ -1,58 +1,103 @@
+import assert from 'node:assert/strict'
+import { asBuffer } from '../../../common/as-buffer.ts'
 import { CodedError } from '../../../common/errors.ts'
+import type { Random } from '../../../lab/world/random.ts'
 import type { Operation } from '../../queue/command.ts'
 import type { QueueMachine } from '../../queue/queue.ts'
-import { DEFAULT_LIMITS, type RequestIdentity } from '../../queue/validate.ts'
-import type { Write } from '../../server/routing.ts'
+import { DEFAULT_LIMITS } from '../../queue/validate.ts'
+import { Replica } from '../../server/replica.ts'
 import { encodeCommand } from '../../server/wire/queue-command.ts'
 import { queueService, type WriteMethod } from '../../server/wire/queue-wire.ts'
+import type { ReplicatedNode } from '../../shell/assembly.ts'
 import { Refused } from '../../shell/pending-requests.ts'
+import type { Write } from '../../shell/router.ts'
 import type { ObservedTrack, QueueInput, QueueOutput } from '../linearizability/queue-history.ts'
+import { queueModel } from '../linearizability/queue-model.ts'
 import type { NodeProcess } from './node-process.ts'
+import type { ClientModel } from './plan.ts'
+import type { Answer, Call, Workload } from './workload.ts'
 
-/** How an attempt ended. `refused`: it has no effect and never will have one. `unknown`: it may have one. */
-export type Answer =
-  | { readonly kind: 'done'; readonly output: QueueOutput }
-  | { readonly kind: 'refused' }
-  | { readonly kind: 'unknown' }
+const WRITES = ['AddTrack', 'AddTracks', 'VoteTrack', 'RemoveTrack', 'PlayNext'] as const
 
-export interface Call {
-  readonly input: QueueInput
-  readonly identity: RequestIdentity | null
-  /** The first attempt has this index in the log, or a later one. 0: this is the first attempt. */
-  readonly triedFrom: number
+/** The music queue and its clients. */
+export const queueWorkload: Workload<Replica, QueueInput, QueueOutput> = {
+  machine: (clock) => new Replica(clock),
+  start(node, replica) {
+    node.start()
+    return {
+      serve: (call, timeoutMs) =>
+        serve(node, replica, call, timeoutMs).then(
+          (output) => ({ kind: 'done', output }),
+          answerOf,
+        ),
+      stop: () => node.stop(),
+    }
+  },
+  input: inputOf,
+  read: { rpc: 'GetQueue' },
+  probe: (client) => ({
+    rpc: 'AddTrack',
+    track: { id: `probe-${client}`, title: '', artist: '', duration: 1 },
+  }),
+  isRead: ({ rpc }) => rpc.startsWith('Get'),
+  hasRequestIds: true,
+  applied(checks, entry, outcome) {
+    if (outcome !== null) checks.exactlyOnce.applied(entry, outcome)
+  },
+  stateOf: ({ machine }) => machine.snapshot(),
+  model: queueModel,
 }
 
-/** A client's call at a node: a write goes through the node's Router, and a read is answered here. */
-export function serve(
-  node: NodeProcess,
-  call: Call,
+/** The queue of a running node. */
+export function queueOf({ running }: NodeProcess): QueueMachine {
+  assert(running?.machine instanceof Replica)
+  return running.machine.machine
+}
+
+async function serve(
+  node: ReplicatedNode,
+  replica: Replica,
+  call: Call<QueueInput>,
   timeoutMs: number,
-  answer: (answer: Answer) => void,
-): void {
-  const { incarnation } = node
-  const { server = null, router = null, replica = null } = node.running ?? {}
-  if (server === null || router === null || replica === null || incarnation === null) {
-    return answer({ kind: 'refused' })
-  }
-  const reply = (given: Answer) => incarnation.enter(() => answer(given))
+): Promise<QueueOutput> {
   const write = writeOf(call)
-  const output =
-    write === null
-      ? server.read().then(() => look(replica.machine, call.input))
-      : router.route(write, timeoutMs).then((response) => decode(write.method, response))
-  output.then(
-    (done) => reply({ kind: 'done', output: done }),
-    (error: unknown) => reply(answerOf(error)),
-  )
+  if (write !== null)
+    return decode(write.method as WriteMethod, asBuffer(await node.write(write, timeoutMs)))
+  await node.read()
+  return look(replica.machine, call.input)
+}
+
+function inputOf(random: Random, { reads, tracks }: ClientModel, client: string): QueueInput {
+  const id = `t${random.below(tracks)}`
+  if (random.chance(reads)) {
+    const rpc = random.pick(['GetQueue', 'GetQueue', 'GetHistory', 'GetMetadata'] as const)
+    return rpc === 'GetMetadata' ? { rpc, id } : { rpc }
+  }
+  const trackOf = (id: string) => ({ id, title: `title of ${id}`, artist: client, duration: 100 })
+  const rpc = random.pick(WRITES)
+  switch (rpc) {
+    case 'AddTrack':
+      return { rpc, track: trackOf(id) }
+    case 'AddTracks': {
+      const ids = Array.from({ length: 1 + random.below(4) }, () => `t${random.below(tracks)}`)
+      return { rpc, tracks: ids.map(trackOf) }
+    }
+    case 'VoteTrack':
+      return { rpc, id, up: random.chance(0.6) }
+    case 'RemoveTrack':
+      return { rpc, id }
+    default:
+      return { rpc }
+  }
 }
 
 /** Null for a read. */
-function writeOf({ input, identity, triedFrom }: Call): Write | null {
+function writeOf({ input, identity, triedFrom }: Call<QueueInput>): Write | null {
   const operation = operationOf(input)
   if (operation === null) return null
   const { maxSessions } = DEFAULT_LIMITS
   return {
-    method: input.rpc as WriteMethod,
+    method: input.rpc,
     command: operation.kind,
     data: encodeCommand({ identity: identity && { ...identity, maxSessions }, operation }),
     brief: true,

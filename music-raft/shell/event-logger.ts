@@ -3,8 +3,8 @@ import type { Logger } from '../../common/process/logger.ts'
 import { RateLimiter } from '../../common/rate-limiter.ts'
 import type { Entry, NodeId } from '../raft/messages.ts'
 import type { RaftEvent, RoleReason, TransferOutcome, VoteReason } from '../raft/ready.ts'
-import type { Observer } from '../shell/observer.ts'
-import type { Divergence } from './replica.ts'
+import type { Observer } from './observer.ts'
+import type { Divergence } from './state-check.ts'
 
 const WHY_FOLLOWER: Record<RoleReason, string> = {
   electionTimeout: 'election timeout',
@@ -48,25 +48,25 @@ export class EventLogger implements Observer {
   readonly #log: Logger
   readonly #id: NodeId
   readonly #clock: Pick<Clock, 'now'>
-  readonly #page: string | undefined
   readonly #ignored = new RateLimiter(MAX_IGNORED, IGNORED_WINDOW_MS)
   readonly #hadEntries: (id: NodeId) => boolean
   /** For each node that catches up from an empty disk: whether it is known to have lost one. */
   readonly #lostDisk = new Map<NodeId, boolean>()
 
-  /** `page`: what the leader tells people to look at. `hadEntries`: see ClusterMember. */
+  /**
+   * `hadEntries`: whether a node that begins with an empty disk is known to have had entries before. If not, it may just
+   * be late or new. Both wait with their votes, so this only chooses the log message.
+   */
   constructor(
     log: Logger,
     id: NodeId,
     clock: Pick<Clock, 'now'> = systemClock,
-    page?: string,
     hadEntries: (id: NodeId) => boolean = () => false,
   ) {
     this.#hadEntries = hadEntries
     this.#log = log
     this.#id = id
     this.#clock = clock
-    this.#page = page
   }
 
   applied({ index, command, term }: Entry): void {
@@ -101,7 +101,6 @@ export class EventLogger implements Observer {
           { term: event.term },
           `${node} Won election and became LEADER for term ${event.term}`,
         )
-        if (this.#page !== undefined) log.info(`Watch the music queue at ${this.#page}`)
         break
       case 'roleChanged':
         this.#logRole(event)
@@ -131,6 +130,8 @@ export class EventLogger implements Observer {
         log.debug({ peer: String(from), term }, `${node} ${does} ${vote} of Node ${from}`)
         break
       }
+      case 'committed':
+        break
       default:
         this.#logOther(event)
     }

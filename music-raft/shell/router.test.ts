@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { systemClock } from '../../common/clock.ts'
 import { CodedError } from '../../common/errors.ts'
-import { QueueMachine } from '../queue/queue.ts'
-import type { ForwardResult } from '../shell/peers/forwarded.ts'
-import { Refused } from '../shell/pending-requests.ts'
-import { propose, ResponseEncoder, SessionExpired } from './responses.ts'
-import { Router } from './routing.ts'
-import { decodeCommand, encodeCommand } from './wire/queue-command.ts'
+import type { Input } from '../raft/ready.ts'
+import { SessionExpired } from './errors.ts'
+import type { ForwardResult } from './network.ts'
+import { Refused } from './pending-requests.ts'
+import { Proposer } from './proposer.ts'
+import { Router } from './router.ts'
 
 const write = {
   method: 'AddTrack',
@@ -41,20 +42,19 @@ function router(situation: Situation): Router {
     member: {
       id: 1,
       isOutside: false,
+      isEnded: false,
+      loop: { lastApplied: 41 },
       leadership: {
         get leaderId() {
           return leader()
         },
         waitForNewLeader: change,
       },
-      peers: { find: (id) => ({ forward: ({ triedFrom }) => forward(id, Number(triedFrom)) }) },
-      membership: { allSupport: () => true },
-      propose,
     },
-    answers: new ResponseEncoder({ machine: new QueueMachine() }),
-    applied: { newest: 41 },
-    timeoutMs,
-    maxForwarded: 10,
+    proposer: { propose },
+    transport: { forward: (id, { triedFrom }) => forward(id, triedFrom) },
+    settings: { requestTimeoutMs: timeoutMs, maxRequests: 10 },
+    clock: systemClock,
   })
 }
 
@@ -155,27 +155,55 @@ test('a repeat says from where on the first attempt may be in the log; once its 
   assert.deepEqual(sent, [0, 42, 7])
 })
 
-test('a repeat is an entry of its own kind, as soon as all members know it', async () => {
-  const proposed: (readonly [string, number | undefined])[] = []
-  let allSupport = false
-  const member = {
-    membership: { allSupport: () => allSupport },
-    propose: async (command: string, data: Uint8Array) => {
-      proposed.push([command, decodeCommand(data, 100)?.identity?.triedAgo])
-      return { index: 1, outcome: null }
+test('a patient write waits for a leader, and is repeated until it is answered or its time is up', async () => {
+  const patient = { ...write, isIdempotent: true, isPatient: true }
+  const errors = ['OUTCOME_UNKNOWN', 'STARTING', 'DISK_FULL', 'NOT_LEADER', 'OUTCOME_UNKNOWN']
+  let waits = 0
+  const troubled = router({
+    leader: () => (waits < 2 ? null : 2),
+    leaderChange: async () => {
+      waits += 1
     },
+    forward: async () => ({ code: errors.shift() ?? '', detail: '', response: ANSWER }),
+  })
+  await assert.rejects(troubled.route(write, FOREVER), Refused)
+  assert.equal(await troubled.route(patient, FOREVER), ANSWER)
+  errors.push('INVALID_ARGUMENT')
+  await assert.rejects(troubled.route(patient, FOREVER), { code: 'INVALID_ARGUMENT' })
+  const leaderless = router({ leader: () => null, leaderChange: (ms) => sleep(ms) })
+  await assert.rejects(leaderless.route(patient, 150), Refused)
+})
+
+test('a repeat is an entry of its own kind, as soon as all members know it', async () => {
+  const proposed: string[] = []
+  const known = ['ADD']
+  const proposer = new Proposer<number>({
+    member: {
+      leadership: { role: 'leader' },
+      membership: { clusterId: () => 'c', allSupport: (kind) => known.includes(kind) },
+      request: async (input) => {
+        proposed.push((input(1) as Extract<Input, { kind: 'propose' }>).command)
+        return { index: 1, outcome: 1 }
+      },
+    },
+    machine: {
+      kinds: { ADD: 1, AGAIN: 2 },
+      check: () => undefined,
+      asRetry: (data) => ({ command: 'AGAIN', data }),
+      respond: () => ANSWER,
+    },
+    diskSpace: { admit: (_bytes, run) => run() },
+    log: { error: () => undefined },
+  })
+  const attempts = async () => {
+    for (const triedFrom of [0, 70]) await proposer.propose({ ...write, triedFrom })
   }
-  const identity = { clientId: 'c', requestId: 1, maxSessions: 10 }
-  const data = encodeCommand({ identity, operation: { kind: 'VOTE', id: 'a', up: true } })
-  await propose(member, { command: 'VOTE', data, triedFrom: 0 })
-  await propose(member, { command: 'VOTE', data, triedFrom: 70 })
-  allSupport = true
-  await propose(member, { command: 'VOTE', data, triedFrom: 0 })
-  await propose(member, { command: 'VOTE', data, triedFrom: 70 })
-  assert.deepEqual(proposed, [
-    ['VOTE', 0],
-    ['VOTE', 0],
-    ['VOTE', 0],
-    ['REPEAT', 30],
-  ])
+  await attempts()
+  await assert.rejects(proposer.propose({ ...write, command: 'AGAIN' }), {
+    code: 'UPGRADE_UNFINISHED',
+  })
+  known.push('AGAIN', 'CONFIG')
+  await attempts()
+  assert.equal((await proposer.forwarded({ ...write, command: 'CONFIG' })).code, 'INVALID_ARGUMENT')
+  assert.deepEqual(proposed, ['ADD', 'ADD', 'ADD', 'AGAIN'])
 })

@@ -1,13 +1,26 @@
-import { type Clock, systemClock } from '../../common/clock.ts'
+import type { Clock } from '../../common/clock.ts'
 import type { Member, NodeId } from '../raft/messages.ts'
 import type { MembershipChange } from '../raft/ready.ts'
-import type { ClusterMember } from '../shell/member.ts'
-import type { Observer } from '../shell/observer.ts'
+import type { NodeEndpoint } from './endpoint.ts'
+import type { ClusterMember } from './member.ts'
+import type { Transport } from './network.ts'
+import type { Observer } from './observer.ts'
+import type { NodeSettings } from './settings.ts'
+import type { IdentityFile } from './storage/identity-file.ts'
 
 const INTERVAL_MS = 250
 const RPC_TIMEOUT_MS = 2000
 /** If another node has become the leader meanwhile, this one asks for leadership this often. */
 const CAMPAIGN_INTERVAL_MS = 10_000
+
+export interface AutoJoinDependencies {
+  readonly member: ClusterMember
+  readonly identity: IdentityFile
+  readonly transport: Pick<Transport, 'position'>
+  readonly endpoint: Pick<NodeEndpoint, 'campaign'>
+  readonly settings: Pick<NodeSettings, 'members'>
+  readonly clock: Pick<Clock, 'now'>
+}
 
 /**
  * A recovery makes one node the only member of a new cluster, and notes on its disk which nodes it awaits. When one of
@@ -15,29 +28,28 @@ const CAMPAIGN_INTERVAL_MS = 10_000
  * it. That happens once for each, so a node that is removed later stays removed.
  */
 export class AutoJoin implements Observer {
-  readonly #member: ClusterMember<unknown>
-  readonly #configured: readonly Member[]
-  readonly #clock: Pick<Clock, 'now'>
+  readonly #deps: AutoJoinDependencies
+  #awaited: readonly NodeId[]
   /** The changes that were made here and that no operator has asked for yet. */
   readonly #made = new Set<string>()
   #nextRoundAt = Number.NEGATIVE_INFINITY
   #nextCampaignAt: number
 
-  constructor(member: ClusterMember<unknown>, configured: readonly Member[], clock = systemClock) {
-    this.#member = member
-    this.#configured = configured
-    this.#clock = clock
-    this.#nextCampaignAt = clock.now() + CAMPAIGN_INTERVAL_MS
+  constructor(deps: AutoJoinDependencies) {
+    this.#deps = deps
+    this.#awaited = deps.identity.current.awaited ?? []
+    this.#nextCampaignAt = deps.clock.now() + CAMPAIGN_INTERVAL_MS
   }
 
   ticked(): void {
-    const { awaited = [] } = this.#member.identity
-    if (awaited.length === 0 || this.#clock.now() < this.#nextRoundAt) return
+    const { member, settings, clock } = this.#deps
+    if (this.#awaited.length === 0) member.observers.delete(this)
+    if (clock.now() < this.#nextRoundAt) return
     this.#nextRoundAt = Number.POSITIVE_INFINITY
-    const nodes = this.#configured.filter(({ id }) => awaited.includes(id))
+    const nodes = settings.members.filter(({ id }) => this.#awaited.includes(id))
     // The leader makes one change at a time. What it refuses is tried again in the next round.
     void Promise.allSettled(nodes.map((node) => this.#advance(node))).then(() => {
-      this.#nextRoundAt = this.#clock.now() + INTERVAL_MS
+      this.#nextRoundAt = clock.now() + INTERVAL_MS
     })
   }
 
@@ -53,15 +65,15 @@ export class AutoJoin implements Observer {
   }
 
   async #advance({ id, address }: Member): Promise<void> {
-    const member = this.#member
+    const { member, transport } = this.#deps
     const { configuration, configurationIndex, commitIndex } = member.raft
     if (configuration.voters.some((voter) => voter.id === id)) {
       if (configurationIndex <= commitIndex) this.#stopAwaiting(id)
       return
     }
-    const answer = await member.peers.position(id, RPC_TIMEOUT_MS)
+    const answer = await transport.position(id, RPC_TIMEOUT_MS)
     if (answer?.clusterId !== member.membership.clusterId()) return
-    if (member.identity.awaited?.includes(id) !== true) return
+    if (!this.#awaited.includes(id)) return
     if (member.leadership.role !== 'leader') return this.#campaign()
     const change: MembershipChange = configuration.learners.some((learner) => learner.id === id)
       ? { kind: 'promote', id }
@@ -71,15 +83,17 @@ export class AutoJoin implements Observer {
   }
 
   #campaign(): void {
-    if (this.#member.currentLeader === null || this.#clock.now() < this.#nextCampaignAt) return
-    this.#nextCampaignAt = this.#clock.now() + CAMPAIGN_INTERVAL_MS
-    this.#member.campaign()
+    const { member, endpoint, clock } = this.#deps
+    if (member.currentLeader === null || clock.now() < this.#nextCampaignAt) return
+    this.#nextCampaignAt = clock.now() + CAMPAIGN_INTERVAL_MS
+    endpoint.campaign()
   }
 
   #stopAwaiting(id: NodeId): void {
-    const { awaited = [] } = this.#member.identity
-    if (!awaited.includes(id)) return
-    this.#member.updateIdentity({ awaited: awaited.filter((other) => other !== id) })
-    void this.#member.saveIdentity()
+    const { identity } = this.#deps
+    if (!this.#awaited.includes(id)) return
+    this.#awaited = this.#awaited.filter((other) => other !== id)
+    identity.update({ awaited: this.#awaited })
+    void identity.save()
   }
 }

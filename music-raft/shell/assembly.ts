@@ -1,0 +1,204 @@
+import type { Logger } from '../../common/process/logger.ts'
+import type { LogIndex, NodeId } from '../raft/messages.ts'
+import type { Memory } from '../raft/node.ts'
+import type { MembershipChange } from '../raft/ready.ts'
+import { AutoJoin } from './auto-join.ts'
+import { ClusterIdProposer } from './cluster-id.ts'
+import { NodeEndpoint } from './endpoint.ts'
+import { CHECK, entryKinds } from './entry-kinds.ts'
+import { EventLogger } from './event-logger.ts'
+import { Leadership, steppingDown } from './leadership.ts'
+import { Lifetime } from './lifetime.ts'
+import { checkNotForked, LostWriteDetector } from './lost-writes.ts'
+import { ClusterMember } from './member.ts'
+import { MemberChanges } from './member-changes.ts'
+import { Membership } from './membership.ts'
+import { MembershipTracker } from './membership-tracker.ts'
+import type { Observer } from './observer.ts'
+import type { Platform } from './platform.ts'
+import { Proposer } from './proposer.ts'
+import { Readiness } from './readiness.ts'
+import type { Recording } from './recorded-core.ts'
+import { RemovalCheck } from './removal.ts'
+import { RollbackDetector } from './rollback-detector.ts'
+import { Router, type Write } from './router.ts'
+import { electionTimeoutMs, type NodeSettings } from './settings.ts'
+import { Startup } from './startup.ts'
+import { StateCheck } from './state-check.ts'
+import type { StateMachine } from './state-machine.ts'
+import { type ReplicaStatus, replicaStatus } from './status.ts'
+import { dataFolder } from './storage/data-folder.ts'
+import { type Disk, openDisk } from './storage/disk.ts'
+import { DiskSpaceMonitor } from './storage/disk-space-monitor.ts'
+import { emptyDisk, type Identity, readIdentity } from './storage/identity.ts'
+import { IdentityFile } from './storage/identity-file.ts'
+
+export interface NodeOptions<Outcome> {
+  readonly machine: StateMachine<Outcome>
+  readonly platform: Platform
+  readonly settings: NodeSettings
+  readonly log: Logger
+  /** Called when the disk has been accepted. null: what happens is not recorded. */
+  readonly openRecording?: () => Promise<Recording | null>
+}
+
+/**
+ * A node of a cluster that replicates a state machine. All nodes apply the commands that the leader took and a majority
+ * stored, in the same order.
+ */
+export interface ReplicatedNode {
+  readonly member: ClusterMember
+  readonly disk: Disk
+  /** Adds observers. Call it before `start`, so that they miss nothing. */
+  observe(...observers: readonly Observer[]): void
+  /** `listener` is called when the node becomes ready for clients, and when it no longer is. */
+  onReady(listener: (ready: boolean) => void): void
+  /** Joins the cluster in the background. */
+  start(): void
+  /** Works on any node. Resolves with the leader's response. See router.ts. */
+  write(write: Write, timeoutMs: number): Promise<Uint8Array>
+  /** Works on any node. Resolves when a read of the state machine is linearizable. Rejects with Refused or CodedError. */
+  read(): Promise<void>
+  /** These two work only on the leader. See member-changes.ts. */
+  changeMembers(change: MembershipChange): Promise<LogIndex>
+  transferLeadership(target: NodeId | null): Promise<NodeId | null>
+  /** Asks for the votes of the others, although they have a leader. */
+  campaign(): void
+  status(): ReplicaStatus
+  /**
+   * From now on the node acknowledges nothing and does not vote. So what this returns stays all that it has promised.
+   * null: nothing has changed, because the node starts or restores a snapshot.
+   */
+  halt(): (Memory & { readonly identity: Identity }) | null
+  /**
+   * Hands leadership over, waits for `drain` and for the writes that other nodes have forwarded, and closes the network
+   * and the disk. Never rejects, and does not wait for a dead disk.
+   */
+  stop(drain?: () => Promise<unknown>): Promise<void>
+  /**
+   * Resolves after `stop`. If the node fails, it sends and applies nothing more, ends all requests, closes the network
+   * and the disk, and this rejects with the failure.
+   */
+  readonly stopped: Promise<void>
+}
+
+/**
+ * Builds a whole node: it opens the disk, restores the state machine and listens to the other nodes. Rejects with
+ * ConfigError, CorruptLog, StorageFailure or the error of the network, and leaves nothing open then.
+ */
+export async function openNode<Outcome>(options: NodeOptions<Outcome>): Promise<ReplicatedNode> {
+  const disk = await loadDisk(options)
+  try {
+    checkNotForked(disk.identity, options.log)
+    return await assemble(options, disk)
+  } catch (error) {
+    await disk.storage.close()
+    throw error
+  }
+}
+
+async function loadDisk({ machine, platform, settings, log }: NodeOptions<unknown>): Promise<Disk> {
+  const { id } = settings
+  const { clock, disk, network } = platform
+  const logVersion = Math.max(...entryKinds(machine.kinds).values())
+  const directory = await dataFolder(disk.directory, disk.fileSystem)
+  const found = await readIdentity(directory, disk.fileSystem)
+  // A large state takes seconds to load. Meanwhile nodes with empty disks would hear of no cluster, and begin another
+  // (bootstrap.ts). Only a node that awaits others can be the only one that knows the cluster id.
+  const isAwaiting = found?.nodeId === id && (found.awaited ?? []).length > 0
+  const sender = { id, machine: machine.name, logVersion, clusterId: () => found?.cluster ?? '' }
+  const announcement = isAwaiting ? await network.announce(sender, log) : null
+  try {
+    const ifEmpty = { ...emptyDisk(id, machine.name), disk: platform.uuid().slice(-12) }
+    return await openDisk(id, machine, { ...disk, directory, clock }, ifEmpty)
+  } finally {
+    await announcement?.close()
+  }
+}
+
+async function assemble<Outcome>(
+  options: NodeOptions<Outcome>,
+  disk: Disk,
+): Promise<ReplicatedNode> {
+  const { machine, platform, settings, log } = options
+  const recording = (await options.openRecording?.()) ?? null
+  const { clock } = platform
+  const { storage } = disk
+  const fatal = (error: unknown): void => lifetime.fail(error)
+
+  // Who this node is, and its ways to the core and to the other nodes.
+  const identity = new IdentityFile(disk, platform.disk.fileSystem, fatal)
+  const membership = new Membership(settings, machine, storage, log)
+  const leadership = new Leadership(disk.found.hardState?.currentTerm ?? 0, clock)
+  const member = new ClusterMember<Outcome>(settings, membership, leadership, clock)
+  const { snapshot } = storage
+  const transport = platform.network.connect({ settings, membership, leadership, snapshot, log })
+  const tracker = new MembershipTracker(member, transport, identity)
+
+  // The checks of disks and states.
+  const rollback = new RollbackDetector({ identity, storage, peers: transport, clock, fatal })
+  const lostWrites = new LostWriteDetector({ member, identity, log, clock, fatal })
+  const diskSpace = new DiskSpaceMonitor(storage, log, steppingDown(member, clock), fatal, clock)
+  const logger = new EventLogger(log, settings.id, clock, (id) =>
+    id === settings.id ? startup.hadEntries : (rollback.positionOf(id)?.index ?? 0) > 0,
+  )
+  const check = new StateCheck(machine, {
+    propose: (data) => member.loop?.submit({ kind: 'propose', requestId: 0, command: CHECK, data }),
+    diverged: (divergence) => {
+      logger.diverged(divergence)
+      identity.update({ diverged: true })
+    },
+  })
+
+  // The requests of clients, of other nodes and of operators.
+  const proposer = new Proposer({ member, machine, diskSpace, log })
+  const router = new Router({ member, proposer, transport, settings, clock })
+  const endpoint = new NodeEndpoint({ member, disk, proposer, rollback, lostWrites, diskSpace })
+  const autoJoin = new AutoJoin({ member, identity, transport, endpoint, settings, clock })
+  const changes = new MemberChanges(member, autoJoin, clock)
+  const readiness = new Readiness(member, check, electionTimeoutMs(settings))
+
+  const observe = (...observers: readonly Observer[]): void => {
+    for (const observer of observers) member.observers.add(observer)
+  }
+  observe(leadership, tracker, new ClusterIdProposer(member, platform.uuid), readiness, logger)
+  observe(rollback, lostWrites, diskSpace, check, autoJoin)
+  observe(new RemovalCheck(member, transport, electionTimeoutMs(settings), clock))
+
+  const startup: Startup<Outcome> = new Startup({
+    settings,
+    platform,
+    machine,
+    member,
+    disk,
+    identity,
+    transport,
+    tracker,
+    rollback,
+    lostWrites,
+    recording,
+    log,
+    fatal,
+  })
+  const lifetime = new Lifetime({ member, startup, readiness, transport, identity, storage, clock })
+  const sources = { settings, member, machine, storage, identity, readiness, check, diskSpace }
+  await transport.listen(endpoint)
+  return {
+    member,
+    disk,
+    observe,
+    onReady: (listener) => {
+      readiness.listener = listener
+    },
+    start: lifetime.start.bind(lifetime),
+    write: router.route.bind(router),
+    read: member.read.bind(member),
+    changeMembers: changes.change.bind(changes),
+    transferLeadership: changes.transferLeadership.bind(changes),
+    campaign: endpoint.campaign.bind(endpoint),
+    status: () => replicaStatus(sources),
+    halt: lifetime.halt.bind(lifetime),
+    stop: lifetime.stop.bind(lifetime),
+    stopped: lifetime.stopped,
+  }
+}

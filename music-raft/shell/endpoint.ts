@@ -1,0 +1,103 @@
+import { CodedError } from '../../common/errors.ts'
+import type { LogIndex, NodeId, Request } from '../raft/messages.ts'
+import type { Input } from '../raft/ready.ts'
+import { INTERNAL_KINDS } from './entry-kinds.ts'
+import type { LostWriteDetector } from './lost-writes.ts'
+import type { ClusterMember } from './member.ts'
+import type { Endpoint, PositionInfo } from './network.ts'
+import type { Proposer } from './proposer.ts'
+import { absentAt } from './removal.ts'
+import { type KnownPosition, NOTHING_KNOWN, type RollbackDetector } from './rollback-detector.ts'
+import type { Disk } from './storage/disk.ts'
+import type { DiskSpaceMonitor } from './storage/disk-space-monitor.ts'
+import type { DiskLogPosition } from './storage/identity.ts'
+
+export interface EndpointDependencies {
+  readonly member: ClusterMember
+  readonly disk: Disk
+  readonly proposer: Pick<Proposer<unknown>, 'forwarded'>
+  readonly rollback: RollbackDetector
+  readonly lostWrites: Pick<LostWriteDetector, 'admits'>
+  readonly diskSpace: Pick<DiskSpaceMonitor, 'isFull'>
+}
+
+/** What other nodes may ask of this one, and the checks that their messages pass before the core gets them. */
+export class NodeEndpoint implements Endpoint {
+  readonly forwarded: Endpoint['forwarded']
+  readonly #deps: EndpointDependencies
+  /** The last index on disk when the process started. */
+  readonly #recoveredIndex: LogIndex
+  /** The log had a command of a client when the process started. */
+  readonly #recoveredWrites: boolean
+
+  constructor(deps: EndpointDependencies) {
+    this.#deps = deps
+    this.forwarded = deps.proposer.forwarded.bind(deps.proposer)
+    const { storage, found } = deps.disk
+    const snapshotIndex = storage.snapshot.current?.lastIncludedIndex ?? 0
+    this.#recoveredIndex = Math.max(found.entries.at(-1)?.index ?? 0, snapshotIndex)
+    this.#recoveredWrites =
+      snapshotIndex > 0 || found.entries.some(({ command }) => !INTERNAL_KINDS.has(command))
+  }
+
+  /**
+   * Throws CodedError: STARTING while there is no core; STOPPING or DISK_FULL when the leader offers leadership and this
+   * node cannot take it.
+   */
+  receive(message: Request): void {
+    const { member, diskSpace, rollback } = this.#deps
+    if (member.loop === null) throw new CodedError('STARTING')
+    if (message.type === 'TimeoutNow') {
+      if (member.isDraining) throw new CodedError('STOPPING')
+      if (diskSpace.isFull) throw new CodedError('DISK_FULL')
+    }
+    rollback.afterCheck(message.from, () => this.submit({ kind: 'receive', message }))
+  }
+
+  submit(input: Input): void {
+    const { member, lostWrites } = this.#deps
+    if (member.loop === null || member.isEnded) return
+    if (input.kind !== 'receive' || lostWrites.admits(input.message)) member.loop.submit(input)
+  }
+
+  async position(
+    from: NodeId,
+    position: DiskLogPosition | null,
+    clusterId: string,
+  ): Promise<PositionInfo> {
+    const { member } = this.#deps
+    const own = member.membership.clusterId()
+    const known = await this.#knownOf(from, position, own !== '' && clusterId === own)
+    const lastIndex = member.loop === null ? this.#recoveredIndex : member.log.lastIndex
+    const hasNoWrites = !this.#recoveredWrites && lastIndex === this.#recoveredIndex
+    const { term } = member.leadership
+    const answer = { clusterId: own, lastIndex, term, hasNoWrites, ...known }
+    return { ...answer, absentAt: absentAt(member.raft, from) }
+  }
+
+  replaceSnapshot(): void {
+    this.#deps.member.loop?.replaceSnapshot()
+  }
+
+  /**
+   * Makes this node a candidate, as if the leader had transferred leadership to it. So the others vote despite the
+   * leader's lease. Throws like `receive`.
+   */
+  campaign(): void {
+    const { id, currentTerm: term, leaderId, configuration } = this.#deps.member.raft
+    const from = leaderId ?? configuration.voters.find((voter) => voter.id !== id)?.id
+    if (from !== undefined) this.receive({ type: 'TimeoutNow', from, to: id, term, sequence: 0 })
+  }
+
+  /** What a node has acknowledged. If its disk is empty now: on the last disk that is known here. */
+  async #knownOf(
+    id: NodeId,
+    position: DiskLogPosition | null,
+    isSameCluster: boolean,
+  ): Promise<KnownPosition> {
+    const { rollback } = this.#deps
+    if (position !== null) return rollback.handlePosition(id, position, isSameCluster)
+    const { term = 0, index = 0 } = rollback.positionOf(id) ?? {}
+    return { ...NOTHING_KNOWN, knownTerm: term, knownIndex: index }
+  }
+}

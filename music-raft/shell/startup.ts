@@ -1,0 +1,152 @@
+import type { Logger } from '../../common/process/logger.ts'
+import { RaftNode } from '../raft/node.ts'
+import { discoverCluster, NEW_CLUSTER } from './bootstrap.ts'
+import { encodeEntry } from './entry-codec.ts'
+import { ReadyLoop } from './loop.ts'
+import type { LostWriteDetector } from './lost-writes.ts'
+import type { ClusterMember } from './member.ts'
+import type { MembershipTracker } from './membership-tracker.ts'
+import type { Transport } from './network.ts'
+import type { Platform } from './platform.ts'
+import { type Recording, recordedCore } from './recorded-core.ts'
+import type { RollbackDetector } from './rollback-detector.ts'
+import type { NodeSettings } from './settings.ts'
+import type { StateMachine } from './state-machine.ts'
+import { Compactor, growthFor } from './storage/compaction.ts'
+import { type Disk, restartStateOf } from './storage/disk.ts'
+import { writeIdentityWhenRoom } from './storage/identity.ts'
+import type { IdentityFile } from './storage/identity-file.ts'
+
+/**
+ * After a snapshot, the last `snapshotEntries` / 10 entries stay in the log, for followers that are only a little
+ * behind.
+ */
+const TRAILING_DIVISOR = 10
+
+export interface StartupDependencies<Outcome> {
+  readonly settings: NodeSettings
+  readonly platform: Platform
+  readonly machine: StateMachine<Outcome>
+  readonly member: ClusterMember<Outcome>
+  readonly disk: Disk
+  readonly identity: IdentityFile
+  readonly transport: Transport
+  readonly tracker: Pick<MembershipTracker, 'restored'>
+  readonly rollback: Pick<RollbackDetector, 'checkAtStartup'>
+  readonly lostWrites: Pick<LostWriteDetector, 'outgoing'>
+  readonly recording: Recording | null
+  readonly log: Logger
+  fatal(error: unknown): void
+}
+
+/** The steps from an open disk to a running loop. The node listens already, because others ask it the same. */
+export class Startup<Outcome> {
+  /** This node began with an empty disk, and another one remembers entries that it had acknowledged. */
+  hadEntries = false
+  readonly #deps: StartupDependencies<Outcome>
+
+  constructor(deps: StartupDependencies<Outcome>) {
+    this.#deps = deps
+  }
+
+  /** Resolves when the loop runs, or when `signal` has ended the start. Rejects with OlderCopy or StorageFailure. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { member, disk, tracker, rollback, log } = this.#deps
+    if (!disk.identity.hasBegun && !(await this.#bootstrap(signal))) return
+    const core = this.#core()
+    const status = core.status()
+    tracker.restored(status)
+    await rollback.checkAtStartup(() => core.status())
+    if (signal.aborted) return
+    member.run(core, this.#loop(core))
+    const { currentTerm, lastIndex, recovering } = status
+    const how = this.hadEntries ? 'having lost its disk' : 'from an empty disk'
+    log.info(
+      `Node ${member.id} begins in term ${currentTerm} with a log up to ${lastIndex}${recovering ? `, ${how}: it votes when it has caught up` : ''}`,
+    )
+  }
+
+  /** A node with an empty disk asks the others whether the cluster is bootstrapped. False: it stops before that. */
+  async #bootstrap(signal: AbortSignal): Promise<boolean> {
+    const { settings, platform, member, disk, identity, transport, log } = this.#deps
+    const { id, initialConfiguration, bootstrapGraceMs } = settings
+    const { clock } = platform
+    const { voters } = initialConfiguration
+    const joins = voters.length === 0
+    const { clusterId, term, hadEntries } = joins
+      ? NEW_CLUSTER
+      : await discoverCluster(id, voters, transport, clock, log, signal, bootstrapGraceMs)
+    if (signal.aborted) return false
+    this.hadEntries = hadEntries
+    // A node that joins may have been a member with this id before. It may not vote until it has caught up.
+    const lostDisk = joins || clusterId !== ''
+    if (clusterId !== '') member.membership.join(clusterId)
+    if (!lostDisk) disk.found.hardState = await disk.storage.bootstrap(id, term)
+    identity.update({ hasBegun: true, initialConfiguration, lostDisk })
+    const options = { clock, fileSystem: platform.disk.fileSystem, signal }
+    return writeIdentityWhenRoom(disk.directory, disk.identity, options)
+  }
+
+  #core(): RaftNode {
+    const { settings, platform, disk, recording, log } = this.#deps
+    const options = {
+      id: settings.id,
+      random: platform.random,
+      encodeEntry,
+      heartbeatTicks: settings.heartbeatTicks,
+      electionTimeoutMinTicks: settings.electionTimeoutMinTicks,
+      electionTimeoutMaxTicks: settings.electionTimeoutMaxTicks,
+      trailingEntries: Math.floor(settings.snapshotEntries / TRAILING_DIVISOR),
+      maxPendingReads: settings.maxRequests,
+      maxLogBytes: settings.maxLogBytes,
+      ...settings.core,
+    }
+    const restart = restartStateOf(disk, log)
+    if (recording === null) return new RaftNode(options, restart)
+    const time = { tickMs: settings.tickMs, clock: platform.clock }
+    return recordedCore(recording, time, options, restart)
+  }
+
+  #loop(core: RaftNode): ReadyLoop<Outcome> {
+    const { settings, platform, machine, member, disk, transport, lostWrites, fatal } = this.#deps
+    return new ReadyLoop({
+      core,
+      storage: disk.storage,
+      machine,
+      compactor: this.#compactor(core),
+      peers: { send: (message) => transport.send(lostWrites.outgoing(message)) },
+      requests: member.requests,
+      observers: member.observers,
+      clock: platform.clock,
+      tickMs: settings.tickMs,
+      heartbeatTicks: settings.heartbeatTicks,
+      fatal,
+    })
+  }
+
+  #compactor(core: RaftNode): Compactor {
+    const { settings, platform, machine, member, disk, identity, log, fatal } = this.#deps
+    const { storage } = disk
+    return new Compactor({
+      policy: {
+        maxLogBytes: settings.maxLogBytes,
+        entries: settings.snapshotEntries,
+        growth: growthFor(settings.id),
+        intervalMs: settings.snapshotIntervalMs,
+      },
+      core,
+      storage: {
+        snapshot: storage.snapshot,
+        takeSnapshot: async (point, chunks) => {
+          await identity.save() // it holds the digest of the entries that the snapshot replaces (log-digests.ts)
+          return storage.takeSnapshot(point, chunks)
+        },
+      },
+      machine,
+      log,
+      clock: platform.clock,
+      onSnapshot: (snapshot) => member.loop?.submit({ kind: 'compact', snapshot }),
+      fatal,
+    })
+  }
+}
