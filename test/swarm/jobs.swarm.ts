@@ -125,7 +125,7 @@ test('a node whose command the advice of an earlier release has replaced twice g
 test('the restore of MACHINES.md brings a backup back', async () => {
   const file = join(folder, 'music.gz')
   await shell.succeed(`${votelab('raft-node3', 'backup')} > ${file}`)
-  await shell.succeed(votelab('raft-node1', 'client remove kept'))
+  await shell.succeed(votelab('raft-node1', 'client remove --id kept'))
   const page = await readFile(join(import.meta.dirname, '../../../docs/MACHINES.md'), 'utf8')
   const restore = /^restore\(\) \(.*?^\)$/ms.exec(page)?.[0] ?? assert.fail()
   await shell.succeed(`${restore}\nrestore ${file} ${SERVICES}`)
