@@ -19,6 +19,9 @@ export function adviceFor(cluster: DeployedCluster, steps: readonly Step[]): rea
     if (step.do === 'restart' && commands.length === 0) {
       return [{ text: `End the process of ${step.nodes.join(', ')}, and start it again.` }]
     }
+    if (step.do === 'certificates' && commands.length === 0) {
+      return [{ text: 'Renew the certificates as docs/MACHINES.md says.' }]
+    }
     return step.do === 'wait' ? [{ text: 'Wait a moment, and look again:' }, ...commands] : commands
   })
 }

@@ -37,8 +37,10 @@ export function containerDeployment(
     supervisor: null,
     nodes: async () => nodes,
     erase: [docker.erase(names)],
-    again: (words) =>
-      words.startsWith('repair') ? docker.repair(own, words) : docker.run(own, words),
+    again: (words, options) =>
+      words.startsWith('repair') && !options?.keepRunning
+        ? docker.repair(own, words)
+        : docker.run(own, words),
     commands: (step) => {
       switch (step.do) {
         case 'start': {
@@ -61,7 +63,8 @@ export function containerDeployment(
           return [...names.slice(at), ...names.slice(0, at)].map(docker.restore)
         }
         case 'certificates':
-          return ['npm run certificates']
+          // A swarm needs the names of the machines, and new stacks.
+          return docker.engine === 'compose' ? ['npm run certificates'] : []
         case 'client': {
           // The first stack files did not set the variable.
           const endpoints = environment['QUEUE_ENDPOINTS']

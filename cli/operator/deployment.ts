@@ -46,8 +46,8 @@ export interface DeployedCluster {
   nodes(): Promise<readonly InventoryNode[]>
   /** The commands that take this step. */
   commands(step: Exclude<Step, { readonly do: 'manual' }>): readonly string[]
-  /** The command that runs `votelab` with these words, for the same nodes as now. */
-  again(words: string): readonly string[]
+  /** The command that runs `votelab` with these words, for the same nodes as now. See `Step` for `keepRunning`. */
+  again(words: string, options?: { readonly keepRunning: boolean }): readonly string[]
   /** The commands that stop its nodes and delete their data. */
   readonly erase: readonly string[]
   /** Null: this program cannot start and stop its nodes. */

@@ -99,7 +99,13 @@ async function planOf(
   const { maintenance, inventory } = await enter(cluster, terminal, name)
   const node = inventory.nodes.filter(isLocal).find((each) => each.name === name)
   if (node !== undefined) return maintenance.planRepair(inventory, node, { from })
-  const step: Step = { do: 'repair', node: name, ...(from === null ? {} : { from }) }
+  // Only a repair that sees the disk can tell whether the node may be stopped.
+  const step: Step = {
+    do: 'repair',
+    node: name,
+    keepRunning: true,
+    ...(from === null ? {} : { from }),
+  }
   throw new AdvisedError(`The disk of ${name} is in another container.`, adviceFor(cluster, [step]))
 }
 
@@ -116,7 +122,7 @@ function show(
 /** Rejects unless the operator agrees. */
 async function confirm(
   cluster: DeployedCluster,
-  { losses }: RepairPlan,
+  { losses, saveState }: RepairPlan,
   terminal: Terminal,
   request: RepairRequest,
 ): Promise<void> {
@@ -125,9 +131,10 @@ async function confirm(
   const question = isLossy ? 'Type "I understand" to accept this loss: ' : 'Go on? [y/N] '
   const answer = request.yes ? null : await terminal.ask(question)
   if (isLossy ? answer === 'i understand' : answer === 'y' || answer === 'yes') return
+  const words = `${wordsOf(request)} ${isLossy ? '--i-understand' : '--yes'}`
   throw new AdvisedError(
     `Nothing was changed. To ${isLossy ? 'accept this loss' : 'go on'}:`,
-    asAdvice(cluster.again(`${wordsOf(request)} ${isLossy ? '--i-understand' : '--yes'}`)),
+    asAdvice(cluster.again(words, { keepRunning: saveState !== undefined })),
   )
 }
 

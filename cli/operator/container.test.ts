@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { containerCommands } from '../../common/operator/container-commands.ts'
+import { adviceFor } from './advice.ts'
+import { containerDeployment } from './container.ts'
+import type { Context } from './deployment.ts'
+
+function clusterOf(STARTED_BY: string) {
+  const environment = { STARTED_BY, NODE_ID: '2', PEERS: '1=a:1,2=b:1,3=c:1' }
+  const docker = containerCommands(environment) ?? assert.fail()
+  const context = { environment, cwd: '' } as unknown as Context
+  return containerDeployment(context, {}, docker).clusters[0] ?? assert.fail()
+}
+
+for (const engine of ['compose', 'swarm']) {
+  test(`${engine}: a repair stops its node first, unless the node must keep running`, () => {
+    const cluster = clusterOf(engine)
+    const step = { do: 'repair', node: 'raft-node2' } as const
+    assert.match(cluster.commands(step)[0] ?? '', / stop /)
+    assert.match(cluster.again('repair raft-node2 --yes')[0] ?? '', / stop /)
+    for (const commands of [
+      cluster.commands({ ...step, keepRunning: true }),
+      cluster.again('repair raft-node2 --yes', { keepRunning: true }),
+    ]) {
+      assert.equal(commands.length, 1)
+      assert.match(commands.join(), / run .* votelab repair raft-node2/)
+    }
+  })
+
+  test(`${engine}: a restore begins with the node of this container, and reaches all`, () => {
+    const commands = clusterOf(engine).commands({ do: 'restore' })
+    assert.deepEqual(commands.join().match(/node\d/g), ['node2', 'node3', 'node1'])
+  })
+}
+
+test('in a swarm, new certificates alone do not help, so the advice is the manual', () => {
+  assert.deepEqual(adviceFor(clusterOf('swarm'), [{ do: 'certificates' }]), [
+    { text: 'Renew the certificates as docs/MACHINES.md says.' },
+  ])
+})
