@@ -43,7 +43,8 @@ test('the commands of the manual work with the newest npm', {
 }, async (context) => {
   const user = await OrdinaryUser.create(context)
   await user.run('npm', 'config', 'set', 'prefix', user.folder)
-  await user.run('npm', 'install', '--global', '--no-audit', '--no-fund', 'npm@latest')
+  // The newest npm asks for a newer Node.js than this project does.
+  await user.run('npm', 'install', '--global', '--force', '--no-audit', '--no-fund', 'npm@latest')
   const version = /^\d+(?=\.)/m.exec(await user.run('npm', '--version'))
   assert.ok(Number(version?.[0]) >= 12, String(version))
   const address = `file://${await repositoryOf(user)}`

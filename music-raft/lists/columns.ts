@@ -9,7 +9,7 @@ import {
   type ListOptions,
   ListRefused,
 } from './decision.ts'
-import { areTimesOfPlaying, isDuration } from './duration.ts'
+import { areTimesOfPlaying, isDuration, mayBeMinutes } from './duration.ts'
 import { fixesFor } from './guesses.ts'
 import { isAboutOther, type Match, matchOf, plainName, unitIn } from './headings.ts'
 import {
@@ -51,8 +51,7 @@ export function chooseColumns(
 }
 
 function doubtAbout(field: Field, at: number, rival: number | null, sample: Sample): Advice {
-  const why =
-    rival === null ? 'only its values suggest that' : `it may be ${columnName(rival, sample)}`
+  const why = rival === null ? 'that is a guess' : `it may be ${columnName(rival, sample)}`
   const columns = [columnOption(at, sample), rival === null ? 0 : columnOption(rival, sample)]
   return {
     reason: `the ${field} is read from ${columnName(at, sample)}, but ${why}`,
@@ -104,8 +103,17 @@ function byHeading(field: Field, free: readonly number[], sample: Sample): Choic
       sample.headings,
     )
   }
+  if (best === similar && field === 'duration') return asDuration(best.at, sample)
   const isOpen = similar !== undefined && (best.kind === 'vague' || best.kind === 'unit')
   return isOpen ? { at: best.at, rival: similar.at } : { at: best.at }
+}
+
+/** A heading that is only similar, such as `Len`, needs a unit, or values that bear it out. */
+function asDuration(at: number, sample: Sample): Choice | undefined {
+  const values = valuesAt(sample, at)
+  if (unitIn(sample.headings[at] ?? '') !== null) return { at }
+  if (mayBeMinutes(values) || areTimesOfPlaying(values)) return undefined
+  return areSongNumbers(values, 1, [0, 60]) ? { at, rival: null } : { at }
 }
 
 /** A heading with several meanings gives way to a similar one only if its values show that it means something else. */

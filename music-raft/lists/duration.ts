@@ -98,7 +98,7 @@ function areTimesOfDay(values: readonly string[]): boolean {
 export function checkPlausible(values: readonly string[]): void {
   const lengths = values.filter((value) => Number(value) !== 0)
   if (lengths.length === 0) return
-  if (lengths.every((value) => /^\d\d?$/.test(value) && Number(value) < SHORT_SONG)) {
+  if (mayBeMinutes(lengths)) {
     throw new ListRefused(
       `the durations, such as ${lengths[0]}, can be minutes as well as seconds`,
       units('minutes', 'seconds'),
@@ -110,6 +110,11 @@ export function checkPlausible(values: readonly string[]): void {
       ...units('seconds'),
     ])
   }
+}
+
+/** Whole numbers that are too small for the seconds of songs. */
+export function mayBeMinutes(values: readonly string[]): boolean {
+  return values.every((value) => /^\d\d?$/.test(value) && Number(value) < SHORT_SONG)
 }
 
 /** Times of the day, in their order. */

@@ -1,7 +1,7 @@
 // The options that refusals and warnings offer for the columns. People follow the first, so it must do no harm.
 import { areNames, areSongClocks, areSongNumbers, clockSeconds, most } from './content.ts'
 import { type Advice, type Column, FIELDS, type Field, type ListOptions } from './decision.ts'
-import { areTimesOfPlaying, isDuration } from './duration.ts'
+import { areTimesOfPlaying, isDuration, mayBeMinutes } from './duration.ts'
 import { hintsAt, isAboutOther, matchOf } from './headings.ts'
 import { columnName, columnOption, type Indexes, type Sample, unused } from './sample.ts'
 
@@ -37,7 +37,7 @@ function isSafe(field: Field, at: number, sample: Sample): boolean {
   if (field !== 'duration') return true
   const [heading = '', values = []] = [sample.headings[at], sample.values[at]]
   if (areSongClocks(values.filter((value) => value.includes(':')))) return true
-  if (hintsAt(heading, field)) return !areTimesOfPlaying(values)
+  if (hintsAt(heading, field)) return !areTimesOfPlaying(values) && !mayBeMinutes(values)
   // Numbers that stand first, or that are sorted, are ids or ranks.
   const numbers = values.map(Number)
   const rises = (each: readonly number[]) => each.every((one, n) => one > (each[n - 1] ?? -1))
@@ -48,7 +48,7 @@ function isSafe(field: Field, at: number, sample: Sample): boolean {
 
 function areConsecutive(values: readonly string[]): boolean {
   const steps = values.slice(1).map((value, at) => Math.abs(Number(value) - Number(values[at])))
-  return steps.length > 1 && most(steps, (step) => step === 1)
+  return most(steps, (step) => step === 1)
 }
 
 /** Options for a field: the columns that are safe, then none, and then those that are only possible. */

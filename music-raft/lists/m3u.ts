@@ -12,7 +12,7 @@ import {
   OF_TAGS,
   withNext,
 } from './numbers.ts'
-import { orderOfList, orderShownBy } from './order.ts'
+import { orderOfList, orderShownBy, ownsNumber } from './paths.ts'
 import { type ListText, sampleLines } from './text.ts'
 import type { Entry, Reading } from './track.ts'
 
@@ -87,11 +87,12 @@ function withoutNumbers(
   sample: readonly M3uEntry[],
 ): (entry: M3uEntry, next?: M3uEntry) => M3uEntry {
   const removers = NUMBERINGS.map(([source, numbering]) => {
-    const nameOf = (entry?: M3uEntry) => (entry?.source === source ? entry.name : '')
+    const nameOf = (entry?: M3uEntry) =>
+      entry?.source === source && !ownsNumber(entry) ? entry.name : ''
     const remove = numberRemover(sample.map(nameOf), numbering)
     return (entry: M3uEntry, next?: M3uEntry): M3uEntry => {
       const name = remove(nameOf(entry), nameOf(next))
-      return entry.source === source ? { ...entry, name } : entry
+      return name === '' ? entry : { ...entry, name }
     }
   })
   return (entry, next) => removers.reduce((each, remove) => remove(each, next), entry)

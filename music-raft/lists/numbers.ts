@@ -79,6 +79,7 @@ function stepOf(numbers: readonly string[]): number {
   const found = numbers.filter((digits) => digits !== '')
   // A name such as 50 Cent may stand between two numbers.
   const goesOn = (step: number) => (digits: string, at: number) =>
+    digits !== found[at - 1] &&
     found.slice(Math.max(0, at - 2), at).some((before) => follows(before, digits, step))
   const counts = (step: number) => found.filter(goesOn(step)).length * 2 > numbers.length - 1
   return found.length < 2 ? 0 : ([1, -1].find(counts) ?? 0)

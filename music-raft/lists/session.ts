@@ -46,7 +46,9 @@ function hasValuesOfSession(
   const numbersIn = (value = '') => value.match(/\p{Nd}+/gu)?.length ?? 0
   const start = numbersIn(first[column('start time')])
   const lacksDay = (value: string) => numbersIn(value) >= 2 && numbersIn(value) + 2 <= start
-  if (column('name') !== -1 && allAre(column('start time'), lacksDay)) return true
+  const mayBeSession =
+    names.includes('name') && (names.includes('playtime') || !first[column('artist')])
+  if (mayBeSession && allAre(column('start time'), lacksDay)) return true
   if (column('start time') === -1 || first.length === 0 || first[column('artist')]) return false
   if (DATE.test(first[column('name')] ?? '')) return true
   if (others(column('deck')).length > 0) return !first[column('deck')]

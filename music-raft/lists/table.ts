@@ -1,6 +1,6 @@
 // Lists with columns.
 import { chooseColumns } from './columns.ts'
-import { areRowNumbers, most } from './content.ts'
+import { areRowNumbers, isMissing, most } from './content.ts'
 import { type Advice, FIELDS, type ListOptions, ListRefused, ORDERS, short } from './decision.ts'
 import {
   checkPlausible,
@@ -122,8 +122,10 @@ function checkTitles(layout: Layout, sample: Sample, indexes: Indexes, options: 
   // With the numbers of the columns, the next load warns that it has left out the first line.
   const asHeading =
     heading === 'unsure' ? guessedOptions(sample, {}).map((fix) => byNumbers(fix, headings)) : []
-  // A heading does not come again among the values below it, but an artist does.
-  const isSong = headings.some((name, at) => valuesAt(sample, at).includes(name))
+  // A heading does not come again among the values below it, but an artist does. And no column is called NULL.
+  const isSong = headings.some(
+    (name, at) => valuesAt(sample, at).includes(name) || (name !== '' && isMissing(name)),
+  )
   const fixes = isSong ? [...asSong, ...asHeading] : [...asHeading, ...asSong]
   const doubt = heading === 'unsure' ? 'missing or unknown' : 'missing'
   throw new ListRefused(

@@ -132,6 +132,7 @@ for (const [what, list, said, ...expected] of [
     'Blue / Me / 0',
     'Red / Me / 0',
   ],
+  ['no heading, but NULL', 'Blue,Me,NULL\nRed,You,183', /Say --no-heading/, 'Blue / Me / 0', RED],
   [
     'a first line that may be a heading',
     'Kappale\tLaulaja\nBlue\tMe\nRed\tYou',

@@ -52,6 +52,7 @@ test('names that come again turn nothing round, and give a warning', async () =>
 for (const [forms, written, kept, isInDoubt] of [
   ['file line tags', '40 |12 |3 ', '40 |12 |3 ', true],
   ['file line tags', '40 |40 |', '40 |40 |', false],
+  ['file line tags', '2 |3 |3 ', '2 |3 |3 ', true],
   ['file line tags', '07 |2-03 |7. ', '||', false],
   ['file line tags', '1 |2 |3 ', '||', false],
   ['file line tags', '08 |09 |10 |11 ||||||', '|||||||||', false],
@@ -81,6 +82,19 @@ for (const [forms, written, kept, isInDoubt] of [
   })
 }
 
+test('a number stays if the path repeats it', async () => {
+  const ofITunes = (title: string) => entry(`${title} - Me`, `/Me/First/06 ${title}`)
+  for (const titles of [
+    ['21', '22'],
+    ['07', '(500) Days', '7. Day', '3. Day'],
+  ]) {
+    const expected = titles.map((title) => `${title} / Me / 200`)
+    assert.deepEqual(await songs(titles.map(ofITunes).join('')), expected)
+  }
+  const paths = '2 Owls/2 Owls - Blue.mp3\n3 Larks/First/3 Larks - Red.mp3\n01/01 - Grey.mp3'
+  assert.deepEqual(await songs(paths), ['Blue / 2 Owls / 0', 'Red / 3 Larks / 0', 'Grey /  / 0'])
+})
+
 test('a number after the artist stays, unless it has a zero or counts', async () => {
   assert.deepEqual(await songs('Me - 22 - Live.mp3'), ['22 - Live / Me / 0'])
   assert.match(await warnings('Me - 22 - Live.mp3'), /the number in "Me - 22 - Live"/)
@@ -98,9 +112,22 @@ test('an exact heading beats a similar one, unless its values mean something els
     ['Title,Lead Singer,Artist,Len,Length\nBlue,Ann,Me,4,225', /^$/],
     ['Track,Song Titles,Album Artist,Main Artist,Length\n1,Blue,,Me,225', /^$/],
     ['Time,Title,Artist,dur\n14:05,Blue,Me,225\n14:09,Red,Me,183', /^$/],
-    ['Title,Artist,Pace\nBlue,Me,3:45', /only its values.* Pace or --duration-column 0$/],
+    ['Title,Artist,Pace\nBlue,Me,3:45', /a guess\. .* Pace or --duration-column 0$/],
   ] as const) {
     assert.equal((await songs(list))[0], 'Blue / Me / 225', list)
+    assert.match(await warnings(list), doubt)
+  }
+})
+
+test('a similar heading alone needs values like the lengths of songs', async () => {
+  for (const [value, seconds, doubt] of [
+    [19, 0, /^no column was found for the duration.* Say --duration-column 0/],
+    [20, 20, /a guess/],
+    [60, 60, /a guess/],
+    [61, 61, /^$/],
+  ] as const) {
+    const list = `Title,Artist,Len\nBlue,Me,${value}`
+    assert.deepEqual(await songs(list), [`Blue / Me / ${seconds}`])
     assert.match(await warnings(list), doubt)
   }
 })
@@ -153,7 +180,7 @@ test('the session of Serato is found by its ruled lines, or by a date in any spe
       'A long name of a party',
       'Blue    Me        1\nRed     You       2',
     ),
-    'name,artist,start time\nParty,DJ,5 janv. 2024 20 h 00\nBlue,Me,20 h 01\nRed,You,20 h 05',
+    'name,artist,start time\nParty,,5 janv. 2024 20 h 00\nBlue,Me,20 h 01\nRed,You,20 h 05',
   ]) {
     assert.deepEqual(await songs(list), ['Blue / Me / 0', 'Red / You / 0'], list)
   }

@@ -1,4 +1,4 @@
-// Which comes first in the names of a playlist? iTunes writes `Title - Artist`, and nearly all others `Artist - Title`.
+// What the paths of a playlist prove about its names. iTunes writes `Title - Artist`, and nearly all others `Artist - Title`.
 import type { Advice, Order } from './decision.ts'
 import type { M3uEntry } from './m3u-entries.ts'
 import { divided, doubtAboutOrder, hasDash, orderHinted, orderText } from './names.ts'
@@ -35,35 +35,55 @@ export function orderOfList(sample: readonly M3uEntry[]): { order: Order; warnin
 
 /** A file that has the whole name of its entry is read plainly, unless its folders prove another order. */
 export function orderShownBy(entry: M3uEntry): Order | null {
-  return orderProvedBy(entry) ?? (isFileOf(entry, entry.name) ? 'artist-title' : null)
+  const isWhole = () => hasName(titlesIn(entry), entry.name)
+  return orderProvedBy(entry) ?? (isWhole() ? 'artist-title' : null)
 }
 
 /** A path often ends with `Artist/Album/01 Title`. null: this one proves no order, or both. */
 function orderProvedBy(entry: M3uEntry): Order | null {
+  const [artists, titles] = [[lettersOf(entry.path.at(-3))], titlesIn(entry)]
   const signsOf = (order: Order) => {
     const { artist, title } = divided(entry.name, order)
-    return Number(isNamed(entry.path.at(-3) ?? '', artist)) + Number(isFileOf(entry, title))
+    return Number(hasName(artists, artist)) + Number(hasName(titles, title))
   }
   const lead = signsOf('artist-title') - signsOf('title-artist')
   if (lead === 0) return null
   return lead > 0 ? 'artist-title' : 'title-artist'
 }
 
-function isFileOf({ path }: M3uEntry, name: string): boolean {
+/** Whether the path repeats the number with which the name begins, as `Me/First/06 22` does for `22 - Me`. */
+export function ownsNumber({ name, path, source }: M3uEntry): boolean {
+  if (!/^[[(#]?\d/.test(name)) return false
+  const { artist, title } = divided(name, 'artist-title')
   const file = path.at(-1) ?? ''
-  const bare = [OF_FILE.sure, OF_FILE.any].map((number) => file.replace(number, ''))
-  return [file, ...bare].some((each) => isNamed(each, name))
+  const unnumbered =
+    source === 'info' && OF_FILE.any.test(file) ? [file.replace(OF_FILE.any, '')] : []
+  // A folder that is only a number can be a disc.
+  const folders = path.slice(-3, -1).filter((folder) => !/^\d\d?$/.test(folder))
+  return hasName([...unnumbered, ...(artist === '' ? [] : folders)].map(lettersOf), artist || title)
 }
 
-/** Whether a file or folder has this name, but for the characters that a file system forbids. */
-function isNamed(file: string, name: string): boolean {
-  const letters = (text: string) =>
-    text
+/** The letters of the file, with and without its number. */
+function titlesIn({ path }: M3uEntry): string[] {
+  const file = path.at(-1) ?? ''
+  const bare = [OF_FILE.sure, OF_FILE.any].map((number) => file.replace(number, ''))
+  return Array.from(new Set([file, ...bare]), lettersOf)
+}
+
+function hasName(found: readonly string[], name: string): boolean {
+  const wanted = lettersOf(name)
+  return found.some(
+    (each) =>
+      each !== '' && (each === wanted || (each.length >= CUT_NAME && wanted.startsWith(each))),
+  )
+}
+
+/** Names are compared by their letters, because a file system forbids some other characters. */
+function lettersOf(name = ''): string {
+  return (
+    name
       .normalize('NFKD')
       .toLowerCase()
-      .replace(/[^\p{L}\p{N}]/gu, '') || text
-  const [found, wanted] = [letters(file), letters(name)]
-  return (
-    found !== '' && (found === wanted || (found.length >= CUT_NAME && wanted.startsWith(found)))
+      .replace(/[^\p{L}\p{N}]/gu, '') || name
   )
 }
