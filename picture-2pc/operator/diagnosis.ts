@@ -82,7 +82,19 @@ function* faultsOf(cluster: Assessment, node: Assessed): Generator<Ordered> {
   if (obstacle !== null) {
     yield ['start', fault(obstacle.code, [node], obstacle.text, [obstacle.step, ...start])]
   } else if (defect !== null) {
-    yield repairOf(cluster, node, defect.code, `The disk of ${name} ${defect.why}.`)
+    const [stage, finding] = repairOf(
+      cluster,
+      node,
+      defect.code,
+      `The disk of ${name} ${defect.why}.`,
+    )
+    // A repair in another container does not see the disk that is here, and so may have to name a loss.
+    const mustWait =
+      node.directory === null &&
+      [cluster.coordinator, ...cluster.participants].some(
+        (each) => each.directory !== null && each.process !== 'answers',
+      )
+    yield [mustWait ? 'waiting-repair' : stage, finding]
   } else if (process === 'stopped') {
     const { coordinator } = cluster
     // A coordinator on the wrong disk may make this node stop again.

@@ -35,7 +35,7 @@ export function planParticipant(
   own: AssessedParticipant,
   from: string | null,
 ): Plan {
-  if (from === null && own.defect === null) return planMending(cluster, own)
+  if ((from ?? own.name) === own.name && own.defect === null) return planMending(cluster, own)
   const source = from === null ? bestSource(cluster, own) : namedSource(cluster, own, from)
   if (source !== null && 'kind' in source) return source
   return withRoom(own, roomFor(own, source), planCopy(cluster, own, source))
@@ -153,6 +153,10 @@ function* lossesOf(
   const wasUsed = own.content === null && own.disk?.condition !== 'empty'
   if (source === null || (isBlank(source.content) && wasUsed && source.isComplete)) {
     yield 'No disk that can be read has the pictures, so all are lost. If you have a backup, restore it instead.'
+    return
+  }
+  if (source.incomplete === 'foreign') {
+    yield `The disk of ${source.name} is of another cluster. If the other participants get it too, the pictures of this cluster are given up.`
     return
   }
   if (!source.isComplete) {

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { PICTURE_NODES, type Situation, situations, troublesOf } from '../../test/situations.ts'
+import { planCopy } from './plan-participant.ts'
+import { PARTICIPANTS } from './test/cores.ts'
+import { Checker, PRODUCT } from './test/follow.ts'
+
+const TROUBLES = troublesOf('grpc-node1').map(({ disk, process }) => disk + process)
+
+/** Whether it is the first of the situations that differ only in which participant has which trouble. */
+function isFirstOfItsKind(situation: Situation): boolean {
+  const ranks = PARTICIPANTS.map((name) =>
+    TROUBLES.indexOf(`${situation[name]?.disk}${situation[name]?.process}`),
+  )
+  return ranks.every((rank, index) => rank >= (ranks[index + 1] ?? -1))
+}
+
+function* upToTwo(): Generator<Situation> {
+  for (const count of [0, 1, 2]) yield* situations(PICTURE_NODES, count)
+}
+
+// enumeration.long.test.ts tries every `--from` in the other situations too.
+test('with up to two troubled nodes, the advice does no harm, has an end, and "healthy" is true', () => {
+  const checker = new Checker()
+  for (const situation of upToTwo()) checker.check(situation, isFirstOfItsKind(situation))
+})
+
+const FAULTS: Record<string, [Partial<typeof PRODUCT>, Situation, RegExp]> = {
+  'two foreign disks outvote the one that the coordinator vouches for': [
+    {
+      assess: ({ coordinator, participants }) => ({
+        ...PRODUCT.assess({ coordinator: { ...coordinator, log: null }, participants }),
+        rivals: [],
+      }),
+    },
+    {
+      'grpc-node1': { disk: 'foreign', process: 'runs' },
+      'grpc-node2': { disk: 'foreign', process: 'runs' },
+    },
+    /harm: the last copy of the list/,
+  ],
+  'a damaged participant is emptied by a repair from itself': [
+    {
+      planRepair: (cluster, name, from) => {
+        const own = cluster.participants.find((each) => each.name === name)
+        const isEmptied = from === name && own?.content === null
+        return isEmptied ? planCopy(cluster, own, null) : PRODUCT.planRepair(cluster, name, from)
+      },
+    },
+    { 'grpc-node1': { disk: 'damaged-log', process: 'stopped' } },
+    /harm: the plan says that no disk has the pictures/,
+  ],
+  '--verify reads no log': [
+    {
+      survey: (world, place, verify) => {
+        const { coordinator, participants } = PRODUCT.survey(world, place, verify)
+        const unread = PRODUCT.survey(world, place, false)
+        return {
+          coordinator: { ...coordinator, disk: unread.coordinator.disk },
+          participants: participants.map((each, at) => ({
+            ...each,
+            disk: unread.participants[at]?.disk ?? null,
+          })),
+        }
+      },
+    },
+    { 'http-node1': { disk: 'damaged-log', process: 'runs' } },
+    /not healthy: the cluster does not start again/,
+  ],
+  'a repair keeps no file, so a disk that is 55 % full is too small': [
+    {
+      assess: ({ coordinator, participants }) =>
+        PRODUCT.assess({
+          coordinator,
+          participants: participants.map((each) => ({ ...each, files: null })),
+        }),
+    },
+    { 'grpc-node1': { disk: 'old-copy', process: 'runs' } },
+    /no end: there is room for the repair/,
+  ],
+  'a node whose folder was deleted is stopped before its memory is saved': [
+    { planRepair: (...given) => ({ ...PRODUCT.planRepair(...given), savesState: false }) },
+    { 'http-node1': { disk: 'deleted', process: 'runs' } },
+    /harm: the last copy of the idempotency keys/,
+  ],
+  'a node that hangs is started': [
+    {
+      diagnose: (cluster) =>
+        PRODUCT.diagnose(cluster).map((finding) => ({
+          ...finding,
+          next: finding.next.map((step) =>
+            step.do === 'restart' ? { ...step, do: 'start' } : step,
+          ),
+        })),
+    },
+    { 'grpc-node2': { disk: 'sound', process: 'hangs' } },
+    /no end: the advice goes in a circle/,
+  ],
+}
+
+for (const [fault, [product, situation, complaint]] of Object.entries(FAULTS)) {
+  test(`the enumeration fails if ${fault}`, () => {
+    assert.throws(() => new Checker(product).check(situation), complaint)
+  })
+}
