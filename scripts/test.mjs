@@ -48,6 +48,7 @@ const few = [
 
 /** @param {string} path */
 function suiteOf(path) {
+  if (path.endsWith('.long.test.js')) return 'long'
   if (few.includes(path) || !slow.test(path)) return 'quick'
   return long.test(path) ? 'long' : 'rest'
 }
