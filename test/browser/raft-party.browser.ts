@@ -54,6 +54,29 @@ test('on a phone the list comes first, with whole titles, and without toasts or 
   await raft.assertLooksRight('the queue on a phone')
 })
 
+test('two people press Play next on the same song, and it is played once', async () => {
+  await using one = await RaftPage.open(browser, leader)
+  await using two = await RaftPage.open(browser, leader, { size: 'phone' })
+  const [next = '', ...rest] = await leader.ids()
+  let release: () => void = () => undefined
+  const bothPressed = new Promise<void>((resolve) => {
+    release = resolve
+  })
+  for (const raft of [one, two]) {
+    await raft.page.route('**/Play*', (route) => bothPressed.then(() => route.continue()))
+    await raft.show('Queue')
+    await raft.page.getByTestId('up-next').getByText(next).waitFor()
+    await raft.page.getByRole('button', { name: 'Play next' }).click()
+  }
+  release()
+  const stateOf = async (raft: RaftPage) => {
+    await raft.settled()
+    return raft.page.getByTestId('change').getAttribute('data-state')
+  }
+  assert.deepEqual([await stateOf(one), await stateOf(two)].sort(), ['done', 'noEffect'])
+  assert.deepEqual([await leader.ids('GetHistory'), await leader.ids()], [[next], rest])
+})
+
 test('among 50,000 songs, search finds the last one, and one that was added since the last search', async (t) => {
   for (let from = 0; from < 50_000; from += 500) {
     const tracks = Array.from({ length: 500 }, (_, at) => {

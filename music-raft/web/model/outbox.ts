@@ -2,7 +2,7 @@ import { fieldsOf, textOf } from '../../../common/web/model/json.ts'
 
 /** A write to the queue that the viewer has asked for. */
 export interface Change {
-  readonly rpc: 'AddTrack' | 'AddTracks' | 'RemoveTrack' | 'VoteTrack' | 'PlayNext'
+  readonly rpc: 'AddTrack' | 'AddTracks' | 'RemoveTrack' | 'VoteTrack' | 'PlayTrack'
   readonly body: Readonly<Record<string, unknown>>
   /** A text for people. Words that users have entered are separate from the others. */
   readonly words: string
@@ -32,6 +32,8 @@ interface Codes {
   readonly code?: string
   /** Of AddTracks: one for each track. */
   readonly codes?: readonly string[]
+  /** Of PlayNext: the id of the track. */
+  readonly played?: string
 }
 
 export interface Write extends Change, Codes {
@@ -48,7 +50,7 @@ export type Outcome =
   | ({ readonly kind: 'done'; readonly message: string } & Codes)
   /** Answered, and nothing changed. */
   | ({ readonly kind: 'noEffect'; readonly message: string } & Codes)
-  | { readonly kind: 'refused'; readonly message: string }
+  | ({ readonly kind: 'refused'; readonly message: string } & Codes)
   /** It has taken no effect. The next attempt may succeed. */
   | { readonly kind: 'later'; readonly message: string }
   /** The outcome is unknown: there was no answer, or it says so. */
@@ -157,6 +159,7 @@ const WORDS: ReadonlyMap<string, string> = new Map([
   ['TOO_MANY_CALLS', 'the node is busy'],
   ['STOPPING', 'the node is stopping'],
   ['DISK_FULL', 'the disk of the leader is full'],
+  ['NOT_APPLIED', 'an earlier attempt has reached the cluster; look at the queue'],
   ['OUTCOME_UNKNOWN', 'the cluster has not confirmed it'],
 ])
 
@@ -171,14 +174,16 @@ export function outcomeOf(status: number, body: unknown): Outcome {
     if (code === 'STALE_REQUEST') return { kind: 'abandoned', message: FORGOTTEN }
     const codes = Array.isArray(said['codes']) ? said['codes'].map(textOf) : []
     // PlayNext answers with the track itself, and with an empty one if the queue is empty.
-    const applied = code === 'APPLIED' || (code === '' && textOf(said['id']) !== '')
-    if (applied) return { kind: 'done', message: '', code, codes }
+    const played = textOf(said['id'])
+    if (code === 'APPLIED' || played !== '') return { kind: 'done', message: '', code, codes, played }
     const message = said['id'] === '' ? 'the queue is empty' : WORDS.get(code)
     return { kind: 'noEffect', message: message ?? 'nothing changed', code }
   }
   const explained = code === 'INVALID_ARGUMENT' ? textOf(said['message']) : WORDS.get(code)
   const message = explained || `the node answered with status ${status}`
-  if (outcome === 'refused') return { kind: retryable === true ? 'later' : 'refused', message }
+  if (outcome === 'refused' && retryable === true) return { kind: 'later', message }
+  // A node that does not know the method cannot say more than NO_ROUTE.
+  if (outcome === 'refused' || code === 'NO_ROUTE') return { kind: 'refused', message, code }
   const isFinal = code === 'OUTCOME_UNKNOWN' && retryable === false
   return isFinal ? { kind: 'abandoned', message: FORGOTTEN } : { kind: 'unknown', message }
 }

@@ -8,6 +8,7 @@ import { change } from '../writer.ts'
 export function NowPlaying() {
   const played = history.listed.value
   const queued = queue.listed.value
+  const next = queued?.items[0]
   return (
     <section class="playing" aria-label="Player">
       <span class="playing-record" />
@@ -17,9 +18,9 @@ export function NowPlaying() {
       </div>
       <div class="playing-next" data-testid="up-next">
         <h2>Up next</h2>
-        <Song track={queued?.items[0]} otherwise={queued === null ? '…' : 'Nothing is queued'} />
+        <Song track={next} otherwise={queued === null ? '…' : 'Nothing is queued'} />
       </div>
-      <Button kind="primary" icon="next" disabled={queued?.total === 0} onClick={playNext}>
+      <Button kind="primary" icon="next" disabled={next === undefined} onClick={() => next && play(next)}>
         Play next
       </Button>
     </section>
@@ -44,6 +45,7 @@ function Song({ track, otherwise }: SongProps) {
   )
 }
 
-function playNext(): void {
-  void change({ rpc: 'PlayNext', body: {}, words: 'Play next', subject: '' })
+/** It names the song that the viewer sees. If two people press the button, the second finds it played. */
+function play({ id, title }: Track): void {
+  void change({ rpc: 'PlayTrack', body: { id }, words: 'Play', subject: title || id })
 }
