@@ -95,6 +95,10 @@ export class QueueClient {
     return this.#write('PlayNext', {}, identity)
   }
 
+  playTrack(id: string, identity: RequestIdentity): Promise<CallResult<QueueResponse__Output>> {
+    return this.#write('PlayTrack', { id }, identity, noLeader)
+  }
+
   getQueue(page: Empty = {}): Promise<CallResult<QueueList__Output>> {
     return this.#read('GetQueue', page)
   }

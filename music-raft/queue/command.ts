@@ -9,6 +9,8 @@ export type Operation =
   | { readonly kind: 'REMOVE'; readonly id: string }
   | { readonly kind: 'VOTE'; readonly id: string; readonly up: boolean }
   | { readonly kind: 'PLAY'; readonly maxHistory: number }
+  /** Plays this track and no other, so that two people who mean the same track do not skip the next one. */
+  | { readonly kind: 'PLAYTRACK'; readonly maxHistory: number; readonly id: string }
 
 export type CommandName = Operation['kind']
 

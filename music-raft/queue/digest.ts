@@ -41,6 +41,7 @@ const FIELDS = {
   REMOVE: fieldsOf<RequestFields<'REMOVE'>>({ id: true }),
   VOTE: fieldsOf<RequestFields<'VOTE'>>({ id: true, up: true }),
   PLAY: fieldsOf<RequestFields<'PLAY'>>({}),
+  PLAYTRACK: fieldsOf<RequestFields<'PLAYTRACK'>>({ id: true }),
 }
 
 /** The hash of a client's request. */

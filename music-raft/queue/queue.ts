@@ -1,5 +1,5 @@
 import { type Session as ClientSession, type SessionRequest, Sessions } from '../raft/sessions.ts'
-import type { Command, CommandName, Operation } from './command.ts'
+import type { Command, Operation } from './command.ts'
 import { digest, digestOf } from './digest.ts'
 import type { Answer, Outcome, OutcomeCode } from './outcome.ts'
 import { SortedList } from './sorted-list.ts'
@@ -125,8 +125,8 @@ export class QueueMachine {
 
   #applyOnce(request: SessionRequest, operation: Operation, asked: number): Outcome {
     const result = this.#sessions.applyOnce(request, asked, () => this.#execute(operation))
-    const answer =
-      'answer' in result ? result.answer : this.#answer(operation.kind, result.kind, '', null)
+    const word = operation.kind === 'PLAYTRACK' ? 'PLAY' : operation.kind
+    const answer = 'answer' in result ? result.answer : this.#answer(word, result.kind, '', null)
     return { ...answer, replayed: result.kind === 'replayed' }
   }
 
@@ -144,7 +144,9 @@ export class QueueMachine {
       case 'VOTE':
         return this.#vote(operation.id, operation.up)
       case 'PLAY':
-        return this.#play(operation.maxHistory)
+        return this.#playNext(operation.maxHistory)
+      case 'PLAYTRACK':
+        return this.#playTrack(operation.id, operation.maxHistory)
       default:
         return operation satisfies never
     }
@@ -184,16 +186,24 @@ export class QueueMachine {
     return this.#answer('VOTE', 'OK', id, voted, this.#positionOf(voted))
   }
 
-  /**
-   * If the history is full, its oldest tracks go. To refuse PLAY would stop the music.
-   */
-  #play(maxHistory: number): Answer {
+  #playNext(maxHistory: number): Answer {
     const head = this.#queue.first
     if (head === undefined) return this.#answer('PLAY', 'QUEUE_EMPTY', '', null)
-    this.#dequeue(head)
-    this.#history.add(storedTrack(head, head.votes, this.#nextOrder()))
+    return this.#play(head, maxHistory)
+  }
+
+  #playTrack(id: string, maxHistory: number): Answer {
+    const track = this.#byId.get(id)
+    if (track === undefined) return this.#answer('PLAY', 'NOT_QUEUED', id, null)
+    return this.#play(track, maxHistory)
+  }
+
+  /** If the history is full, its oldest tracks go. To refuse PLAY would stop the music. */
+  #play(track: KeptTrack, maxHistory: number): Answer {
+    this.#dequeue(track)
+    this.#history.add(storedTrack(track, track.votes, this.#nextOrder()))
     while (this.#history.size > maxHistory) this.#history.removeFirst()
-    return this.#answer('PLAY', 'OK', head.id, head)
+    return this.#answer('PLAY', 'OK', track.id, track)
   }
 
   #enqueue(track: KeptTrack): void {
@@ -218,7 +228,7 @@ export class QueueMachine {
 
   /** `position`: see `Answer`. */
   #answer(
-    word: CommandName,
+    word: Answer['word'],
     code: OutcomeCode,
     id: string,
     track: KeptTrack | null,

@@ -21,7 +21,7 @@ const schema = {
   PORT: port(50051),
   HTTP_PORT: port(8080),
   DATA_DIR: directory(),
-  /** The addresses of the nodes' pages, for links between the pages. */
+  /** The addresses of the nodes' pages. A page links to the others, and goes on with one when its own node fails. */
   PAGES: namedUrls(),
   GATEWAY_PAGE: pageUrl(),
   /**

@@ -32,6 +32,7 @@ export interface QueueServiceDependencies {
   describe(trailer: Metadata): void
 }
 
+const UNKNOWN_METHOD = 'the method does not write this command'
 const NO_LEADER = { message: 'No Leader Elected Yet', code: 'NO_LEADER' }
 
 /** QueueService, for clients of this node. */
@@ -90,6 +91,20 @@ function writes(deps: QueueServiceDependencies) {
       ),
     PlayNext: (_request: object, call: CallContext) =>
       write('PlayNext', call, () => ({ kind: 'PLAY', maxHistory: limits.maxHistory })),
+    PlayTrack: async (request: { id: string }, call: CallContext) => {
+      const operation = (): Operation => ({
+        kind: 'PLAYTRACK',
+        maxHistory: limits.maxHistory,
+        id: checkId(request.id),
+      })
+      try {
+        return await write('PlayTrack', call, operation, NO_LEADER)
+      } catch (error) {
+        // A leader of an older release does not know the method. It says so in these words.
+        const isOlder = error instanceof CodedError && error.detail === UNKNOWN_METHOD
+        throw isOlder ? new CodedError('UPGRADE_UNFINISHED') : error
+      }
+    },
   }
 }
 

@@ -23,6 +23,7 @@ const KINDS: Readonly<Record<string, number>> = {
   VOTE: 1,
   PLAY: 1,
   [REPEAT]: 2,
+  PLAYTRACK: 3,
 }
 
 /** The command that each RPC puts into the log. */
@@ -32,6 +33,7 @@ const COMMAND_OF: ReadonlyMap<string, CommandName> = new Map<WriteMethod, Comman
   ['RemoveTrack', 'REMOVE'],
   ['VoteTrack', 'VOTE'],
   ['PlayNext', 'PLAY'],
+  ['PlayTrack', 'PLAYTRACK'],
 ])
 
 /** This node's replica of the queue, as the state machine that Raft replicates. */

@@ -39,7 +39,9 @@ export class Proposer<Outcome> {
       throw new CodedError('INVALID_ARGUMENT', 'the command cannot be read')
     }
     const isLeader = leadership.role === 'leader'
-    if (isLeader && !membership.allSupport(command)) throw new CodedError('UPGRADE_UNFINISHED')
+    // The kind of the write itself counts, also if the entry is a retry that holds it.
+    if (isLeader && !membership.allSupport(write.command))
+      throw new CodedError('UPGRADE_UNFINISHED')
     const run = () => member.request((requestId) => ({ kind: 'propose', requestId, command, data }))
     const { outcome } = await (isLeader ? diskSpace.admit(data.length, run) : run())
     // The entry is of one of the machine's kinds, so this is what `apply` has returned.

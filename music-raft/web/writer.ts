@@ -60,9 +60,11 @@ async function settle({ rpc, body, requestId }: Write): Promise<void> {
   abandonCurrent = (id) => {
     if (id === requestId) stop.abort()
   }
-  const send = (method: string, request: object) => sendChange(method, request, requestId, stop.signal)
+  const send = (method: string, request: object) =>
+    sendChange(method, request, requestId, stop.signal)
   const read = () => readList('GetQueue', 0, 1, stop.signal)
-  const attempt = rpc === 'PlayTrack' ? playAttempts(String(body['id']), { send, read }) : () => send(rpc, body)
+  const attempt =
+    rpc === 'PlayTrack' ? playAttempts(String(body['id']), { send, read }) : () => send(rpc, body)
   for (let attempts = 1; isNext(requestId); attempts += 1) {
     outbox.sent(requestId)
     show()

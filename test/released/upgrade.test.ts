@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { ServiceError } from '@grpc/grpc-js'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { Workload } from '../../music-raft/test/workload.ts'
 import { PictureCluster, SHIPPED } from '../../picture-2pc/test/cluster.ts'
@@ -11,7 +12,7 @@ import { type Child, eventually } from '../child.ts'
 import { build, older, ROOT } from './builds.ts'
 
 const MUSIC_MAIN = 'music-raft/server/main.js'
-const skip = build('d9225b2') || build('520a455')
+const skip = build('d9225b2') || build('520a455') || build('970b523b')
 
 /** Stops the one of the two builds that runs, and starts the other. */
 async function swap(one: Child, other: Child | undefined): Promise<void> {
@@ -50,6 +51,48 @@ test('the music cluster is upgraded one node after the other while clients work,
     await workload.stop()
   }
   await workload.check()
+})
+
+test('PlayTrack waits for the last older node, also as a retry, and PlayNext works meanwhile', {
+  skip,
+}, async () => {
+  await using cluster = await RaftCluster.create({ size: 3, env: LONG_TIMEOUTS })
+  const [old, fresh] = [cluster.node(1), cluster.node(2)]
+  const before = older('970b523b', MUSIC_MAIN, old.child)
+  for (const child of [before, fresh.child, cluster.node(3).child]) child.start()
+  await Promise.all(cluster.nodes.map(ready))
+  for (const id of ['a', 'b', 'c', 'd']) await fresh.add(id)
+  const play = async (id: string, more = {}) => {
+    const sent = { 'x-client-id': crypto.randomUUID(), 'x-request-id': '1', ...more }
+    return fresh.call<{ code: string }>('queue', 'PlayTrack', { id }, { sent }).then(
+      ({ reply }) => reply.code,
+      (error: ServiceError) => error.metadata.get('x-error-code')[0],
+    )
+  }
+  for (const to of [old, fresh]) {
+    await eventually(`node ${to.id} leads`, async () => {
+      const { leaderId } = await fresh.status()
+      if (leaderId === to.id) return (await to.http('/readyz')).status === 200
+      if (leaderId !== 0)
+        await cluster
+          .node(leaderId)
+          .call('admin', 'TransferLeadership', { to: to.id })
+          .catch(() => null)
+      return false
+    })
+    assert.equal(await play('d'), 'UPGRADE_UNFINISHED')
+    assert.equal(await play('d', { 'x-first-tried-ms': '100' }), 'UPGRADE_UNFINISHED')
+    await fresh.call('queue', 'PlayNext')
+  }
+  await eventually('old and new nodes have the same state hash', async () => {
+    const all = await Promise.all(cluster.nodes.map((node) => node.status()))
+    return new Set(all.map(({ stateHash }) => stateHash)).size === 1
+  })
+  await swap(old.child, before)
+  await eventually('the last node knows it', async () => (await play('d')) === 'APPLIED')
+  assert.equal(await play('d'), 'NOT_QUEUED')
+  assert.deepEqual([await fresh.ids('GetHistory'), await fresh.ids()], [['a', 'b', 'd'], ['c']])
+  await cluster.agree()
 })
 
 test('the songs, votes and history of 520a455 arrive by the commands that its refusal names', {

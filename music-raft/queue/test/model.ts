@@ -69,11 +69,14 @@ export class NaiveQueue {
       default: {
         const found = this.queue.find((item) => item.id === operation.id)
         if (!found) return this.expected('NOT_QUEUED', operation.id, undefined)
-        if (operation.kind === 'REMOVE') {
-          this.queue = this.queue.filter((item) => item !== found)
-        } else {
+        if (operation.kind === 'VOTE') {
           found.votes += operation.up ? 1 : -1
           this.sort()
+        } else {
+          this.queue = this.queue.filter((item) => item !== found)
+        }
+        if (operation.kind === 'PLAYTRACK') {
+          this.history = [...this.history, found].slice(-operation.maxHistory)
         }
         return this.expected('OK', operation.id, found)
       }

@@ -30,6 +30,11 @@ export const ADDS = (ids: readonly string[], most = maxTracks): Operation => ({
 export const REMOVE = (id: string): Operation => ({ kind: 'REMOVE', id })
 export const VOTE = (id: string, up = true): Operation => ({ kind: 'VOTE', id, up })
 export const PLAY = (keep = maxHistory): Operation => ({ kind: 'PLAY', maxHistory: keep })
+export const PLAYTRACK = (id: string, keep = maxHistory): Operation => ({
+  kind: 'PLAYTRACK',
+  maxHistory: keep,
+  id,
+})
 
 /** A UUID for each number. */
 export const client = (n: number): string =>
@@ -96,6 +101,12 @@ export const crowded: fc.Arbitrary<Command> = fc.record(
         arbitrary: fc.tuple(fc.nat(40), fc.boolean()).map(([id, up]) => VOTE(`${id}`, up)),
       },
       { weight: 2, arbitrary: fc.integer({ min: 1, max: 8 }).map((keep) => PLAY(keep)) },
+      {
+        weight: 2,
+        arbitrary: fc
+          .tuple(fc.nat(40), fc.integer({ min: 1, max: 8 }))
+          .map(([id, keep]) => PLAYTRACK(`${id}`, keep)),
+      },
     ),
   },
   { noNullPrototype: true },

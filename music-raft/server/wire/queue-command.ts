@@ -48,6 +48,8 @@ function messageOf(operation: Operation): CommandMessage {
       return { vote: operation }
     case 'PLAY':
       return { maxHistory: operation.maxHistory, play: {} }
+    case 'PLAYTRACK':
+      return { maxHistory: operation.maxHistory, playTrack: operation }
     default:
       return operation satisfies never
   }
@@ -61,6 +63,7 @@ function operationOf({
   remove,
   vote,
   play,
+  playTrack,
 }: ReceivedCommand): Operation | null {
   if (add) {
     const { id, title, artist, duration } = add
@@ -69,6 +72,7 @@ function operationOf({
   if (adds) return { kind: 'ADDS', maxTracks, tracks: adds.tracks }
   if (remove) return { kind: 'REMOVE', id: remove.id }
   if (vote) return { kind: 'VOTE', id: vote.id, up: vote.up }
+  if (playTrack) return { kind: 'PLAYTRACK', maxHistory, id: playTrack.id }
   return play ? { kind: 'PLAY', maxHistory } : null
 }
 
@@ -82,6 +86,7 @@ export function textOf(command: string, data: Uint8Array): string {
       return operation.tracks.map(({ title, id }) => title || id).join(', ')
     case 'REMOVE':
     case 'VOTE':
+    case 'PLAYTRACK':
       return operation.id
     default:
       // The core reads the configuration of the cluster. It is text.

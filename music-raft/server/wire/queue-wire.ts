@@ -10,7 +10,13 @@ import {
 } from '../../../common/rpc/proto.ts'
 import type { QueueServiceDefinition } from '../../../protos/types/queue/QueueService.ts'
 
-export type WriteMethod = 'AddTrack' | 'AddTracks' | 'RemoveTrack' | 'VoteTrack' | 'PlayNext'
+export type WriteMethod =
+  | 'AddTrack'
+  | 'AddTracks'
+  | 'RemoveTrack'
+  | 'VoteTrack'
+  | 'PlayNext'
+  | 'PlayTrack'
 
 /** QueueService, whose responses may be bytes: the leader encodes those to writes, and lists are encoded in parts. */
 export type QueueDefinition = {

@@ -22,13 +22,14 @@ export type QueueInput =
   | { readonly rpc: 'RemoveTrack'; readonly id: string }
   | { readonly rpc: 'VoteTrack'; readonly id: string; readonly up: boolean }
   | { readonly rpc: 'PlayNext' }
+  | { readonly rpc: 'PlayTrack'; readonly id: string }
   | { readonly rpc: 'GetQueue'; readonly page?: ObservedPage }
   | { readonly rpc: 'GetHistory'; readonly page?: ObservedPage }
   | { readonly rpc: 'GetMetadata'; readonly id: string }
 
 /** What the cluster answered. */
 export type QueueOutput =
-  /** AddTrack, RemoveTrack, VoteTrack: `QueueResponse` without the list, which is of a later moment. */
+  /** AddTrack, RemoveTrack, VoteTrack, PlayTrack: `QueueResponse` without the list, which is of a later moment. */
   | {
       /** APPLIED, ALREADY_QUEUED, NOT_QUEUED, QUEUE_FULL or VOTES_LIMIT. */
       readonly code: string

@@ -71,6 +71,12 @@ function effectOf(state: QueueState, input: QueueInput): Effect {
       if (track === undefined) return { after: state, answer: { track: null } }
       return { after: { queue: left, played: [...played, track], added }, answer: { track } }
     }
+    case 'PlayTrack': {
+      const track = queue.find(({ id }) => id === input.id)
+      if (track === undefined) return placed(state, 'NOT_QUEUED', input.id)
+      const left = queue.filter((other) => other !== track)
+      return placed({ queue: left, played: [...played, track], added }, 'APPLIED', input.id)
+    }
     case 'GetMetadata': {
       const track = queue.find(({ id }) => id === input.id) ?? null
       return { after: state, answer: { track } }

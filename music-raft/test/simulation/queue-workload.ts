@@ -17,7 +17,14 @@ import type { NodeProcess } from './node-process.ts'
 import type { ClientModel } from './plan.ts'
 import type { Answer, Call, Workload } from './workload.ts'
 
-const WRITES = ['AddTrack', 'AddTracks', 'VoteTrack', 'RemoveTrack', 'PlayNext'] as const
+const WRITES = [
+  'AddTrack',
+  'AddTracks',
+  'VoteTrack',
+  'RemoveTrack',
+  'PlayNext',
+  'PlayTrack',
+] as const
 
 /** The music queue and its clients. */
 export const queueWorkload: Workload<Replica, QueueInput, QueueOutput> = {
@@ -85,6 +92,7 @@ function inputOf(random: Random, { reads, tracks }: ClientModel, client: string)
     case 'VoteTrack':
       return { rpc, id, up: random.chance(0.6) }
     case 'RemoveTrack':
+    case 'PlayTrack':
       return { rpc, id }
     default:
       return { rpc }
@@ -119,6 +127,8 @@ function operationOf(input: QueueInput): Operation | null {
       return { kind: 'VOTE', id: input.id, up: input.up }
     case 'PlayNext':
       return { kind: 'PLAY', maxHistory }
+    case 'PlayTrack':
+      return { kind: 'PLAYTRACK', maxHistory, id: input.id }
     default:
       return null
   }

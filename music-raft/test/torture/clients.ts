@@ -120,7 +120,8 @@ export class TortureClient {
       if (random.chance(0.8)) return { rpc: 'AddTrack', track }
       return { rpc: 'AddTracks', tracks: [track, this.#track(null), this.#track(null)] }
     }
-    if (dice < 0.46) return { rpc: 'PlayNext' }
+    if (dice < 0.4) return { rpc: 'PlayNext' }
+    if (dice < 0.46) return { rpc: 'PlayTrack', id }
     if (dice < 0.52) return { rpc: 'RemoveTrack', id }
     if (dice < 0.74) return { rpc: 'VoteTrack', id, up: random.chance(0.7) }
     if (dice < 0.84) return { rpc: 'GetQueue' }
@@ -155,6 +156,8 @@ async function send(
       return changed(await client.voteTrack(input.id, input.up, identity))
     case 'PlayNext':
       return track(await client.playNext(identity))
+    case 'PlayTrack':
+      return changed(await client.playTrack(input.id, identity))
     case 'GetMetadata':
       return track(await client.getMetadata(input.id))
     case 'GetQueue':

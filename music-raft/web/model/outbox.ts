@@ -175,7 +175,8 @@ export function outcomeOf(status: number, body: unknown): Outcome {
     const codes = Array.isArray(said['codes']) ? said['codes'].map(textOf) : []
     // PlayNext answers with the track itself, and with an empty one if the queue is empty.
     const played = textOf(said['id'])
-    if (code === 'APPLIED' || played !== '') return { kind: 'done', message: '', code, codes, played }
+    if (code === 'APPLIED' || played !== '')
+      return { kind: 'done', message: '', code, codes, played }
     const message = said['id'] === '' ? 'the queue is empty' : WORDS.get(code)
     return { kind: 'noEffect', message: message ?? 'nothing changed', code }
   }

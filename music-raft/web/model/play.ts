@@ -29,6 +29,8 @@ export function playAttempts(id: string, { send, read }: PlayCalls): () => Promi
     const outcome = await send('PlayNext', {})
     isUnsure ||= outcome.kind === 'unknown'
     const isOther = outcome.kind === 'done' && outcome.played !== id
-    return isOther ? { ...outcome, message: 'another song was next by then, and was played' } : outcome
+    return isOther
+      ? { ...outcome, message: 'another song was next by then, and was played' }
+      : outcome
   }
 }

@@ -20,7 +20,12 @@ export function NowPlaying() {
         <h2>Up next</h2>
         <Song track={next} otherwise={queued === null ? '…' : 'Nothing is queued'} />
       </div>
-      <Button kind="primary" icon="next" disabled={next === undefined} onClick={() => next && play(next)}>
+      <Button
+        kind="primary"
+        icon="next"
+        disabled={next === undefined}
+        onClick={() => next && play(next)}
+      >
         Play next
       </Button>
     </section>
