@@ -112,6 +112,7 @@ test('it writes every field, 64-bit integers as texts and 32-bit integers as num
     awaited: [],
     predecessors: [],
     disk_used_percent: 0,
+    disk_state: '',
     members: [
       {
         id: '2',
