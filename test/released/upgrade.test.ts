@@ -28,30 +28,32 @@ function ready(node: Node): Promise<void> {
   })
 }
 
-test('the music cluster is upgraded one node after the other while clients work, and can go back before the last', {
-  skip,
-}, async () => {
-  await using cluster = await RaftCluster.create({
-    size: 3,
-    env: { ...LONG_TIMEOUTS, SNAPSHOT_ENTRIES: '20' },
-  })
-  const before = cluster.nodes.map(({ child }) => older('d9225b2', MUSIC_MAIN, child))
-  for (const child of before) child.start()
-  await Promise.all(cluster.nodes.map(ready))
-  const workload = Workload.start(cluster, 'song')
-  try {
-    // Two go forward, both go back, and then all go forward.
-    for (const id of [1, 2, 1, 2, 3, 2, 1]) {
-      await swap(cluster.node(id).child, before[id - 1])
-      await ready(cluster.node(id))
-      const enough = workload.acknowledged.length + 10
-      await eventually('clients have added some', () => workload.acknowledged.length > enough)
+for (const commit of ['d9225b2', '970b523b']) {
+  test(`the music cluster is upgraded from ${commit} one node after the other while clients work, and can go back before the last`, {
+    skip,
+  }, async () => {
+    await using cluster = await RaftCluster.create({
+      size: 3,
+      env: { ...LONG_TIMEOUTS, SNAPSHOT_ENTRIES: '20' },
+    })
+    const before = cluster.nodes.map(({ child }) => older(commit, MUSIC_MAIN, child))
+    for (const child of before) child.start()
+    await Promise.all(cluster.nodes.map(ready))
+    const workload = Workload.start(cluster, 'song')
+    try {
+      // Two go forward, both go back, and then all go forward.
+      for (const id of [1, 2, 1, 2, 3, 2, 1]) {
+        await swap(cluster.node(id).child, before[id - 1])
+        await ready(cluster.node(id))
+        const enough = workload.acknowledged.length + 10
+        await eventually('clients have added some', () => workload.acknowledged.length > enough)
+      }
+    } finally {
+      await workload.stop()
     }
-  } finally {
-    await workload.stop()
-  }
-  await workload.check()
-})
+    await workload.check()
+  })
+}
 
 test('PlayTrack waits for the last older node, also as a retry, and PlayNext works meanwhile', {
   skip,
