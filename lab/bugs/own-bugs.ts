@@ -1,6 +1,7 @@
 import { edit, killedBy, type Mutation, seenBy } from './mutation.ts'
 
 const tests = 'music-raft/raft/test'
+const oldDisks = 'music-raft/test/simulation/old-disks.test.ts'
 const coordinator = 'picture-2pc/protocol/coordinator.ts'
 
 /** Bugs that this code once had. docs/FAMOUS-BUGS.md explains them. */
@@ -109,6 +110,38 @@ export const ownBugs: readonly Mutation[] = [
       'music-raft/shell/peers/peer.test.ts',
       'a node without a cluster joins the one that leads it',
     ),
+  },
+  {
+    id: 'R25-term-zero-not-checked',
+    story:
+      'A node starts on a copy of its disk from before the first election, and asks nobody whether that is an old one.',
+    rule: 'Every disk that may vote is compared with what the other nodes remember.',
+    edits: [
+      edit(
+        'music-raft/shell/rollback-detector.ts',
+        'if (durable === null)',
+        'if (durable === null || durable.term === 0)',
+      ),
+    ],
+    killer: killedBy(
+      oldDisks,
+      'a copy from before the first election',
+      /it has begun with the old/,
+    ),
+  },
+  {
+    id: 'R25-two-histories',
+    story:
+      'An old disk has voted twice in a term. Two logs have different entries with the same terms and indexes, and both are served.',
+    rule: 'A follower compares a digest of its log with the leader’s, and ends if they differ.',
+    edits: [
+      edit(
+        'music-raft/shell/log-digests.ts',
+        "if ((own - base) >>> 0 !== sum) return 'different';",
+        '',
+      ),
+    ],
+    killer: killedBy(oldDisks, 'the nodes that return end', /Two histories/),
   },
   {
     id: 'P18-lost-end-told-for-ever',

@@ -10,7 +10,7 @@ import { listNode } from '../test/sender.ts'
 import { ForwardServer } from './forwarded.ts'
 import { ReplyStreams } from './reply-streams.ts'
 import { bindRaftService } from './service.ts'
-import { raftService } from './wire.ts'
+import { raftService, readPosition } from './wire.ts'
 
 /** Sends an InstallSnapshot to node 1, whose core is replaced by the test. */
 async function start(t: TestContext) {
@@ -82,4 +82,10 @@ test('who names no cluster is heard where it is a member, and refused where it i
   member.stream.write({ envelope: { clusterId: '', from: 2, to: 1, sequence: 1 } })
   assert.equal(await member.ended, status.INVALID_ARGUMENT) // because the snapshot is missing
   assert.deepEqual([...outsider.received, ...member.received], [])
+})
+
+test('a disk in term 0 is not an empty one', () => {
+  const asked = { envelope: null, term: 0, lastIndex: 0 }
+  assert.equal(readPosition({ ...asked, disk: '' }), null)
+  assert.deepEqual(readPosition({ ...asked, disk: 'a' }), { disk: 'a', term: 0, index: 0 })
 })

@@ -1,29 +1,17 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { noFaults } from '../../../lab/world/network.ts'
 import type { QueueInput } from '../linearizability/queue-history.ts'
-import { nameOf, planOf } from './plan.ts'
+import { nameOf } from './plan.ts'
 import { queueOf } from './queue-workload.ts'
+import { quietWorld } from './quiet-cluster.ts'
 import type { Answer, Call } from './workload.ts'
-import { World } from './world.ts'
+import type { World } from './world.ts'
 
 const TIMEOUT_MS = 20_000
 const track = { id: 't', title: '', artist: '', duration: 1 }
 
 async function quietCluster(): Promise<World> {
-  const plan = planOf(1)
-  const timing = { tickMs: 50, heartbeatTicks: 2, electionTicks: [10, 20] as const }
-  const world = new World({
-    ...plan,
-    cluster: { ...plan.cluster, ...timing, voters: 3, requestTimeoutMs: TIMEOUT_MS },
-    isRecovered: false,
-    network: noFaults,
-    far: { ids: [], delay: 0 },
-    late: { ids: [], ms: 0 },
-    disk: { ...plan.disk, crashAtStep: 0, latency: [0.1, 0.5] },
-    strikeLeader: 0,
-    askLeader: 0,
-  })
+  const world = quietWorld({ voters: 3, requestTimeoutMs: TIMEOUT_MS })
   for (const node of world.nodes) node.start()
   await world.scheduler.run(10_000)
   assert(world.isSettled)

@@ -89,6 +89,7 @@ export class NodeIncarnation {
 
   #watchCore(replicated: ReplicatedNode): void {
     const { machine, node, world, life } = this
+    let wasReportedRemoved = false
     replicated.observe({
       event: (event) => {
         if (!life.isOver) world.observe(node, event, replicated.member.leadership.term)
@@ -101,6 +102,9 @@ export class NodeIncarnation {
         if (isFirst && applied) world.workload.applied?.(node.checks, entry, applied.outcome)
       },
       ticked: () => {
+        const { isReportedRemoved } = replicated.member.membership
+        if (isReportedRemoved && !wasReportedRemoved) world.count('removals learned by asking')
+        wasReportedRemoved = isReportedRemoved
         const { lostWrite } = replicated.disk.identity
         if (lostWrite === undefined || node.holdsLostWrites) return
         world.fail(`False alarm: n${node.id} says that entry ${lostWrite.index} is lost`)

@@ -44,7 +44,7 @@ export class NodeProcess extends Machine implements DiskOwner {
   settings: NodeSettings
   /** The checkers of the history that its disk belongs to. */
   checks: Checks
-  /** It has stored entries that its cluster has lost. So it may say so, and end. */
+  /** Its cluster has lost writes by an old disk. So it may say so, and end. */
   holdsLostWrites = false
   /** Why its last process has ended by itself. */
   lastError: unknown = null
@@ -177,7 +177,7 @@ export class NodeProcess extends Machine implements DiskOwner {
       !(error instanceof AssertionError) &&
       (isOther ||
         (corrupt && this.isCorrupted) ||
-        (error instanceof CorruptLog && this.holdsLostWrites) ||
+        ((error instanceof CorruptLog || error instanceof OlderCopy) && this.holdsLostWrites) ||
         (error instanceof StorageFailure && (this.#hasFailed || mayFill)) ||
         (error instanceof DiskFull && mayFill))
     if (!expected) world.fail(`n${this.id} stopped: ${what}`)

@@ -48,6 +48,8 @@ const worthwhile: Readonly<Record<string, number>> = {
   histories: 50,
   'states compared': 12_500,
   'machines broken': 5,
+  'nodes joined by themselves': 5,
+  'removals learned by asking': 1,
   'dead leaders suspected': 20,
   'false alarms': 50,
   'starts with late timers': 45,

@@ -259,7 +259,8 @@ export class World {
         raft.lastApplied === leader.lastIndex &&
         raft.commitIndex === leader.lastIndex &&
         // A node that installed a snapshot may still be reading it.
-        running?.machine.stateHash() === hash,
+        running?.machine.stateHash() === hash &&
+        running?.replicated?.status().ready,
     )
   }
 

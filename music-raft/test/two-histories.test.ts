@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict'
+import { cp, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { eventually } from '../../test/child.ts'
+import { readSurvivor } from '../operator/survivor.ts'
+import { type Node, RaftCluster } from './cluster.ts'
+
+const CAMPAIGNS = { ELECTION_TIMEOUT_MIN_MS: '4000', ELECTION_TIMEOUT_MAX_MS: '4500' }
+const WAITS = { ELECTION_TIMEOUT_MIN_MS: '200000', ELECTION_TIMEOUT_MAX_MS: '300000' }
+
+/** Starts the nodes so that `leader` wins. Resolves with its term. */
+async function elect(cluster: RaftCluster, leader: Node, nodes: readonly Node[]): Promise<number> {
+  for (const node of nodes) node.child.start(node === leader ? CAMPAIGNS : WAITS)
+  assert.equal(await cluster.leader(nodes), leader)
+  return (await leader.status()).term
+}
+
+/** The leader is killed, so that it hands nothing over. */
+async function stopAll(cluster: RaftCluster, leader: Node): Promise<void> {
+  await cluster.agree()
+  await leader.child.end('SIGKILL')
+  await Promise.all(cluster.running.map(({ child }) => child.end()))
+}
+
+describe('two histories in one term', { timeout: 600_000 }, () => {
+  for (const [first, second] of [
+    [1, 4],
+    [3, 3],
+  ] as const) {
+    test(`leaders ${first} and ${second}: the nodes that return end, and keep their disks`, async () => {
+      await using cluster = await RaftCluster.create({ env: { HEARTBEAT_INTERVAL_MS: '500' } })
+      const { nodes } = cluster
+      const [returning, others] = [nodes.slice(0, 2), nodes.slice(2)]
+      const [third, copy] = [cluster.node(3), join(cluster.folder, 'copy')]
+      await elect(cluster, cluster.node(5), nodes)
+      await cluster.node(5).add('before')
+      await stopAll(cluster, cluster.node(5))
+      await cp(third.dataDir, copy, { recursive: true })
+
+      const term = await elect(cluster, cluster.node(first), nodes.slice(0, 3))
+      await cluster.node(first).add('lost')
+      await stopAll(cluster, cluster.node(first))
+
+      await rm(third.dataDir, { recursive: true })
+      await cp(copy, third.dataDir, { recursive: true })
+      assert.equal(await elect(cluster, cluster.node(second), others), term)
+      for (const id of ['other', 'another']) await cluster.node(second).add(id)
+      const queue = ['before', 'other', 'another']
+
+      for (const { child } of returning) child.start(WAITS)
+      await eventually('they have ended', async () => {
+        const reads = returning.map((node) => node.ids().catch(() => queue))
+        for (const ids of await Promise.all(reads)) assert.deepEqual(ids, queue)
+        return returning.every(({ child }) => !child.running)
+      })
+      for (const { id, child, dataFolder } of returning) {
+        assert.equal((await child.exit).code, 74)
+        await child.line(/Acknowledged writes are lost: .* Run: votelab doctor/, { within: 1 })
+        const kept = await readSurvivor(dataFolder, { id })
+        const { tracks } = kept?.machine.queuePage({ offset: 0, limit: 9 }) ?? assert.fail()
+        assert.deepEqual(
+          tracks.map(({ id }) => id),
+          ['before', 'lost'],
+        )
+      }
+      for (const node of others) assert.deepEqual(await node.ids(), queue)
+
+      // Also without a leader to tell it: otherwise it could be elected, and would end all others.
+      const { child } = cluster.node(1)
+      const from = child.lines.length
+      child.start()
+      assert.equal((await child.exit).code, 74)
+      assert(!child.lines.slice(from).some((line) => line.includes('serves clients')))
+    })
+  }
+})
