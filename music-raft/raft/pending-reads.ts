@@ -77,7 +77,7 @@ export class PendingReads {
   }
 
   /**
-   * The role, the term or the leader has changed, or no response came. All reads start again, because a response
+   * The role, the term or the leader has changed. All reads start again, because a response
    * to the old attempt may be too old. Followers retry by themselves.
    */
   restart(): void {

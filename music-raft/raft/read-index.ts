@@ -2,6 +2,7 @@ import { voterIds } from './configuration.ts'
 import { commitTo } from './log-writes.ts'
 import type { NodeId, ReadIndex, ReadIndexResponse } from './messages.ts'
 import { replyTo, sendNow } from './outbox.ts'
+import type { LocalRead } from './pending-reads.ts'
 import { majorityIndex } from './quorum.ts'
 import type { RequestId } from './ready.ts'
 import {
@@ -100,11 +101,13 @@ export function flushFollowerReads(state: State): void {
   if (reads.attempt !== null || reads.waiting === 0) return
   const sequence = nextSequence(state)
   const { locals } = reads.takeWaiting()
-  if (locals.length === 0) return
-  // Not sooner: on a slow network, every response would come after the next request and would not count.
+  if (locals.length > 0) askLeader(state, role.leaderId, sequence, locals)
+}
+
+function askLeader(state: State, to: NodeId, sequence: number, locals: readonly LocalRead[]): void {
   const retryTick = state.tick + state.options.electionTimeoutMinTicks
-  reads.attempt = { kind: 'asked', sequence, retryTick, locals }
-  const envelope = { from: state.id, to: role.leaderId, term: state.currentTerm, sequence }
+  state.reads.attempt = { kind: 'asked', sequence, retryTick, locals }
+  const envelope = { from: state.id, to, term: state.currentTerm, sequence }
   sendNow(state, { ...envelope, type: 'ReadIndex' })
 }
 
@@ -115,5 +118,9 @@ export function tickReads(state: State): void {
     state.output.refuse(requestId, 'readTimeout', leaderHint(state))
   }
   const { attempt } = reads
-  if (attempt?.kind === 'asked' && tick >= attempt.retryTick) reads.restart()
+  if (attempt?.kind !== 'asked' || tick < attempt.retryTick) return
+  // The same request again, so that a late response to it still counts. On a slow network every response is late.
+  const leaderId = leaderHint(state)
+  if (leaderId === null || attempt.locals.length === 0) reads.restart()
+  else askLeader(state, leaderId, attempt.sequence, attempt.locals)
 }

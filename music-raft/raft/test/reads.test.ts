@@ -175,6 +175,22 @@ test('a follower’s question that is lost is asked again, and given up in the e
   assert.equal(cluster.server(2).status.pendingReads, 0)
 })
 
+test('an answer that comes after the question was repeated counts, but not for later reads', () => {
+  const server = new SingleNode({})
+  const heartbeat = () => server.receive('AppendEntries', { from: 2, term: 1 })
+  heartbeat().drainReady()
+  const [question] = server.step({ kind: 'read', requestId: 1 }).sent('ReadIndex')
+  server.step({ kind: 'read', requestId: 2 })
+  let repeated = 0
+  for (let tick = 0; tick < 15; tick += 1) {
+    repeated += heartbeat().step({ kind: 'tick' }).sent('ReadIndex').length
+  }
+  assert.equal(repeated, 1)
+  const late = { from: 2, term: 1, sequence: question?.sequence ?? 0, readIndex: 0 }
+  server.receive('ReadIndexResponse', late).receive('ReadIndexResponse', late)
+  assert.deepEqual(server.drainReady().answers, [{ kind: 'read', requestId: 1, readIndex: 0 }])
+})
+
 test('a late answer of before a restart fits no question of after it', () => {
   const asked = (seed: number) => {
     const server = new SingleNode({ seed })
