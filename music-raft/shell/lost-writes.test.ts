@@ -42,7 +42,8 @@ function restarted(index = 0, term = 4, leaderId: number | null = null) {
     member: {
       id: 1,
       log: logOf('abcde'),
-      raft: { commitIndex: index, lastApplied: index },
+      raft: { commitIndex: index },
+      loop: { lastApplied: index },
       leadership: { term, leaderId },
       membership: { isMember: (id) => id <= 3 },
     },

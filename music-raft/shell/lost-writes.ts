@@ -16,7 +16,8 @@ const CAUSE = 'Another node has voted with an older copy of its disk. Run: votel
 
 export interface LostWriteDependencies {
   readonly member: Pick<ClusterMember, 'id' | 'log'> & {
-    readonly raft: Pick<Status, 'commitIndex' | 'lastApplied'>
+    readonly raft: Pick<Status, 'commitIndex'>
+    readonly loop: Pick<Status, 'lastApplied'> | null
     readonly leadership: Pick<ClusterMember['leadership'], 'term' | 'leaderId'>
     readonly membership: Pick<ClusterMember['membership'], 'isMember'>
   }
@@ -68,7 +69,7 @@ export class LostWriteDetector implements Observer {
     const digests = new LogDigests(member.log, identity.current.logDigest)
     this.#digests = digests
     identity.track(() => {
-      const applied = this.#positionAt(member.raft.lastApplied)
+      const applied = this.#positionAt(member.loop?.lastApplied ?? 0)
       const digest = digests.at(applied)
       return {
         committed: this.#committed,

@@ -1,4 +1,5 @@
 import type { NodeId } from '../raft/messages.ts'
+import type { RaftEvent } from '../raft/ready.ts'
 import type { ClusterMember } from './member.ts'
 import type { Observer } from './observer.ts'
 import { NO_MEMBER } from './removal.ts'
@@ -46,6 +47,11 @@ export class Readiness implements Observer {
   leaderChanged(): void {
     if (this.#member.isOutside) this.ticked()
     else this.#probe()
+  }
+
+  /** A node that is removed says so at once. */
+  event({ kind }: RaftEvent): void {
+    if (kind === 'configChanged') this.ticked()
   }
 
   /** Also called when the node begins to stop. */
