@@ -1,12 +1,24 @@
 import type { NodeId } from '../raft/messages.ts'
 import { quorum } from '../raft/quorum.ts'
 import { isBefore, UNKNOWN_DISK } from '../shell/rollback-detector.ts'
-import type { ReplicaFacts } from './replica-facts.ts'
+import type { Description, NodeDescription, ReplicaFacts } from './description.ts'
 import { counted } from './report.ts'
-import type { NodeView } from './survey.ts'
 
 /** A node whose data are known. */
-export type Holder = NodeView & { readonly facts: ReplicaFacts }
+export type Holder = NodeDescription & { readonly facts: ReplicaFacts }
+
+/** What follows from a description. `doctor` and `repair` both go by this. */
+export interface Assessment {
+  readonly nodes: readonly NodeDescription[]
+  /** The one to keep comes first. */
+  readonly clusters: readonly ClusterState[]
+  /** The cluster to keep. undefined: no node is known to belong to any. */
+  readonly cluster: ClusterState | undefined
+  /** The voters that may hold more than is known. Without a cluster, every node counts as a voter. */
+  readonly unknown: readonly string[]
+  /** The nodes that answer and whose files are lost, if their memory may be the last copy of a write. */
+  readonly unsaved: readonly Holder[]
+}
 
 /** The nodes that hold data of one cluster, and what it can do with them. */
 export interface ClusterState {
@@ -14,7 +26,9 @@ export interface ClusterState {
   readonly holders: readonly Holder[]
   /** The node with the most up-to-date log (§3.6.1). */
   readonly best: Holder
-  /** A leader that a majority follows. */
+  /** Whether it serves clients. Its leader need not answer this program for that. */
+  readonly isServing: boolean
+  /** null: there is none, or it does not answer. */
   readonly leader: Holder | null
   readonly voters: readonly NodeId[]
   readonly learners: readonly NodeId[]
@@ -22,9 +36,9 @@ export interface ClusterState {
   readonly awaited: readonly NodeId[]
   /** The voters that can vote, now or when they are started. */
   readonly able: readonly Holder[]
-  /** The voters that do not answer, and whose disks cannot be read from here. */
+  /** The voters that may hold more than is known. */
   readonly unknown: readonly NodeId[]
-  /** `unknown`: it depends on the disks of those voters. */
+  /** A majority is `lost` only if all voters are known. Silence proves nothing. */
   readonly majority: 'present' | 'unknown' | 'lost'
 }
 
@@ -35,57 +49,114 @@ export interface Defect {
   readonly text: string
 }
 
-/**
- * The clusters that the nodes belong to. The one to keep comes first. `doctor` and `repair` both go by this, so a repair
- * does what the doctor has announced.
- */
-export function clustersOf(views: readonly NodeView[]): ClusterState[] {
-  const holders = views.filter((view): view is Holder => view.facts !== null)
+export function assess({ nodes }: Description): Assessment {
+  const holders = nodes.filter((node): node is Holder => node.facts !== null)
   const ids = new Set(holders.map(({ facts }) => facts.clusterId))
-  const clusters = [...ids].flatMap((id) => {
-    const own = holders.filter(({ facts }) => facts.clusterId === id)
-    const [best] = [...own].sort(byLog)
-    return best === undefined ? [] : [stateOf(id, own, best, views)]
-  })
-  return clusters.sort(byClaim)
+  const clusters = [...ids]
+    .flatMap((id) => {
+      const own = holders.filter(({ facts }) => facts.clusterId === id).sort(byLog)
+      const [best] = own
+      return best === undefined ? [] : [stateOf(own.sort(byId), best, nodes)]
+    })
+    .sort(byClaim)
+  const [cluster] = clusters
+  const unknown = cluster?.unknown ?? nodes.filter((n) => !isKnown(n, [])).map(({ id }) => id)
+  const unsaved = clusters.flatMap((each) =>
+    each.holders.filter((node) => hasLostFiles(node) && !isDispensable(each, node)),
+  )
+  return { nodes, clusters, cluster, unknown: unknown.map((id) => `raft-node${id}`), unsaved }
 }
 
 function stateOf(
-  id: string,
   holders: readonly Holder[],
   best: Holder,
-  views: readonly NodeView[],
+  nodes: readonly NodeDescription[],
 ): ClusterState {
-  const [leader = null] = holders
-    .filter(({ status }) => status?.role === 'leader' && status.notReadyBecause === '')
+  const ready = holders.filter(({ status }) => status?.notReadyBecause === '')
+  const [leader = null] = ready
+    .filter(({ id, status }) => status?.leaderId === id)
     .sort((a, b) => b.facts.term - a.facts.term)
   const { voters, learners } = (leader ?? best).facts
   const awaited = holders.flatMap(({ facts }) => facts.awaited).filter((n) => !voters.includes(n))
   const able = holders.filter(
-    (view) =>
-      voters.includes(view.id) && !view.facts.recovering && refusalOf(view, holders) === null,
+    (node) =>
+      voters.includes(node.id) && !node.facts.recovering && refusalOf(node, holders) === null,
   )
-  const isKnown = ({ status, disk }: NodeView) =>
-    status !== null || (disk !== null && disk.kind !== 'unusable')
-  const unknown = voters.filter((voter) => !views.some((v) => v.id === voter && isKnown(v)))
+  const unknown = voters.filter((id) => !nodes.some((n) => n.id === id && isKnown(n, holders)))
   const needed = quorum(voters.length)
-  // A leader needs an election timeout to notice that it has lost its majority.
-  const works = able.length + (leader === null ? 0 : unknown.length) >= needed
-  const uncertain = able.length + unknown.length >= needed ? 'unknown' : 'lost'
+  // A node needs an election timeout to notice that the majority is gone.
+  const isServing = ready.length > 0 && able.length + unknown.length >= needed
+  const absent = unknown.length > 0 ? 'unknown' : 'lost'
   return {
-    ...{ id, holders, best, voters, learners, awaited, able, unknown },
-    leader: works ? leader : null,
-    majority: works ? 'present' : uncertain,
+    id: best.facts.clusterId,
+    holders,
+    best,
+    isServing,
+    leader: isServing ? leader : null,
+    voters,
+    learners,
+    awaited,
+    able,
+    unknown,
+    majority: isServing || able.length >= needed ? 'present' : absent,
   }
+}
+
+/** Whether all that this node holds has been seen. A process that does not answer may hold what its disk has lost. */
+function isKnown(node: NodeDescription, holders: readonly Holder[]): boolean {
+  const { status, disk, facts } = node
+  if (status !== null) return true
+  if (disk.kind === 'unseen' || disk.kind === 'unusable') return false
+  if (!mayRun(node)) return true
+  if (facts === null) return false
+  const witnesses = holders.filter((other) => other.facts.clusterId === facts.clusterId)
+  return refusalOf({ ...node, facts }, witnesses) === null
+}
+
+/** The lock that shows a process is deleted with its folder. */
+export function mayRun({ hasProcess, contact }: NodeDescription): boolean {
+  return hasProcess ?? contact !== 'closed'
+}
+
+/** It answers, and holds its state only in memory. */
+export function hasLostFiles({ status, disk }: NodeDescription): boolean {
+  return status !== null && disk.kind !== 'data'
+}
+
+/** Whether a majority keeps its data on disk without this node. Every acknowledged write is then on one of these disks. */
+export function isDispensable(cluster: ClusterState, node: Holder): boolean {
+  const others = cluster.able.filter(({ id, disk }) => id !== node.id && disk.kind === 'data')
+  // One of them may be an old copy that nobody has exposed yet.
+  const isContained = node.status?.notReadyBecause === '' || isCovered(cluster, node)
+  return others.length >= quorum(cluster.voters.length) && isContained
+}
+
+/** Whether another disk holds every committed entry that this node has. */
+export function isCovered({ holders }: ClusterState, node: Holder): boolean {
+  return holders.some(
+    (other) => other.id !== node.id && other.disk.kind === 'data' && !isBehind(other, node),
+  )
+}
+
+export function isBehind(a: Holder, b: Holder): boolean {
+  return isSuspect(a) === isSuspect(b) ? isBefore(a.facts.last, b.facts.last) : isSuspect(a)
+}
+
+/** A state that is known to differ from the cluster's is the last choice, however long its log is. */
+function isSuspect({ facts }: Holder): boolean {
+  return facts.diverged || facts.forked
 }
 
 function byLog(a: Holder, b: Holder): number {
   return (
-    Number(a.facts.diverged) - Number(b.facts.diverged) ||
-    Number(isBefore(a.facts.last, b.facts.last)) - Number(isBefore(b.facts.last, a.facts.last)) ||
+    Number(isBehind(a, b)) - Number(isBehind(b, a)) ||
     Number(a.facts.recovering) - Number(b.facts.recovering) ||
-    a.id - b.id
+    byId(a, b)
   )
+}
+
+function byId(a: Holder, b: Holder): number {
+  return a.id - b.id
 }
 
 /** Negative: `a` is the cluster to keep. */
@@ -93,8 +164,7 @@ function byClaim(a: ClusterState, b: ClusterState): number {
   const prefer = (has: (one: ClusterState, other: ClusterState) => boolean) =>
     Number(has(b, a)) - Number(has(a, b))
   return (
-    // An operator has given up the other one.
-    prefer((one, { id }) => one.holders.some(({ facts }) => facts.predecessors.includes(id))) ||
+    prefer(supersedes) ||
     // Nodes with empty disks have begun a cluster while those with the data were down.
     prefer((one, other) => hasWrites(one) && !hasWrites(other) && !hasHeardOf(other, one)) ||
     prefer((one) => one.majority === 'present') ||
@@ -107,15 +177,14 @@ function byClaim(a: ClusterState, b: ClusterState): number {
   )
 }
 
-/**
- * For nodes of which none is known to be in a cluster: whether all disks were seen, and some node is still down. Once
- * the nodes have begun a cluster, the loss of all disks looks like a first start.
- */
-export function isAboutToBeginEmpty(views: readonly NodeView[]): boolean {
-  return (
-    views.every(({ disk, status }) => disk !== null || status?.lastLogIndex === 0) &&
-    views.some(({ status }) => status === null)
-  )
+/** An operator has given up the other one. */
+function supersedes({ holders }: ClusterState, { id }: ClusterState): boolean {
+  return holders.some(({ facts }) => facts.predecessors.includes(id))
+}
+
+/** The other clusters that hold writes, and that no operator has given up. */
+export function rivalsOf({ clusters }: Assessment, cluster: ClusterState): ClusterState[] {
+  return clusters.filter((it) => it !== cluster && hasWrites(it) && !supersedes(cluster, it))
 }
 
 export function hasWrites({ holders }: ClusterState): boolean {
@@ -126,11 +195,18 @@ function hasHeardOf(one: ClusterState, other: ClusterState): boolean {
   return other.holders.every(({ id }) => one.holders.some(({ facts }) => id in facts.heard))
 }
 
+/** Whether no node that can be seen holds a single entry. */
+export function isWithoutData({ clusters }: Assessment): boolean {
+  return clusters.every(({ holders }) => holders.every(({ facts }) => facts.last.index === 0))
+}
+
 /** Why the node would end at its start. `holders` are the nodes of the cluster that its disk belongs to. */
-function refusalOf({ id, name, facts }: Holder, holders: readonly Holder[]): Defect | null {
+function refusalOf(node: Holder, holders: readonly Holder[]): Defect | null {
+  const { id, name, facts } = node
   if (facts.nodeId !== id) {
     return { code: 'foreign-disk', text: `${name} has the disk of raft-node${facts.nodeId}` }
   }
+  if (facts.forked) return lostWrites(node)
   const { diskId } = facts
   if (diskId === null || facts.recovering) return null
   const position = { term: facts.term, index: facts.last.index }
@@ -145,44 +221,61 @@ function refusalOf({ id, name, facts }: Holder, holders: readonly Holder[]): Def
   return { code: 'older-copy', text }
 }
 
-/** null: nothing is known against the disk of this node. `cluster` is the one to keep, if there is any. */
-export function defectOf(view: NodeView, cluster: ClusterState | undefined): Defect | null {
-  const { name, disk, facts, node, status } = view
-  if (disk?.kind === 'damaged') {
+function lostWrites({ name, facts }: Holder): Defect {
+  const text = `Acknowledged writes are lost: ${name} saw entry ${facts.lostWriteIndex} committed, and a later leader did not have it, because a node had voted with an older copy of its disk`
+  return { code: 'lost-writes', text }
+}
+
+/** null: nothing is known against the disk of this node. */
+export function defectOf({ cluster }: Assessment, node: NodeDescription): Defect | null {
+  const { name, disk, facts, status } = node
+  if (disk.kind === 'damaged') {
     return { code: 'damaged-disk', text: `The disk of ${name} is damaged (${disk.why})` }
   }
-  if (disk?.kind === 'pictures') {
+  if (disk.kind === 'deleted') {
+    const text = `The files of ${name} were deleted or replaced while it runs`
+    return { code: 'deleted-disk', text }
+  }
+  if (disk.kind === 'pictures') {
     return { code: 'foreign-disk', text: `${name} has a disk of the pictures` }
   }
   if (cluster === undefined) return null
-  if (disk?.kind === 'empty') return { code: 'empty-disk', text: `The disk of ${name} is empty` }
+  if (disk.kind === 'empty') return { code: 'empty-disk', text: `The disk of ${name} is empty` }
   if (facts === null) return null
   if (facts.clusterId !== cluster.id) {
     const text = `${name} has the data of another cluster, ${facts.clusterId}, with ${counted(facts.tracks, 'track')}`
     return { code: 'two-clusters', text }
   }
-  if (facts.lostWriteIndex > 0) {
-    const text = `Acknowledged writes are lost: ${name} saw entry ${facts.lostWriteIndex} committed, and a later leader did not have it, because a node had voted with an older copy of its disk`
-    return { code: 'lost-writes', text }
-  }
+  const holder = { ...node, facts }
+  if (facts.lostWriteIndex > 0) return lostWrites(holder)
   if (facts.diverged && cluster.voters.length > 1) {
     const text = `The state of ${name} has differed from the leader's after the same entries`
     return { code: 'diverged', text }
   }
-  const refusal = refusalOf({ ...view, facts }, cluster.holders)
+  const refusal = refusalOf(holder, cluster.holders)
   if (refusal !== null || status !== null || node.exitCode !== 74) return refusal
   // Without proof, the disk is replaced only if the cluster works without it.
   const text = `${name} has ended because of its disk (exit code 74)`
-  return cluster.leader === null || facts.recovering ? null : { code: 'refused-disk', text }
+  return cluster.isServing && !facts.recovering ? { code: 'refused-disk', text } : null
 }
 
 /** Whether the cluster counts on this node, or is about to add it. */
 export function isExpected({ voters, learners, awaited }: ClusterState, id: NodeId): boolean {
-  return [...voters, ...learners, ...awaited].includes(id)
+  return voters.includes(id) || learners.includes(id) || awaited.includes(id)
 }
 
-/** Whether emptying this disk now would cost a majority that the cluster keeps if the other nodes are mended first. */
-export function isIndispensable({ able, voters }: ClusterState, { id }: NodeView): boolean {
-  const isAble = able.some((view) => view.id === id)
-  return isAble && voters.length > 2 && able.length <= quorum(voters.length)
+/** A member that has not answered the leader for this long is out of its reach. */
+export const MAX_SILENCE_MS = 5000
+
+/** Whether the cluster is in touch with this node, whether or not it answers this program. */
+export function takesPart({ cluster }: Assessment, node: NodeDescription): boolean {
+  if (cluster?.isServing !== true || node.hasProcess === false) return false
+  const { leader, holders } = cluster
+  if (leader !== null) {
+    const silentMs = leader.status?.followers.find(({ id }) => id === node.id)?.silentMs ?? null
+    return silentMs !== null && silentMs <= MAX_SILENCE_MS
+  }
+  if (node.status !== null) return node.status.leaderId !== 0
+  // If the leader is too slow to answer, so may any other node be.
+  return node.contact === 'silent' || holders.some(({ status }) => status?.leaderId === node.id)
 }

@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf } from '../../common/errors.ts'
 import { type Inventory, Refusal } from '../../common/operator/maintenance.ts'
 import { ownCertificates } from '../../common/tls/own.ts'
-import { clustersOf, type Holder } from './assessment.ts'
-import { askNodes, sharedSettings } from './survey.ts'
+import { assess, type Holder } from './assessment.ts'
+import { askNodes, nodeNamed, sharedSettings } from './survey.ts'
 
 /** A backup waits this long for an election. */
 const ELECTION_TIMEOUT_MS = 10_000
@@ -18,7 +18,8 @@ const IDLE_TIMEOUT_MS = 30_000
 
 /** See `Maintenance.backup`. The leader first confirms that its state holds all that was acknowledged. */
 export async function backup(inventory: Inventory): Promise<Readable> {
-  const { name, node } = await findLeader(inventory)
+  const { name } = await findLeader(inventory)
+  const node = nodeNamed(inventory, name)
   const token = sharedSettings(inventory)?.API_TOKEN
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
   const options = { headers, agent: false, timeout: IDLE_TIMEOUT_MS }
@@ -39,8 +40,8 @@ export async function backup(inventory: Inventory): Promise<Readable> {
 async function findLeader(inventory: Inventory): Promise<Holder> {
   const until = performance.now() + ELECTION_TIMEOUT_MS
   for (;;) {
-    const views = await askNodes(inventory)
-    const [cluster, other] = clustersOf(views)
+    const { nodes: views, clusters } = assess(await askNodes(inventory))
+    const [cluster, other] = clusters
     const inspect = [{ do: 'inspect', node: cluster?.best.name ?? views[0]?.name ?? '' }] as const
     if (other !== undefined) {
       const why = 'The music nodes belong to several clusters, so a backup would hold only one.'

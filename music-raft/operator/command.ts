@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto'
 import { stat } from 'node:fs/promises'
 import type { Readable } from 'node:stream'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
@@ -6,32 +5,24 @@ import { nodeFileSystem } from '../../common/disk/file-system.ts'
 import { isMarkedByOther, RestoreMarkers } from '../../common/disk/restore-marker.ts'
 import { unpackedBackup } from '../../common/operator/backup-file.ts'
 import { ConfigError } from '../../common/process/config-error.ts'
-import { voterIds } from '../raft/configuration.ts'
-import type { NodeId } from '../raft/messages.ts'
 import type { RaftConfig } from '../server/config.ts'
 import { dataFolder, nextDataFolder, switchDataFolder } from '../shell/storage/data-folder.ts'
 import { readOnlyFileSystem } from '../shell/storage/read-only.ts'
 import { BackupCheck } from './backup-check.ts'
-import { type DiskOptions, type Origin, RESTORED, writeNewCluster } from './new-cluster.ts'
+import { aloneIn, type DiskOptions, writeRecovered } from './new-cluster.ts'
+import { planOfOneDisk, type RecoveryOptions } from './plan.ts'
+import { factsOfDisk } from './read-disk.ts'
 import { adviceText, doneText, restoredText, survivorText, warningsText } from './report.ts'
-import { readSurvivor, type Survivor } from './survivor.ts'
+import { restoreDisk } from './restore.ts'
+import { readSurvivor } from './survivor.ts'
 
 /** A new cluster must not be bootstrapped from the data on this disk, or it is not necessary. Nothing was changed. */
 export class RecoveryRefused extends Error {
   override readonly name = 'RecoveryRefused'
 }
 
-/** What was asked for. */
-export interface RecoveryOptions {
-  /** Without it nothing is changed. */
-  readonly understood: boolean
-  /** Also accept a node that had lost its disk and had not caught up. */
-  readonly despiteLostDisk: boolean
-}
-
 export interface RecoveryDependencies extends DiskOptions {
   out(text: string): void
-  readonly uuid?: () => string
 }
 
 /**
@@ -67,17 +58,22 @@ export async function recoverDirectory(
     throw new RecoveryRefused(`${directory} belongs to no cluster yet: nothing is there to recover`)
   }
   out(survivorText(survivor) + warningsText(survivor))
-  if (isAlone(survivor)) {
-    out('\nIt is the only voter of its cluster and needs no recovery: start it.\n')
-    return
+  const plan = planOfOneDisk(factsOfDisk(survivor), options)
+  if (plan === 'none') {
+    return out('\nIt is the only voter of its cluster and needs no recovery: start it.\n')
   }
-  if (!options.understood) {
-    out(adviceText(survivor))
-    return
+  if (plan === 'show') return out(adviceText(survivor))
+  if (plan === 'empty-log') {
+    throw new RecoveryRefused(`The log in ${old} is empty: nothing is there to recover`)
   }
-  checkRecoverable(survivor, options)
+  if (plan === 'incomplete') {
+    throw new RecoveryRefused(
+      `The node of ${old} had lost its disk and had not caught up, so acknowledged writes may be missing. Recover another disk. If there is no other, recover this one with --despite-lost-disk`,
+    )
+  }
   const folder = await nextDataFolder(directory, fileSystem)
-  const clusterId = await recoverInto(folder, survivor, config, deps)
+  const clusterId = await writeRecovered(folder, survivor, config, [], deps)
+  await switchDataFolder(folder, fileSystem)
   out(doneText(config.id, clusterId, old))
 }
 
@@ -103,69 +99,11 @@ export async function restoreBackup(
   }
   await markers.mark(data.path)
   const check = new BackupCheck()
-  const origin = { ...RESTORED, state: check.read(backup) }
-  const folder = await nextDataFolder(data.path, fileSystem)
   const everyone = config.members.map(({ id }) => id)
-  const clusterId = await bootstrapAlone(
-    folder,
-    origin,
-    config,
-    { everyone, predecessors: [] },
-    deps,
-  )
+  const cluster = aloneIn(config, everyone, [], deps.uuid)
+  const { clusterId } = await restoreDisk(data.path, check.read(backup), cluster, deps)
   await markers.remove()
   out(restoredText(config.id, clusterId, check.queued))
-}
-
-/**
- * Makes this node the only member of a new cluster with all that `survivor` holds, and resolves with the cluster id.
- * `folder` is an empty data folder. The voters of the old cluster join the new one when they start with empty disks.
- */
-export function recoverInto(
-  folder: string,
-  { term, last, replica, configuration, identity, clusterId }: Survivor,
-  config: RaftConfig,
-  deps: Omit<RecoveryDependencies, 'out'> = {},
-): Promise<string> {
-  const predecessors = [...(identity.predecessors ?? []), clusterId]
-  const everyone = [...voterIds(configuration), ...(identity.awaited ?? [])]
-  const origin = { term, last, state: replica.snapshot() }
-  return bootstrapAlone(folder, origin, config, { everyone, predecessors }, deps)
-}
-
-/** If this process is killed meanwhile, the disk holds either the old data or the complete new data. */
-async function bootstrapAlone(
-  folder: string,
-  origin: Origin,
-  { id: nodeId, members }: RaftConfig,
-  { everyone, predecessors }: { everyone: readonly NodeId[]; predecessors: readonly string[] },
-  { uuid = randomUUID, ...options }: Omit<RecoveryDependencies, 'out'>,
-): Promise<string> {
-  const voters = members.filter(({ id }) => id === nodeId)
-  const awaited = members.map(({ id }) => id).filter((id) => id !== nodeId && everyone.includes(id))
-  const identity = () => ({ cluster: uuid(), awaited, predecessors })
-  const clusterId = await writeNewCluster(folder, origin, { nodeId, voters, identity }, options)
-  await switchDataFolder(folder, options.fileSystem)
-  return clusterId
-}
-
-function checkRecoverable(
-  { directory, last, recovering }: Survivor,
-  options: RecoveryOptions,
-): void {
-  if (last.index === 0) {
-    throw new RecoveryRefused(`The log in ${directory} is empty: nothing is there to recover`)
-  }
-  if (recovering && !options.despiteLostDisk) {
-    throw new RecoveryRefused(
-      `The node of ${directory} had lost its disk and had not caught up, so acknowledged writes may be missing. Recover another disk. If there is no other, recover this one with --despite-lost-disk`,
-    )
-  }
-}
-
-function isAlone({ nodeId, configuration, recovering }: Survivor): boolean {
-  const [only, ...others] = configuration.voters
-  return only?.id === nodeId && others.length === 0 && !recovering
 }
 
 async function isDirectory(path: string): Promise<boolean> {

@@ -14,7 +14,7 @@ import {
 import { freePorts } from '../../test/ports.ts'
 import { restoreBackup } from './command.ts'
 import { maintenance } from './maintenance.ts'
-import { readAnyNode } from './replica-facts.ts'
+import { readAnyNode } from './read-disk.ts'
 import { backupOf, configOf } from './test/disks.ts'
 
 let folder: string

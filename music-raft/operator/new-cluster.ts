@@ -1,12 +1,16 @@
+import { randomUUID } from 'node:crypto'
 import { type FileSystem, nodeFileSystem } from '../../common/disk/file-system.ts'
 import { writeIdentity } from '../../common/disk/identity.ts'
 import { StorageFailure } from '../../common/disk/storage-errors.ts'
+import { voterIds } from '../raft/configuration.ts'
 import type { LogPosition, Member, NodeId, Term } from '../raft/messages.ts'
+import type { RaftConfig } from '../server/config.ts'
 import { UNNAMED_MACHINE } from '../shell/state-machine.ts'
 import { openDisk } from '../shell/storage/disk.ts'
 import { emptyDisk, type Identity } from '../shell/storage/identity.ts'
 import { RaftStorage } from '../shell/storage/raft-storage.ts'
 import { readOnlyFileSystem } from '../shell/storage/read-only.ts'
+import type { Survivor } from './survivor.ts'
 
 /** The data from which the new cluster is bootstrapped: those of a disk, or a backup. */
 export interface Origin {
@@ -34,6 +38,36 @@ export interface NewCluster {
 export interface DiskOptions {
   readonly fileSystem?: FileSystem
   readonly segmentBytes?: number
+  readonly uuid?: () => string
+}
+
+/** A cluster whose only member is this node. Those of `everyone` join it when they start with empty disks. */
+export function aloneIn(
+  { id: nodeId, members }: RaftConfig,
+  everyone: readonly NodeId[],
+  predecessors: readonly string[],
+  uuid: () => string = randomUUID,
+): NewCluster {
+  const voters = members.filter(({ id }) => id === nodeId)
+  const awaited = members.map(({ id }) => id).filter((id) => id !== nodeId && everyone.includes(id))
+  return { nodeId, voters, identity: () => ({ cluster: uuid(), awaited, predecessors }) }
+}
+
+/**
+ * Makes this node the only member of a new cluster with all that `survivor` holds, in an empty data folder. `givenUp`
+ * are further clusters that the new one replaces. Resolves and rejects like `writeNewCluster`.
+ */
+export function writeRecovered(
+  folder: string,
+  { term, last, replica, configuration, identity, clusterId }: Survivor,
+  config: RaftConfig,
+  givenUp: readonly string[],
+  options: DiskOptions = {},
+): Promise<string> {
+  const predecessors = [...new Set([...(identity.predecessors ?? []), clusterId, ...givenUp])]
+  const everyone = [...voterIds(configuration), ...(identity.awaited ?? [])]
+  const cluster = aloneIn(config, everyone, predecessors, options.uuid)
+  return writeNewCluster(folder, { term, last, state: replica.snapshot() }, cluster, options)
 }
 
 /**
@@ -93,6 +127,3 @@ const DISCARD = {
     for await (const _ of chunks);
   },
 }
-
-/** A restored cluster begins with a snapshot at this position. */
-export const RESTORED = { term: 1, last: { term: 1, index: 1 } } as const

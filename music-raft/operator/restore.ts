@@ -6,33 +6,30 @@ import { readRaftConfig } from '../server/config.ts'
 import { switchDataFolder, unusedDataFolder } from '../shell/storage/data-folder.ts'
 import { SnapshotFile } from '../shell/storage/snapshot-file.ts'
 import { BackupCheck } from './backup-check.ts'
-import { RESTORED, writeNewCluster } from './new-cluster.ts'
-import { examineDisk } from './replica-facts.ts'
-import { joined } from './report.ts'
-import { askNodes, namesOf } from './survey.ts'
+import { namesOf } from './description.ts'
+import { type DiskOptions, type NewCluster, type Origin, writeNewCluster } from './new-cluster.ts'
+import { restoreRefusal } from './plan.ts'
+import { survey } from './survey.ts'
 
-/** See `Maintenance.checkRestore`. A disk to which no client has written holds no data. */
+/** A restored cluster begins with a snapshot at this position. */
+const RESTORED = { term: 1, last: { term: 1, index: 1 } } as const
+
+/** See `Maintenance.checkRestore`. */
 export async function checkRestore(inventory: Inventory): Promise<void> {
-  const running = namesOf((await askNodes(inventory)).filter(({ status }) => status !== null))
-  if (running.length > 0) {
+  const local = inventory.nodes
+    .filter(isLocal)
+    .map(({ name, env }) => ({ name, ...readRaftConfig(env) }))
+  const joining = local.find(({ JOIN }) => JOIN === 'true')
+  if (joining !== undefined) {
     throw new Refusal(
-      `A backup is restored into stopped nodes, and ${joined(running)} ${running.length === 1 ? 'runs' : 'run'}.`,
-      [{ do: 'stop', nodes: running }],
+      `${joining.name} joins a running cluster (JOIN=true), and gets its data from there.`,
     )
   }
-  for (const { name, env } of inventory.nodes.filter(isLocal)) {
-    const { DATA_DIR, JOIN } = readRaftConfig(env)
-    if (JOIN === 'true') {
-      throw new Refusal(
-        `${name} joins a running cluster (JOIN=true), and gets its data from there.`,
-      )
-    }
-    if (isMarkedByOther(DATA_DIR)) continue
-    const disk = await examineDisk(DATA_DIR)
-    if (disk.kind === 'empty' || (disk.kind === 'data' && !disk.facts.hasWrites)) continue
-    const text = `The disk of ${name} holds data, and a backup is restored only into empty disks.`
-    throw new Refusal(text, disk.kind === 'data' ? [] : [{ do: 'repair', node: name }])
-  }
+  // What an interrupted restore has left is no data.
+  const marked = namesOf(local.filter(({ DATA_DIR }) => isMarkedByOther(DATA_DIR)))
+  const { nodes } = await survey(inventory)
+  const refusal = restoreRefusal(nodes.filter((it) => it.hasProcess || !marked.includes(it.name)))
+  if (refusal !== null) throw new Refusal(refusal.why, refusal.next)
 }
 
 /**
@@ -56,12 +53,23 @@ export async function restore(
       const cluster = uuidOf(`${check.digest} ${voters.map(({ id }) => id).join()}`)
       return { cluster, disk: uuidOf(`${cluster} ${nodeId}`).slice(-12) }
     }
-    const folder = await unusedDataFolder(data.path)
-    await writeNewCluster(folder, { ...RESTORED, state }, { nodeId, voters, identity })
-    await switchDataFolder(folder)
+    const { folder } = await restoreDisk(data.path, state, { nodeId, voters, identity })
     first ??= folder
   }
   return check.summary
+}
+
+/** Fills a locked data directory with the state of a backup. `restore` and `recover.js` differ only in `cluster`. */
+export async function restoreDisk(
+  directory: string,
+  state: Origin['state'],
+  cluster: NewCluster,
+  options: DiskOptions = {},
+): Promise<{ folder: string; clusterId: string }> {
+  const folder = await unusedDataFolder(directory, options.fileSystem)
+  const clusterId = await writeNewCluster(folder, { ...RESTORED, state }, cluster, options)
+  await switchDataFolder(folder, options.fileSystem)
+  return { folder, clusterId }
 }
 
 /** A hash in the form of a UUID. */

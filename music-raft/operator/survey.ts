@@ -6,67 +6,207 @@ import type { AdminServiceDefinition } from '../../protos/types/admin/AdminServi
 import type { StatusReply__Output } from '../../protos/types/admin/StatusReply.ts'
 import { adminService } from '../client/cluster.ts'
 import { failureOf } from '../client/verdict.ts'
-import type { NodeId } from '../raft/messages.ts'
 import { readRaftConfig } from '../server/config.ts'
-import { type DiskContent, examineDisk, factsOfStatus, type ReplicaFacts } from './replica-facts.ts'
+import type { Contact, Description, NodeDescription, ReplicaFacts } from './description.ts'
+import { damageUnder, examineDirectory, examineDisk, NO_WRITES } from './read-disk.ts'
 
-const STATUS_TIMEOUT_MS = 5000
+/** A node that misses the first deadline is asked again: this process may have been the slow one. */
+const STATUS_TIMEOUTS_MS = [2000, 8000] as const
+/** For calls that read or write all data of a node. */
+const DISK_TIMEOUT_MS = 300_000
 
-/** All that can be found out about a node from here. */
-export interface NodeView {
-  readonly id: NodeId
-  readonly name: string
-  readonly node: InventoryNode
-  /** null: it does not answer. */
-  readonly status: StatusReply__Output | null
-  /** Why it does not answer. */
-  readonly problem: string
-  /** null: it runs, or its disk is not local. */
-  readonly disk: DiskContent | null
-  /** null: it has no data, or they cannot be read from here. */
-  readonly facts: ReplicaFacts | null
-}
-
-/** Asks all nodes at once. */
-export function askNodes(inventory: Inventory): Promise<NodeView[]> {
-  return Promise.all(
-    inventory.nodes.map(async (node): Promise<NodeView> => {
-      const { name } = node
-      const id = Number(/\d+$/.exec(name)?.[0])
-      const down = { id, name, node, status: null, disk: null, facts: null }
-      try {
-        const status = await withAdmin(node, (admin) =>
-          admin.unary('Status', {}, { deadlineMs: STATUS_TIMEOUT_MS }),
-        )
-        if (status.id !== id) return { ...down, problem: `node ${status.id} answers in its place` }
-        return { ...down, status, problem: '', facts: factsOfStatus(status) }
-      } catch (error) {
-        return { ...down, problem: failureOf(error).message }
-      }
-    }),
-  )
-}
+type Answer =
+  | { readonly contact: 'answers'; readonly reply: StatusReply__Output }
+  | { readonly contact: Exclude<Contact, 'answers'>; readonly problem: string }
 
 /** Asks all nodes, and reads the local disks of those that do not answer, one at a time. Changes nothing. */
-export async function survey(inventory: Inventory): Promise<NodeView[]> {
-  const views: NodeView[] = []
-  for (const view of await askNodes(inventory)) {
-    views.push(view.status === null ? await withDisk(inventory, view) : view)
+export async function survey(inventory: Inventory): Promise<Description> {
+  const { nodes: asked, time } = await askNodes(inventory)
+  const nodes: NodeDescription[] = []
+  for (const node of asked) nodes.push(await withDisk(inventory, node))
+  return { nodes, time }
+}
+
+/** The part of a survey that touches no disk. */
+export async function askNodes(inventory: Inventory): Promise<Description> {
+  const [short, long] = STATUS_TIMEOUTS_MS
+  let answers = await Promise.all(inventory.nodes.map((node) => ask(node, short)))
+  if (answers.some(({ contact }) => contact === 'silent')) {
+    // Those that have answered are asked last, so that all answers are of one moment.
+    for (const again of ['silent', 'answers']) {
+      answers = await Promise.all(
+        inventory.nodes.map(async (node, at) => {
+          const known = answers[at]
+          return known === undefined || known.contact === again ? ask(node, long) : known
+        }),
+      )
+    }
   }
-  return views
+  const members = sharedSettings(inventory)?.members ?? []
+  const nodes = inventory.nodes.flatMap((node, at) => {
+    const answer = answers[at]
+    const address = members.find(({ id }) => id === idOf(node))?.address ?? `${node.name}:50050`
+    return answer === undefined ? [] : [described(node, address, answer)]
+  })
+  return { nodes, time: Date.now() }
 }
 
-/** Adds what the disk holds, if it is local. */
-export async function withDisk(inventory: Inventory, view: NodeView): Promise<NodeView> {
-  if (!isLocal(view.node)) return view
-  inventory.progress(`reading the disk of ${view.name}`)
-  const disk = await examineDisk(readRaftConfig(view.node.env).DATA_DIR)
-  return { ...view, disk, facts: disk.kind === 'data' ? disk.facts : null }
+/** Adds what the running nodes find when they read their files. A running node does not notice damage by itself. */
+export async function verified(inventory: Inventory, found: Description): Promise<Description> {
+  const verify = async (node: NodeDescription): Promise<NodeDescription> => {
+    const { name, status } = node
+    if (status === null || node.facts === null || node.disk.kind !== 'data') return node
+    inventory.progress(`verifying the disk of ${name}`)
+    const directory = directoryOf(inventory, name)
+    let why: string
+    try {
+      const reply = await callAdmin(inventory, name, (admin, options) =>
+        admin.unary('VerifyDisk', {}, options),
+      )
+      why = reply.damage
+    } catch (error) {
+      const notVerifiedBecause = failureOf(error).message
+      if (directory === null) return { ...node, status: { ...status, notVerifiedBecause } }
+      why = await damageUnder(directory, status.lastApplied)
+    }
+    return why === '' ? node : { ...node, disk: { kind: 'damaged', why } }
+  }
+  const nodes: NodeDescription[] = []
+  for (const node of found.nodes) nodes.push(await verify(node))
+  return { ...found, nodes }
 }
 
-export async function withAdmin<T>(
+async function ask(node: InventoryNode, deadlineMs: number): Promise<Answer> {
+  if (node.hasProcess === false) return { contact: 'closed', problem: 'it does not run' }
+  try {
+    const reply = await withAdmin(node, (admin) => admin.unary('Status', {}, { deadlineMs }))
+    if (reply.id === idOf(node)) return { contact: 'answers', reply }
+    return { contact: 'rejected', problem: `node ${reply.id} answers in its place` }
+  } catch (error) {
+    const { status, message: problem } = failureOf(error)
+    if (/ECONNREFUSED|Name resolution failed/.test(problem)) return { contact: 'closed', problem }
+    const isSilent = status === 'DEADLINE_EXCEEDED' || /UNREACH|ETIMEDOUT/.test(problem)
+    return { contact: isSilent ? 'silent' : 'rejected', problem }
+  }
+}
+
+function described(node: InventoryNode, peerAddress: string, answer: Answer): NodeDescription {
+  const { name, exitCode, hasProcess = null } = node
+  const { contact } = answer
+  const id = idOf(node)
+  const known = {
+    id,
+    name,
+    peerAddress,
+    isLocal: isLocal(node),
+    contact,
+    exitCode,
+    freeBytes: null,
+  }
+  if (answer.contact !== 'answers') {
+    const unseen = { status: null, disk: { kind: 'unseen' }, facts: null } as const
+    return { ...known, ...unseen, problem: answer.problem, hasProcess, isReadOnly: false }
+  }
+  const { reply } = answer
+  const { diskState } = reply
+  const followers = (reply.role === 'leader' ? reply.members : []).map((member) => {
+    const silentMs = member.lastContactMs < 0 ? null : member.lastContactMs
+    return { id: member.id, address: member.address, silentMs }
+  })
+  return {
+    ...known,
+    problem: '',
+    hasProcess: true,
+    disk: { kind: diskState === 'lost' ? 'deleted' : 'data' },
+    isReadOnly: diskState === 'read-only',
+    facts: factsOfStatus(reply),
+    status: {
+      leaderId: reply.leaderId,
+      // The first releases do not say whether they are ready.
+      notReadyBecause: reply.notReadyBecause || (reply.leaderId === 0 ? 'No leader is known.' : ''),
+      followers,
+      canSave: diskState !== '',
+      hasSaved: diskState === 'saved',
+      hasDiskTrouble: reply.diskTrouble,
+      freeRatio: (100 - reply.diskUsedPercent) / 100,
+      notVerifiedBecause: '',
+      lastApplied: reply.lastApplied,
+      stateHash: reply.stateHash,
+      version: reply.version,
+      certificateExpiresAt: reply.certificateExpiresAt,
+    },
+  }
+}
+
+/** null: the node belongs to no cluster yet. */
+function factsOfStatus(status: StatusReply__Output): ReplicaFacts | null {
+  if (status.clusterId === '') return null
+  const ids = (voter: boolean) =>
+    status.members.filter((member) => member.voter === voter).map(({ id }) => id)
+  const tracks = status.queueLength + status.historyLength
+  return {
+    nodeId: status.id,
+    clusterId: status.clusterId,
+    diskId: null,
+    bytes: 0,
+    term: status.term,
+    // Earlier releases do not report the term of their last entry.
+    last: {
+      term: status.version === '' ? status.term : status.lastLogTerm,
+      index: status.lastLogIndex,
+    },
+    voters: ids(true),
+    learners: ids(false),
+    awaited: status.awaited,
+    predecessors: status.predecessors,
+    recovering: status.recovering,
+    tracks,
+    // After a restart, a node applies its log only when it hears from a leader.
+    hasWrites:
+      tracks > 0 ||
+      !NO_WRITES.test(status.stateHash) ||
+      (status.leaderId === 0 && status.lastApplied < status.lastLogIndex),
+    heard: Object.fromEntries(status.knownDisks.map(({ id, ...known }) => [id, known])),
+    lostWriteIndex: status.lostWriteIndex,
+    forked: false,
+    diverged: status.diverged,
+  }
+}
+
+/** Adds what its data directory shows, if that is local. */
+async function withDisk(inventory: Inventory, node: NodeDescription): Promise<NodeDescription> {
+  const directory = directoryOf(inventory, node.name)
+  if (directory === null) return node
+  const { isLocked, isReadOnly, freeBytes, hasFiles } = await examineDirectory(directory)
+  if (node.status !== null) {
+    // An earlier release does not say that its files are gone.
+    const isDeleted = !node.status.canSave && !hasFiles
+    const disk = isDeleted ? ({ kind: 'deleted' } as const) : node.disk
+    // This program may run as a user that the node's files do not belong to, so only the node knows if it can write.
+    return { ...node, disk, freeBytes }
+  }
+  inventory.progress(`reading the disk of ${node.name}`)
+  const hasProcess = node.hasProcess ?? isLocked
+  return { ...node, ...(await examineDisk(directory)), hasProcess, isReadOnly, freeBytes }
+}
+
+type Admin = RpcClient<AdminServiceDefinition>
+
+/** For a call that needs the ADMIN_TOKEN, and may take as long as a disk does. */
+export function callAdmin<T>(
+  inventory: Inventory,
+  name: string,
+  call: (admin: Admin, options: Parameters<Admin['unary']>[2]) => Promise<T>,
+): Promise<T> {
+  const token = sharedSettings(inventory)?.ADMIN_TOKEN
+  const metadata = token === undefined ? {} : { 'x-admin-token': token }
+  const options = { deadlineMs: DISK_TIMEOUT_MS, metadata }
+  return withAdmin(nodeNamed(inventory, name), (admin) => call(admin, options))
+}
+
+async function withAdmin<T>(
   { name, grpc }: InventoryNode,
-  call: (admin: RpcClient<AdminServiceDefinition>) => Promise<T>,
+  call: (admin: Admin) => Promise<T>,
 ): Promise<T> {
   const { log } = createLogger({ node: '0', level: 'silent', format: 'json' })
   const options = { log, node: '0', peer: name, formatter: defaultFormatter }
@@ -84,6 +224,17 @@ export function sharedSettings(inventory: Inventory) {
   return local === undefined ? null : readRaftConfig(local.env)
 }
 
-export function namesOf(views: readonly NodeView[]): string[] {
-  return views.map(({ name }) => name)
+export function nodeNamed({ nodes }: Inventory, name: string): InventoryNode {
+  const node = nodes.find((each) => each.name === name)
+  if (node === undefined) throw new Error(`${name} is no node of the music.`)
+  return node
+}
+
+function directoryOf(inventory: Inventory, name: string): string | null {
+  const { env } = nodeNamed(inventory, name)
+  return env === null ? null : readRaftConfig(env).DATA_DIR
+}
+
+function idOf({ name }: InventoryNode): number {
+  return Number(/\d+$/.exec(name)?.[0])
 }

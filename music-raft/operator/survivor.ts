@@ -20,6 +20,8 @@ export interface Survivor {
   readonly clusterId: string
   readonly term: Term
   readonly snapshotIndex: LogIndex
+  /** The size of its snapshot and its log entries. */
+  readonly bytes: number
   /** The term and index of the last entry. The disk with the highest ones has the most up-to-date log. */
   readonly last: LogPosition
   readonly configuration: Configuration
@@ -65,6 +67,7 @@ export async function readSurvivor(
     clusterId: storage.clusterId,
     term: Math.max(state.currentTerm, term),
     snapshotIndex: state.snapshot?.lastIncludedIndex ?? 0,
+    bytes: (state.snapshot?.size ?? 0) + state.log.bytes,
     last: { term, index },
     configuration: state.configurations.current,
     recovering: state.recovering !== 0,

@@ -1,0 +1,366 @@
+import type { Alternative, Finding, Step } from '../../common/operator/maintenance.ts'
+import { quorum } from '../raft/quorum.ts'
+import {
+  type Assessment,
+  assess,
+  type ClusterState,
+  defectOf,
+  hasLostFiles,
+  hasWrites,
+  isExpected,
+  isWithoutData,
+  MAX_SILENCE_MS,
+  mayRun,
+  rivalsOf,
+  takesPart,
+} from './assessment.ts'
+import { type Description, type NodeDescription, namesOf } from './description.ts'
+import { fault, ifItLasts, inspectOf, manual, note, startOf, WAIT } from './findings.ts'
+import { addStep, planOf, repairStep } from './plan.ts'
+import { counted, joined } from './report.ts'
+import { diskFindings, upkeepFindings } from './upkeep.ts'
+
+/** What a node needs next. The findings come in this order. */
+type Need =
+  /** Only its memory holds its data, and any other step could end it. */
+  | 'save'
+  /** It is sound, and repaired nodes get their data from such nodes. */
+  | 'start'
+  | 'restart'
+  | 'repair'
+  /** Its disk is elsewhere, and its process does not listen. */
+  | 'start-elsewhere'
+  /** It may run, and may hold what no disk here shows. */
+  | 'reach'
+  /** Its repair must wait for the other nodes. */
+  | 'others-first'
+  | 'nothing'
+
+/** What is wrong, so that the steps of the first fault can be taken first. */
+export function findingsOf(description: Description): Finding[] {
+  const state = assess(description)
+  const needs = state.nodes.map((node) => needOf(state, node))
+  const having = (need: Need) => state.nodes.filter((_, at) => needs[at] === need)
+  const ofNodes = [
+    ...stopped(having('start')),
+    ...having('restart').map(hanging),
+    ...having('repair').flatMap((node) => defective(state, node)),
+    ...stoppedElsewhere(state, having('start-elsewhere'), having('others-first')),
+    ...having('reach').map((node) => unreached(state, node)),
+  ]
+  const ofCluster = clusterFindings(state, ofNodes, having('nothing'))
+  const findings = [
+    ...having('save').flatMap((node) => defective(state, node)),
+    ...state.nodes.flatMap(diskFindings),
+    ...(isDecidedHere(state) ? ofCluster : [...ofNodes, ...ofCluster]),
+  ]
+  const first = findings.find(({ severity }) => severity === 'fault')
+  for (const node of isDecidedHere(state) ? [] : having('others-first')) {
+    findings.push(...defective(state, node, first?.next ?? [WAIT]))
+  }
+  findings.push(...upkeepFindings(description))
+  // Waiting helps only when everything else is done.
+  const waits = ({ next }: Finding) => Number(next[0] === WAIT)
+  return findings.sort((a, b) => waits(a) - waits(b))
+}
+
+/** The majority is lost, and the disk to go on with is here. Then nothing else is worth doing. */
+function isDecidedHere(state: Assessment): boolean {
+  const { cluster } = state
+  return cluster?.majority === 'lost' && cluster.best.isLocal && !isWithoutData(state)
+}
+
+function needOf(state: Assessment, node: NodeDescription): Need {
+  const { cluster, unknown } = state
+  const { status, disk, isLocal, contact, name } = node
+  if (state.unsaved.some(({ id }) => id === node.id)) return 'save'
+  if (disk.kind === 'unusable' || node.isReadOnly) return 'nothing'
+  if (status?.hasSaved === true || (hasLostFiles(node) && node.facts === null)) return 'restart'
+  const defect = defectOf(state, node)
+  if (status === null) {
+    if (cluster !== undefined && !isExpected(cluster, node.id)) return 'nothing'
+    if (takesPart(state, node) || (contact === 'rejected' && mayRun(node))) return 'reach'
+    if (!isLocal) return contact === 'closed' ? 'start-elsewhere' : 'reach'
+    if (contact === 'closed' && node.hasProcess === true) return 'reach'
+    if (unknown.includes(name) && cluster?.majority !== 'present') return 'reach'
+  }
+  const asItIs = node.hasProcess === true ? 'restart' : 'start'
+  if (defect === null) return status !== null || disk.kind === 'empty' ? 'nothing' : asItIs
+  if (isRepairDue(state, node)) return 'repair'
+  // Running, it can be seen from every container.
+  return status === null && defect.code === 'two-clusters' ? asItIs : 'others-first'
+}
+
+/** A loss is advised only when no other node can avoid it. */
+function isRepairDue(state: Assessment, node: NodeDescription): boolean {
+  const plan = planOf(state, node, null)
+  if (plan.kind !== 'repair') return plan.kind === 'refused' && plan.next[0]?.do === 'manual'
+  if (plan.losses.length === 0 || state.cluster?.majority === 'present') return true
+  return plan.change.kind === 'empty' && state.unknown.length === 0
+}
+
+function defective(
+  state: Assessment,
+  node: NodeDescription,
+  next = repairOf(state, node),
+): Finding[] {
+  const defect = defectOf(state, node)
+  if (defect === null) return []
+  const { code, text } = defect
+  const keep = hasLostFiles(node) ? '; do not stop it, because its memory still holds its data' : ''
+  const own: Alternative = {
+    when: `To go on with the data of ${node.name} instead, and give up those of the other nodes`,
+    steps: [{ ...repairStep(node), from: node.name }],
+  }
+  const hasOwnWrites =
+    (code === 'lost-writes' && node.facts?.forked === true) ||
+    (state.cluster !== undefined &&
+      rivalsOf(state, state.cluster).some(({ best }) => best.id === node.id))
+  return [fault(code, [node], `${text}${keep}.`, next, hasOwnWrites ? [own] : [])]
+}
+
+/** The repair, or what it would ask for first. */
+function repairOf(state: Assessment, node: NodeDescription): readonly Step[] {
+  const plan = planOf(state, node, null)
+  if (plan.kind === 'refused') return plan.next
+  const isForeign = node.disk.kind === 'data' && node.facts?.clusterId !== state.cluster?.id
+  return [isForeign ? { do: 'repair', node: node.name } : repairStep(node)]
+}
+
+function silenceOf(nodes: readonly NodeDescription[]): string {
+  return `${joined(namesOf(nodes))} ${nodes.length === 1 ? 'does' : 'do'} not answer (${nodes[0]?.problem})`
+}
+
+function stopped(nodes: readonly NodeDescription[]): Finding[] {
+  if (nodes.length === 0) return []
+  const failed = nodes.filter(({ exitCode }) => exitCode === 2 || exitCode === 74)
+  const next = [startOf(nodes)]
+  if (failed.length > 0) {
+    const names = joined(namesOf(failed))
+    next.push(manual(`If ${names} should end again, correct what the last line of the log names.`))
+  }
+  return [fault('node-down', nodes, `${silenceOf(nodes)}.`, next)]
+}
+
+function hanging(node: NodeDescription): Finding {
+  const { name, status } = node
+  const next: Step[] = [{ do: 'restart', nodes: [name] }]
+  if (status === null) {
+    return fault('node-down', [node], `${silenceOf([node])}, though it has a process.`, next)
+  }
+  const text = status.hasSaved
+    ? `${name} has saved its state, and takes no part until it is restarted.`
+    : `The files of ${name} are lost, and it holds no data.`
+  return fault('not-ready', [node], text, next)
+}
+
+/**
+ * `waiting`: the nodes whose repair waits for these. If the local one is among them, it sends the operator only to a
+ * higher id, so that two such nodes never send them back and forth.
+ */
+function stoppedElsewhere(
+  state: Assessment,
+  nodes: readonly NodeDescription[],
+  waiting: readonly NodeDescription[],
+): Finding[] {
+  if (nodes.length === 0) return []
+  const names = joined(namesOf(nodes))
+  const here = waiting.find(({ isLocal, status }) => isLocal && status === null)?.id ?? 0
+  const ahead = nodes.find(({ id }) => id > here)
+  const then = ahead ? inspectOf(ahead) : manual(`Run doctor beside ${names}, and compare.`)
+  const alternatives: Alternative[] = [
+    {
+      when: 'If a machine is down, or a node runs already',
+      steps: [manual(`Make ${names} reachable from here.`)],
+    },
+  ]
+  if (isWithoutData(state)) {
+    alternatives.push({ when: 'Only if all disks are lost', steps: restoreSteps(state) })
+  }
+  return [fault('node-down', nodes, `${silenceOf(nodes)}.`, [startOf(nodes), then], alternatives)]
+}
+
+function unreached(state: Assessment, node: NodeDescription): Finding {
+  const { name, isLocal, contact } = node
+  const down = (rest: string, next: readonly Step[], ...alternatives: Alternative[]) =>
+    fault('node-down', [node], `${silenceOf([node])}${rest}.`, next, alternatives)
+  const reach = `Make ${name} reachable from here.`
+  if (takesPart(state, node)) {
+    const text = `Find out why ${name} is slow, or cannot be reached from here.`
+    return down(', but its cluster works', ifItLasts(text))
+  }
+  if (contact === 'rejected') return down('', ifItLasts(reach))
+  if (isLocal && contact === 'closed') {
+    const steps: Step[] = [{ do: 'restart', nodes: [name] }]
+    return down('; it is starting', [WAIT], { when: 'If its start never ends', steps })
+  }
+  if (isLocal) {
+    const text = `Get ${name} to answer without ending its process: resume it, or relieve its machine.`
+    return down(', and its memory may hold writes that its disk has lost', [manual(text)])
+  }
+  // From a node that is cut off, all others look like this.
+  return state.cluster?.isServing
+    ? down('', [inspectOf(node)], { when: 'If its machine is down', steps: [manual(reach)] })
+    : down('', [manual(reach)], { when: 'If it can be reached', steps: [inspectOf(node)] })
+}
+
+/** `ofNodes`: what single nodes need. `sound`: the other nodes. */
+function clusterFindings(
+  state: Assessment,
+  ofNodes: readonly Finding[],
+  sound: readonly NodeDescription[],
+): Finding[] {
+  const { cluster, nodes, unknown } = state
+  const pending = (ofNodes[0] ?? nodes.flatMap(diskFindings)[0])?.next
+  if (cluster?.isServing) {
+    return [
+      ...severalClusters(state, pending),
+      ...sound.flatMap((node) => membershipOf(state, node, cluster)),
+      ...membersElsewhere(cluster, nodes),
+    ]
+  }
+  const running = nodes.filter(({ status }) => status !== null)
+  const voting = cluster?.able.filter(({ status }) => status?.hasSaved === false) ?? []
+  const isElecting =
+    cluster === undefined
+      ? running.length === nodes.length
+      : voting.length >= quorum(cluster.voters.length)
+  if (isElecting) {
+    const text = `Let ${joined(namesOf(running))} reach each other on their peer ports.`
+    const noLeader = 'The music has no leader, because its nodes cannot reach each other.'
+    return [fault('no-leader', running, noLeader, ifItLasts(text))]
+  }
+  if (unknown.length === 0 && isWithoutData(state) && cluster?.majority !== 'present') {
+    return [noData(state)]
+  }
+  if (cluster?.majority === 'lost') {
+    const lost = lostMajority(state, cluster)
+    return [lost, ...severalClusters(state, lost.next)]
+  }
+  const next = pending ?? [manual(`Start ${joined(unknown)}.`)]
+  const text = cluster
+    ? `The music has no majority: ${voting.length} of ${cluster.voters.length} voters answer with their data.`
+    : 'No node with data answers.'
+  const alternatives = cluster?.majority === 'present' ? [] : withoutTheUnknown(state)
+  const about = nodes.filter(({ status }) => status === null)
+  return [fault('no-majority', about, text, next, alternatives), ...severalClusters(state, next)]
+}
+
+function withoutTheUnknown(state: Assessment): Alternative[] {
+  const { cluster, unknown, nodes } = state
+  const when = `Only if ${joined(unknown)} ${unknown.length === 1 ? 'is' : 'are'} gone for good`
+  if (cluster !== undefined && !isWithoutData(state)) return choicesOf(state, cluster, when)
+  const local = nodes.filter((it) => it.isLocal && planOf(state, it, null).kind === 'repair')
+  return local.length === 0 ? [] : [{ when, steps: local.slice(0, 1).map(repairStep) }]
+}
+
+/** For each cluster that might be the right one, the step that goes on with it. */
+function choicesOf(state: Assessment, cluster: ClusterState, when: string): Alternative[] {
+  const all = [cluster, ...rivalsOf(state, cluster)]
+  return all.map(({ id, best }) => ({
+    when: all.length === 1 ? when : `${when}, and cluster ${id} is the right one`,
+    steps: [{ ...repairStep(best), from: best.name }],
+  }))
+}
+
+function restoreSteps({ nodes }: Assessment): Step[] {
+  const running = namesOf(nodes.filter(({ hasProcess }) => hasProcess === true))
+  const stop: Step[] = running.length === 0 ? [] : [{ do: 'stop', nodes: running }]
+  return [...stop, { do: 'restore' }, startOf(nodes)]
+}
+
+function noData(state: Assessment): Finding {
+  const { nodes } = state
+  // A refilled disk waits for its cluster for ever.
+  const emptying = nodes.filter(({ facts }) => facts !== null).map(repairStep)
+  const anew = { when: 'To begin an empty queue', steps: [...emptying, startOf(nodes)] }
+  return fault('no-data', nodes, 'No disk holds any music.', restoreSteps(state), [anew])
+}
+
+function lostMajority(state: Assessment, cluster: ClusterState): Finding {
+  const { able, voters, best, holders } = cluster
+  const swapped = holders.filter(({ id, facts }) => facts.nodeId !== id)
+  const hint =
+    swapped.length === 0
+      ? ''
+      : ` (unless the disks in ${joined(namesOf(swapped))} are put back where they belong)`
+  const text = `The music has lost its majority${hint}: only ${able.length} of ${voters.length} voters can vote with the disks they have, and ${best.name} holds the most.`
+  if (rivalsOf(state, cluster).length === 0) {
+    return fault('no-majority', [best], text, repairOf(state, best))
+  }
+  const decide = manual('Decide which of the clusters is the right one.')
+  return fault(
+    'no-majority',
+    [best],
+    text,
+    [decide],
+    choicesOf(state, cluster, 'If no other disk is left'),
+  )
+}
+
+function severalClusters({ clusters }: Assessment, next: readonly Step[] = [WAIT]): Finding[] {
+  if (clusters.length < 2) return []
+  const described = clusters.map((cluster) => {
+    const { id, holders, best } = cluster
+    const content = best.facts.tracks === 0 ? 'in use' : counted(best.facts.tracks, 'track')
+    return `${id} (${joined(namesOf(holders))}; ${hasWrites(cluster) ? content : 'empty'})`
+  })
+  const count = clusters.length === 2 ? 'two' : clusters.length
+  const text = `The music nodes belong to ${count} clusters, ${joined(described)}.`
+  const holders = clusters.flatMap((cluster) => cluster.holders)
+  return [fault('two-clusters', holders, text, next)]
+}
+
+/** The cluster serves, and nothing is known against the disk of this node. */
+function membershipOf(state: Assessment, node: NodeDescription, cluster: ClusterState): Finding[] {
+  const { id, name, status, facts } = node
+  if (!isExpected(cluster, id)) {
+    if (status === null) {
+      const text = `${name} is no member of the cluster, and does not run.`
+      return [note('removed-node', [node], text, [startOf([node]), addStep(node)])]
+    }
+    const text = `${name} runs but is no member of the cluster.`
+    const stop: Alternative = {
+      when: 'If it was removed on purpose',
+      steps: [{ do: 'stop', nodes: [name] }],
+    }
+    return [fault('removed-node', [node], text, [addStep(node)], [stop])]
+  }
+  if (status === null) return []
+  const isIncomplete = cluster.awaited.includes(id) || facts === null || facts.recovering
+  const code = isIncomplete ? 'incomplete-node' : 'not-ready'
+  if (!takesPart(state, node)) {
+    const text = `Let ${name} and the other nodes reach each other on their peer ports.`
+    return [fault(code, [node], `${name} and its leader cannot reach each other.`, ifItLasts(text))]
+  }
+  if (isIncomplete) {
+    const text = `${name} began with an empty disk, and does not vote until it has caught up.`
+    return [fault(code, [node], text, [WAIT])]
+  }
+  if (status.notReadyBecause !== '') {
+    return [fault(code, [node], `${name} is not ready: ${status.notReadyBecause}`, [WAIT])]
+  }
+  if (!cluster.learners.includes(id)) return []
+  const promote: Step = { do: 'client', words: ['member', 'promote', `${id}`] }
+  return [note('learner', [node], `${name} is a learner, and does not vote.`, [promote])]
+}
+
+/** Members that cannot be asked from here. The leader knows whether they answer. */
+function membersElsewhere({ leader }: ClusterState, nodes: readonly NodeDescription[]): Finding[] {
+  return (leader?.status?.followers ?? [])
+    .filter(({ id }) => !nodes.some((node) => node.id === id))
+    .filter(({ silentMs }) => silentMs === null || silentMs > MAX_SILENCE_MS)
+    .map(({ id, address }) => ({
+      severity: 'fault',
+      code: 'node-down',
+      nodes: [`raft-node${id}`],
+      text: `Member ${id} at ${address} does not answer the leader.`,
+      next: [manual(`Start member ${id}.`)],
+      alternatives: [
+        {
+          when: 'Only if it is gone for good',
+          steps: [{ do: 'client', words: ['member', 'remove', `${id}`] }],
+        },
+      ],
+    }))
+}

@@ -1,0 +1,341 @@
+import type { Step } from '../../common/operator/maintenance.ts'
+import { quorum } from '../raft/quorum.ts'
+import { isBefore } from '../shell/rollback-detector.ts'
+import {
+  type Assessment,
+  type ClusterState,
+  defectOf,
+  type Holder,
+  hasLostFiles,
+  isBehind,
+  isCovered,
+  isExpected,
+  isWithoutData,
+  mayRun,
+  rivalsOf,
+  takesPart,
+} from './assessment.ts'
+import { type NodeDescription, namesOf, type ReplicaFacts } from './description.ts'
+import { counted, joined } from './report.ts'
+
+/** What `repair` does with a node. */
+export type Plan = { readonly kind: 'none' } | Refused | Repair
+
+export interface Refused {
+  readonly kind: 'refused'
+  readonly why: string
+  readonly next: readonly Step[]
+}
+
+/** The texts and lists are those of `RepairPlan` and `RepairResult`. */
+export interface Repair {
+  readonly kind: 'repair'
+  readonly change: Change
+  readonly actions: readonly string[]
+  readonly losses: readonly string[]
+  readonly stop: readonly string[]
+  readonly next: readonly Step[]
+}
+
+export type Change =
+  /** The nodes that are to be stopped first write their memory to their disks. */
+  | { readonly kind: 'save' }
+  /** An empty disk that knows its cluster, so that the node never begins another. */
+  | { readonly kind: 'refill'; readonly clusterId: string }
+  /** The data, which are of `clusterId`, begin a new cluster. The clusters in `givenUp` then count as its past. */
+  | { readonly kind: 'recover'; readonly clusterId: string; readonly givenUp: readonly string[] }
+  | { readonly kind: 'empty' }
+
+const MEGABYTE = 1024 * 1024
+/** A log takes two segments from its start. */
+const LOG_BYTES = 17 * MEGABYTE
+const KEEPS_ASIDE = 'The old content of the disk is kept in a folder before-repair-N.'
+
+/**
+ * What a repair of `node` does now. The rule: a copy is given up without a word only if what it holds is known to be on
+ * another disk, or is unreadable. Everything else is a loss, and the plan names it.
+ */
+export function planOf(state: Assessment, node: NodeDescription, from: string | null): Plan {
+  const { name, disk } = node
+  if (disk.kind === 'unusable') {
+    return refused(`The disk of ${name} cannot be used.`, { do: 'manual', text: disk.why })
+  }
+  if (from !== null && from !== name) {
+    return refused(
+      `A music node gets its data from the leader, not from ${from}. After a lost majority, name the repaired node itself as the source, to go on with its disk.`,
+      { do: 'inspect', node: name },
+    )
+  }
+  if (node.status?.hasSaved === true || state.unsaved.some(({ id }) => id === node.id)) {
+    return saving(state)
+  }
+  const plan = from === null ? usualPlan(state, node) : planFromItself(state, node)
+  const [unsaved] = state.unsaved
+  if (plan.kind !== 'none' && unsaved !== undefined) {
+    // Any change makes such a node write to its files, and that ends it.
+    const why = `Only the memory of ${unsaved.name} holds its data, so it comes first.`
+    return refused(why, repairStep(unsaved))
+  }
+  if (plan.kind !== 'repair') return plan
+  return obstacleOf(node, plan.change.kind === 'recover' ? (node.facts?.bytes ?? 0) : 0) ?? plan
+}
+
+function usualPlan(state: Assessment, node: NodeDescription): Plan {
+  const { cluster } = state
+  const { name } = node
+  const defect = defectOf(state, node)
+  if (node.status === null && takesPart(state, node)) {
+    const why = `${name} takes part in its cluster, but does not answer this command (${node.problem}).`
+    return refused(why, { do: 'inspect', node: name })
+  }
+  if (cluster === undefined || (cluster.majority === 'lost' && isWithoutData(state))) {
+    return planWithoutData(state, node)
+  }
+  const own = cluster.holders.find(({ id }) => id === node.id)
+  const { majority, best, able, voters } = cluster
+  if (majority === 'present') {
+    if (defect === null && isExpected(cluster, node.id)) return { kind: 'none' }
+    if (own !== undefined && voters.join() === `${node.id}`) return recovering(state, own, cluster)
+    const isNeeded = able.some((it) => it === own) && able.length <= quorum(voters.length)
+    if (isNeeded && voters.length > 2) {
+      const why = `Without ${name} the music has no majority, so the other nodes come first.`
+      return refused(why, { do: 'inspect', node: name })
+    }
+    return refilling(state, node, cluster)
+  }
+  // From a container, a disk that does not start is seen only here. Refilled, its node answers everybody.
+  const isUseless = defect !== null && (own === undefined || isCovered(cluster, own))
+  if (isUseless && (majority === 'unknown' || !best.isLocal)) return refilling(state, node, cluster)
+  if (own !== undefined && own.facts.last.index > 0 && !isBehind(own, best)) {
+    return recovering(state, own, cluster)
+  }
+  if (majority === 'unknown') {
+    const why = `The music has no majority, and ${joined(state.unknown)} may hold more than ${name}.`
+    return refused(why, { do: 'inspect', node: name })
+  }
+  return refused(
+    `The music has no majority, and ${best.name} holds more than ${name}, so the repair begins there.`,
+    rivalsOf(state, cluster).length > 0 ? { do: 'inspect', node: name } : repairStep(best),
+  )
+}
+
+/** `--from` names the node itself: the music goes on with its data. */
+function planFromItself(state: Assessment, node: NodeDescription): Plan {
+  const usual = usualPlan(state, node)
+  if (usual.kind === 'none' || (usual.kind === 'repair' && usual.change.kind === 'recover')) {
+    return usual
+  }
+  const { name } = node
+  const home = state.clusters.find(({ id }) => id === node.facts?.clusterId)
+  const own = home?.holders.find(({ id }) => id === node.id)
+  if (home === undefined || own === undefined || own.facts.last.index === 0) {
+    return refused(`${name} holds no readable data to go on with.`, { do: 'inspect', node: name })
+  }
+  const isOwnHistory = home !== state.cluster || own.facts.lostWriteIndex > 0
+  if (hasLostFiles(node) || (home.majority === 'present' && !isOwnHistory)) {
+    const why = `A majority of its cluster holds all that ${name} has, so --from is not needed.`
+    return refused(why, { do: 'inspect', node: name })
+  }
+  return recovering(state, own, home)
+}
+
+/** No node that can be seen holds an entry. */
+function planWithoutData(state: Assessment, node: NodeDescription): Plan {
+  const { name } = node
+  const isUnknown = state.unknown.includes(name)
+  if (defectOf(state, node) === null && node.facts === null && !isUnknown) {
+    if (state.unknown.length > 0 || state.nodes.every(({ status }) => status !== null)) {
+      return { kind: 'none' }
+    }
+    const why = `No readable disk holds the music, so ${name} has nothing to copy.`
+    return refused(why, { do: 'inspect', node: name })
+  }
+  const others = state.unknown.filter((other) => other !== name)
+  const unless = others.length === 0 ? '' : `, unless ${joined(others)} still can be started`
+  return {
+    ...restarted(node),
+    change: { kind: 'empty' },
+    actions: [`${name} gets an empty disk.`, KEEPS_ASIDE],
+    losses: [
+      `No readable disk holds the music. All that is in no backup is lost${unless}.`,
+      ...memoryLoss(state, node),
+    ],
+    // Started nodes would begin an empty cluster, though there may be a backup.
+    next: [others.length === 0 ? { do: 'inspect', node: name } : { do: 'start', nodes: [name] }],
+  }
+}
+
+/** All at once: when one of them stops, the others write to their files, and that ends them. */
+function saving({ unsaved, nodes }: Assessment): Plan {
+  for (const node of unsaved) {
+    const obstacle = obstacleOf(node, 0)
+    if (obstacle !== null) return obstacle
+    if (node.status?.canSave === true) continue
+    const text = `Keep ${node.name} running, and save its queue with "recover.js --copy-of HOST:PORT > music.gz". Then stop it.`
+    const why = `${node.name} runs an earlier release, which cannot write its memory to its disk.`
+    return refused(why, { do: 'manual', text })
+  }
+  const stop = namesOf(
+    nodes.filter(({ id, status }) => status?.hasSaved || unsaved.some((it) => it.id === id)),
+  )
+  const saves = namesOf(unsaved).map(
+    (name) => `Before that, ${name} stops taking part and writes its memory to its disk.`,
+  )
+  return {
+    kind: 'repair',
+    change: { kind: 'save' },
+    actions: [...saves, `Start ${joined(stop)} on the saved data.`],
+    losses: [],
+    stop,
+    next: [{ do: 'start', nodes: stop }],
+  }
+}
+
+function refilling(state: Assessment, node: NodeDescription, cluster: ClusterState): Repair {
+  const { name, facts } = node
+  const defect = defectOf(state, node)
+  const losses = cluster.majority === 'present' ? [] : memoryLoss(state, node)
+  if (defect?.code === 'lost-writes') losses.push(`${defect.text}. This repair accepts that.`)
+  if (facts?.hasWrites === true && facts.clusterId !== cluster.id) {
+    losses.push(
+      `${name} holds ${counted(facts.tracks, 'track')} of cluster ${facts.clusterId}. Writes that only that cluster has acknowledged are lost.`,
+    )
+  }
+  const plan = restarted(node)
+  return {
+    ...plan,
+    change: { kind: 'refill', clusterId: cluster.id },
+    actions: [
+      `${defect?.text ?? `${name} is no member of the cluster`}.`,
+      `${name} gets an empty disk of cluster ${cluster.id}. When it runs, the leader sends it all data, and then it votes.`,
+      KEEPS_ASIDE,
+    ],
+    losses,
+    next: isExpected(cluster, node.id) ? plan.next : [...plan.next, addStep(node)],
+  }
+}
+
+/** The way out of a lost majority. `home` is the cluster of `own`. */
+function recovering(state: Assessment, own: Holder, home: ClusterState): Repair {
+  const { name, facts } = own
+  const { able, voters, unknown, holders } = home
+  const losses = [
+    home.majority === 'present'
+      ? `Acknowledged writes that ${name} does not have are lost.`
+      : `Only ${able.length} of the ${voters.length} voters are known to have their data. Acknowledged writes after entry ${facts.last.index} that only the other disks held are lost, and nobody can tell whether there are any.`,
+    ...memoryLoss(state, own),
+  ]
+  if (unknown.length > 0) {
+    losses.push(
+      `${joined(unknown.map((id) => `raft-node${id}`))} may hold more, and may be serving clients. Go on only if they are gone for good.`,
+    )
+  }
+  for (const other of holders.filter((it) => isBefore(facts.last, it.facts.last))) {
+    const { index, term } = other.facts.last
+    losses.push(
+      `${other.name} holds more: entry ${index} of term ${term}. What only it has is lost.`,
+    )
+  }
+  const rivals = rivalsOf(state, home)
+  for (const { id, best } of rivals) {
+    losses.push(`Cluster ${id}, with ${counted(best.facts.tracks, 'track')}, is given up.`)
+  }
+  const givenUp = state.clusters.filter((it) => it !== home).map(({ id }) => id)
+  return {
+    ...restarted(own),
+    change: { kind: 'recover', clusterId: home.id, givenUp },
+    actions: [
+      `${name} becomes the only member of a new cluster, with its log up to entry ${facts.last.index} of term ${facts.last.term}.`,
+      'The other nodes join that cluster when they have been repaired too.',
+      KEEPS_ASIDE,
+    ],
+    losses,
+  }
+}
+
+function memoryLoss({ unknown }: Assessment, node: NodeDescription): string[] {
+  if (!mayRun(node) || !unknown.includes(node.name)) return []
+  return [`${node.name} does not answer. If it runs, what only its memory holds is lost.`]
+}
+
+/** What all plans that replace a disk share. */
+function restarted({ name, hasProcess }: NodeDescription): Pick<Repair, 'kind' | 'stop' | 'next'> {
+  return { kind: 'repair', stop: hasProcess ? [name] : [], next: [{ do: 'start', nodes: [name] }] }
+}
+
+/** Why no new data folder with this much data can be written there. */
+function obstacleOf(node: NodeDescription, bytes: number): Refused | null {
+  const { name, freeBytes, isReadOnly } = node
+  if (isReadOnly) return refused(`The disk of ${name} is read-only.`, makeWritableStep(node))
+  const missing = Math.ceil(
+    (LOG_BYTES + bytes - (freeBytes ?? Number.POSITIVE_INFINITY)) / MEGABYTE,
+  )
+  if (missing <= 0) return null
+  const text = `Free ${missing} MB on the disk of ${name}.`
+  return refused(`The disk of ${name} has no room for the repair.`, { do: 'manual', text })
+}
+
+function refused(why: string, ...next: Step[]): Refused {
+  return { kind: 'refused', why, next }
+}
+
+/** Only `repair` checks the files of a node that answers, so it must be the one that has the node stopped. */
+export function repairStep({ name, status }: NodeDescription): Step & { do: 'repair' } {
+  return status === null
+    ? { do: 'repair', node: name }
+    : { do: 'repair', node: name, keepRunning: true }
+}
+
+export function makeWritableStep({ name }: NodeDescription): Step {
+  return { do: 'manual', text: `Make the data directory of ${name} writable.` }
+}
+
+/** The command that makes a node a voter. */
+export function addStep({ id, peerAddress }: NodeDescription): Step {
+  const words = ['--timeout', '60s', 'member', 'add', `${id}`, peerAddress, '--voter']
+  return { do: 'client', words }
+}
+
+/** Why a backup cannot be restored into the local disks now. A disk to which no client has written holds no data. */
+export function restoreRefusal(nodes: readonly NodeDescription[]): Refused | null {
+  const running = namesOf(nodes.filter(({ hasProcess }) => hasProcess === true))
+  if (running.length > 0) {
+    const why = `A backup is restored into stopped nodes, and ${joined(running)} ${running.length === 1 ? 'runs' : 'run'}.`
+    // To stop them could lose writes that are newer than the backup.
+    const needed = nodes.find(
+      (it) => it.hasProcess && it.disk.kind !== 'data' && it.facts?.hasWrites !== false,
+    )
+    return refused(
+      why,
+      needed ? { do: 'inspect', node: needed.name } : { do: 'stop', nodes: running },
+    )
+  }
+  for (const node of nodes.filter(({ isLocal }) => isLocal)) {
+    const { name, disk, facts } = node
+    if (disk.kind !== 'empty' && facts?.hasWrites !== false) {
+      const why = `The disk of ${name} holds data, and a backup is restored only into empty disks.`
+      return disk.kind === 'data' ? refused(why) : refused(why, { do: 'inspect', node: name })
+    }
+    if (node.isReadOnly) return refused(`The disk of ${name} is read-only.`, makeWritableStep(node))
+  }
+  return null
+}
+
+/** What `recover.js` was asked for. */
+export interface RecoveryOptions {
+  /** Without it nothing is changed. */
+  readonly understood: boolean
+  /** Also accept a node that had lost its disk and had not caught up. */
+  readonly despiteLostDisk: boolean
+}
+
+/** The plan of `recover.js`, which sees one disk and asks nobody: its user vouches that the majority is lost. */
+export function planOfOneDisk(
+  { nodeId, voters, recovering, last }: ReplicaFacts,
+  { understood, despiteLostDisk }: RecoveryOptions,
+): 'none' | 'show' | 'empty-log' | 'incomplete' | 'recover' {
+  if (voters.join() === `${nodeId}` && !recovering) return 'none'
+  if (!understood) return 'show'
+  if (last.index === 0) return 'empty-log'
+  return recovering && !despiteLostDisk ? 'incomplete' : 'recover'
+}
