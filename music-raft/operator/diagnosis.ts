@@ -24,6 +24,8 @@ import { diskFindings, upkeepFindings } from './upkeep.ts'
 type Need =
   /** Only its memory holds its data, and any other step could end it. */
   | 'save'
+  /** The same may be true, and it does not answer. */
+  | 'resume'
   /** It is sound, and repaired nodes get their data from such nodes. */
   | 'start'
   | 'restart'
@@ -32,6 +34,8 @@ type Need =
   | 'start-elsewhere'
   /** It may run, and may hold what no disk here shows. */
   | 'reach'
+  /** It has ended by itself, and nothing that can be seen says why. */
+  | 'start-again'
   /** Its repair must wait for the other nodes. */
   | 'others-first'
   | 'nothing'
@@ -42,11 +46,13 @@ export function findingsOf(description: Description): Finding[] {
   const needs = state.nodes.map((node) => needOf(state, node))
   const having = (need: Need) => state.nodes.filter((_, at) => needs[at] === need)
   const ofNodes = [
-    ...stopped(having('start')),
+    ...having('resume').map((node) => unreached(state, node)),
+    ...stopped(state, having('start')),
     ...having('restart').map(hanging),
     ...having('repair').flatMap((node) => defective(state, node)),
     ...stoppedElsewhere(state, having('start-elsewhere'), having('others-first')),
     ...having('reach').map((node) => unreached(state, node)),
+    ...stopped(state, having('start-again')),
   ]
   const ofCluster = clusterFindings(state, ofNodes, having('nothing'))
   const findings = [
@@ -82,9 +88,10 @@ function needOf(state: Assessment, node: NodeDescription): Need {
     if (takesPart(state, node) || (contact === 'rejected' && mayRun(node))) return 'reach'
     if (!isLocal) return contact === 'closed' ? 'start-elsewhere' : 'reach'
     if (contact === 'closed' && node.hasProcess === true) return 'reach'
-    if (unknown.includes(name) && cluster?.majority !== 'present') return 'reach'
+    if (unknown.includes(name) && cluster?.majority !== 'present') return 'resume'
   }
-  const asItIs = node.hasProcess === true ? 'restart' : 'start'
+  const starts = node.exitCode === 2 || node.exitCode === 74 ? 'start-again' : 'start'
+  const asItIs = node.hasProcess === true ? 'restart' : starts
   if (defect === null) return status !== null || disk.kind === 'empty' ? 'nothing' : asItIs
   if (isRepairDue(state, node)) return 'repair'
   // Running, it can be seen from every container.
@@ -131,13 +138,15 @@ function silenceOf(nodes: readonly NodeDescription[]): string {
   return `${joined(namesOf(nodes))} ${nodes.length === 1 ? 'does' : 'do'} not answer (${nodes[0]?.problem})`
 }
 
-function stopped(nodes: readonly NodeDescription[]): Finding[] {
+function stopped(state: Assessment, nodes: readonly NodeDescription[]): Finding[] {
   if (nodes.length === 0) return []
-  const failed = nodes.filter(({ exitCode }) => exitCode === 2 || exitCode === 74)
   const next = [startOf(nodes)]
-  if (failed.length > 0) {
-    const names = joined(namesOf(failed))
-    next.push(manual(`If ${names} should end again, correct what the last line of the log names.`))
+  const silent = joined(namesOf(state.nodes.filter((it) => it.contact === 'silent' && !it.isLocal)))
+  if (silent !== '') {
+    // Such a node may know that this disk is an old copy.
+    next.push(manual(`If it ends again, make ${silent} reachable from here.`))
+  } else if (nodes.some(({ exitCode }) => exitCode === 2 || exitCode === 74)) {
+    next.push(manual('If a node ends again, correct what the last line of its log names.'))
   }
   return [fault('node-down', nodes, `${silenceOf(nodes)}.`, next)]
 }

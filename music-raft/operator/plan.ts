@@ -104,7 +104,8 @@ function usualPlan(state: Assessment, node: NodeDescription): Plan {
     return refilling(state, node, cluster)
   }
   // From a container, a disk that does not start is seen only here. Refilled, its node answers everybody.
-  const isUseless = defect !== null && (own === undefined || isCovered(cluster, own))
+  const isRival = rivalsOf(state, cluster).some(({ id }) => id === node.facts?.clusterId)
+  const isUseless = defect !== null && (own === undefined ? !isRival : isCovered(cluster, own))
   if (isUseless && (majority === 'unknown' || !best.isLocal)) return refilling(state, node, cluster)
   if (own !== undefined && own.facts.last.index > 0 && !isBehind(own, best)) {
     return recovering(state, own, cluster)
@@ -171,7 +172,7 @@ function saving({ unsaved, nodes }: Assessment): Plan {
     const obstacle = obstacleOf(node, 0)
     if (obstacle !== null) return obstacle
     if (node.status?.canSave === true) continue
-    const text = `Keep ${node.name} running, and save its queue with "recover.js --copy-of HOST:PORT > music.gz". Then stop it.`
+    const text = `Keep ${node.name} running, and stop it only when you have its queue: from a backup, or from "music-queue --stale queue".`
     const why = `${node.name} runs an earlier release, which cannot write its memory to its disk.`
     return refused(why, { do: 'manual', text })
   }

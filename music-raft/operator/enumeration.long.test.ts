@@ -1,0 +1,20 @@
+import { test } from 'node:test'
+import { drawSituation, MUSIC_NODES, situations } from '../../test/situations.ts'
+import { seeded } from '../raft/test/random.ts'
+import { Enumeration } from './test/follow-advice.ts'
+
+const SAMPLES = 20_000
+
+test('with three troubled nodes, the advice does no harm, ends, and is right about health', () => {
+  const enumeration = new Enumeration()
+  for (const situation of situations(MUSIC_NODES, 3)) enumeration.check(situation)
+})
+
+for (const count of [4, 5]) {
+  test(`the same holds for ${SAMPLES} situations with ${count} troubled nodes`, () => {
+    const enumeration = new Enumeration()
+    const random = seeded(count)
+    const draw = (below: number) => Math.floor(random() * below)
+    for (let n = 0; n < SAMPLES; n += 1) enumeration.check(drawSituation(MUSIC_NODES, count, draw))
+  })
+}

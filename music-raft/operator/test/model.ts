@@ -1,0 +1,227 @@
+// Five music nodes, reduced to what decides a repair: who holds which acknowledged writes, on disk or in memory, and who
+// hears whom. Whether a node accepts a disk, votes, or joins is asked of the real code (real-checks.ts).
+import { MUSIC_NODES, type Situation, type Trouble } from '../../../test/situations.ts'
+import { quorum } from '../../raft/quorum.ts'
+import {
+  DISCOVERY,
+  ENDS_AS_OLDER_COPY,
+  FINDS_LOST_WRITE,
+  GRANTS_VOTE,
+  listensTo,
+  OPENS,
+  type Position,
+} from './real-checks.ts'
+
+export const IDS = [1, 2, 3, 4, 5]
+export const OWN_CLUSTER = 'own'
+export const FOREIGN_CLUSTER = 'foreign'
+/** Sets of acknowledged writes are bit masks. */
+export const OWN_WRITES = 0b0111
+export const FOREIGN_WRITE = 0b1000
+const WRITES_UP_TO = { first: 0b001, second: 0b011, third: 0b111 } as const
+
+/** The data of a node. */
+export interface Copy {
+  readonly cluster: string
+  /** `none`: it is recovering. */
+  readonly position: Position
+  readonly writes: number
+  /** An old copy, which no leader has brought up to date since. */
+  readonly isPutBack: boolean
+  /** Where it has last seen the nodes whose disks were put back. It knows of no other node more than that one holds. */
+  readonly heard: Position
+  readonly voters: readonly number[]
+  readonly predecessors: readonly string[]
+  /** It has found that its cluster lacks one of its writes. */
+  readonly forked: boolean
+}
+
+export interface ModelNode {
+  readonly id: number
+  readonly name: string
+  /** In its memory while it runs, and on its disk while `files` are sound. */
+  copy: Copy | null
+  files: 'sound' | 'damaged' | 'deleted'
+  runs: boolean
+  /** A late node takes part in its cluster, but its answers miss the operator's deadline. */
+  link: 'good' | 'hangs' | 'late' | 'cut-off'
+  space: 'free' | 'read-only' | 'full'
+  hasSaved: boolean
+  exitCode: number | null
+  /** The leader whose log it has. 0: none. */
+  leaderId: number
+}
+
+export type World = readonly ModelNode[]
+
+/**
+ * What happened before the trouble.
+ * - `level`: all nodes got all writes.
+ * - Otherwise only three nodes got the last ones, and the troubled nodes are among them. The other two have `heard` of
+ *   that by gossip, or it is `unheard`, so that they cannot expose an old copy.
+ */
+export const PASTS = ['level', 'heard', 'unheard'] as const
+export type Past = (typeof PASTS)[number]
+
+const NO_TROUBLE: Trouble = { disk: 'sound', process: 'runs' }
+
+/** expected.ts says what each trouble means. */
+export function worldOf(situation: Situation, past: Past): World {
+  const troubled = MUSIC_NODES.filter((name) => name in situation)
+  const ahead = [...new Set([...troubled, ...MUSIC_NODES])].slice(0, Math.max(3, troubled.length))
+  const world = MUSIC_NODES.map((name, at): ModelNode => {
+    const { disk, process } = situation[name] ?? NO_TROUBLE
+    const behind = past === 'heard' ? copyAt('first', 'third') : copyAt('second', 'second')
+    const own = past === 'level' || ahead.includes(name) ? copyAt('third', 'third') : behind
+    const isDamaged = (disk === 'damaged-log' || disk === 'damaged-snapshot') && !OPENS[disk]
+    const node: ModelNode = {
+      id: at + 1,
+      name,
+      copy: disk in OTHER_COPIES ? (OTHER_COPIES[disk] ?? null) : own,
+      files: isDamaged ? 'damaged' : disk === 'deleted' ? 'deleted' : 'sound',
+      runs: true,
+      link: process === 'runs' || process === 'stopped' ? 'good' : process,
+      space: disk === 'read-only' || disk === 'full' ? disk : 'free',
+      hasSaved: false,
+      exitCode: null,
+      leaderId: 0,
+    }
+    if (process === 'stopped') end(node, null)
+    else if (disk === 'read-only') end(node, 2)
+    return node
+  })
+  if (past === 'level') {
+    const hanging = world.filter(({ link }) => link === 'hangs')
+    for (const node of hanging) node.link = 'good'
+    settle(world)
+    for (const node of hanging.filter(({ runs }) => runs)) node.link = 'hangs'
+  }
+  settle(world)
+  return world
+}
+
+function copyAt(position: keyof typeof WRITES_UP_TO, heard: Position): Copy {
+  const rest = { voters: IDS, predecessors: [], forked: false, isPutBack: false }
+  return { cluster: OWN_CLUSTER, position, writes: WRITES_UP_TO[position], heard, ...rest }
+}
+
+const OTHER_COPIES: Partial<Record<Trouble['disk'], Copy | null>> = {
+  empty: null,
+  'old-copy': { ...copyAt('second', 'second'), isPutBack: true },
+  foreign: { ...copyAt('third', 'third'), cluster: FOREIGN_CLUSTER, writes: FOREIGN_WRITE },
+}
+
+/** The disk of a node that has lost its own, and knows its cluster. */
+export function recoveringIn(cluster: string): Copy {
+  return { ...copyAt('first', 'none'), cluster, position: 'none', writes: 0 }
+}
+
+export function clone(world: World): World {
+  return world.map((node) => ({ ...node }))
+}
+
+/** The process ends, and its memory with it. */
+export function end(node: ModelNode, exitCode: number | null): void {
+  if (node.files !== 'sound') node.copy = null
+  if (node.files === 'deleted') node.files = 'sound'
+  if (node.link !== 'cut-off') node.link = 'good'
+  Object.assign(node, { runs: false, hasSaved: false, leaderId: 0, exitCode })
+}
+
+export function start(node: ModelNode): void {
+  if (node.runs) return
+  if (node.space === 'read-only') end(node, 2)
+  else if (node.files === 'damaged' || node.copy?.forked || !OPENS.sound) end(node, 74)
+  else Object.assign(node, { runs: true, exitCode: null })
+}
+
+export function takesPart({ runs, hasSaved, link }: ModelNode): boolean {
+  return runs && !hasSaved && (link === 'good' || link === 'late')
+}
+
+/** The writes that some memory or some readable disk holds. */
+export function writesIn(world: World): number {
+  return world.reduce((all, { copy }) => all | (copy?.writes ?? 0), 0)
+}
+
+/** Lets the nodes do all that they do by themselves. */
+export function settle(world: World): void {
+  for (const node of world) node.leaderId = 0
+  const exposes = ({ id, copy: known }: ModelNode, { id: other, copy }: ModelNode) =>
+    id !== other &&
+    known !== null &&
+    copy !== null &&
+    listensTo(known.cluster, copy.cluster) &&
+    ENDS_AS_OLDER_COPY[copy.position][known.heard]
+  const olderCopies = world.filter(
+    (node) => takesPart(node) && node.copy?.isPutBack && world.some((it) => takesPart(it) && exposes(it, node)),
+  )
+  for (const node of olderCopies) end(node, 74)
+  const active = world.filter(takesPart)
+  discover(active)
+  for (const candidate of active) {
+    if (candidate.runs && candidate.leaderId === 0) campaign(world, candidate)
+  }
+}
+
+function discover(active: readonly ModelNode[]): void {
+  const empty = active.filter(({ copy }) => copy === null)
+  if (empty.length === 0) return
+  const clusters = [...new Set(active.flatMap(({ copy }) => copy?.cluster ?? []))]
+  const outcome = DISCOVERY[Math.min(clusters.length, 2)]?.[empty.length - 1]
+  for (const node of empty) {
+    if (outcome === 'joins') node.copy = recoveringIn(clusters[0] ?? '')
+    if (outcome === 'begins') node.copy = { ...copyAt('first', 'first'), cluster: 'new', writes: 0 }
+  }
+}
+
+function campaign(world: World, candidate: ModelNode): void {
+  const { copy: own } = candidate
+  if (own === null || own.position === 'none') return
+  const peers = world.filter(
+    (node) => takesPart(node) && node.copy !== null && listensTo(node.copy.cluster, own.cluster),
+  )
+  const votes = peers.filter(
+    ({ id, copy }) => copy && own.voters.includes(id) && GRANTS_VOTE[copy.position][own.position],
+  )
+  if (votes.length < quorum(own.voters.length)) return
+  const lacksWrite = own.cluster === OWN_CLUSTER && own.writes !== OWN_WRITES
+  const position = lacksWrite ? 'rewritten' : own.position
+  const voters = IDS.filter((id) => own.voters.includes(id) || peers.some((it) => it.id === id))
+  for (const node of peers) {
+    const { copy } = node
+    if (copy === null) continue
+    if ((copy.writes & ~own.writes) !== 0 && FINDS_LOST_WRITE[copy.position][position]) {
+      node.copy = { ...copy, forked: true }
+      end(node, 74)
+      continue
+    }
+    // It learns nothing new about the nodes that are away.
+    const heard = copy.position === 'none' ? 'none' : copy.heard
+    node.copy = { ...own, position, voters, heard, predecessors: copy.predecessors, isPutBack: false }
+    node.leaderId = candidate.id
+  }
+}
+
+const numbers = new Map<string, number>()
+
+/** A small number for each text. */
+function numberOf(text: string): number {
+  if (!numbers.has(text)) numbers.set(text, numbers.size + 1)
+  return numbers.get(text) ?? 0
+}
+
+/** Equal for worlds that are alike. It is short, because millions are kept. */
+export function keyOf(world: World): string {
+  const codes: number[] = []
+  for (const { copy, files, runs, link, space, hasSaved, exitCode } of world) {
+    const flags = +runs + 2 * +hasSaved + 4 * +!!copy?.forked + 8 * +!!copy?.isPutBack
+    codes.push(flags + 16 * (exitCode ?? 0), numberOf(files), numberOf(link), numberOf(space))
+    codes.push(copy === null ? 0 : 1)
+    if (copy === null) continue
+    const voters = copy.voters.reduce((all, id) => all | (1 << id), copy.predecessors.length << 6)
+    codes.push(numberOf(copy.cluster), numberOf(copy.position), numberOf(copy.heard))
+    codes.push(copy.writes, voters)
+  }
+  return String.fromCharCode(...codes)
+}
