@@ -5,6 +5,11 @@ import { Enumeration } from './test/follow-advice.ts'
 
 const SAMPLES = 20_000
 
+test('with two troubled nodes, the advice is right for every numbering of the nodes', () => {
+  const enumeration = new Enumeration({ renamed: false })
+  for (const situation of situations(MUSIC_NODES, 2)) enumeration.check(situation)
+})
+
 test('with three troubled nodes, the advice does no harm, ends, and is right about health', () => {
   const enumeration = new Enumeration()
   for (const situation of situations(MUSIC_NODES, 3)) enumeration.check(situation)

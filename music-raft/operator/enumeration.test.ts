@@ -22,7 +22,7 @@ const DISASTERS = [
 ]
 
 function enumerate(advisor: Advisor): Enumeration {
-  const enumeration = new Enumeration(advisor)
+  const enumeration = new Enumeration({ advisor })
   for (const situation of DISASTERS) enumeration.check(situation)
   for (const count of [0, 1, 2]) {
     for (const situation of situations(MUSIC_NODES, count)) enumeration.check(situation)

@@ -16,6 +16,7 @@ import {
   takesPart,
 } from './assessment.ts'
 import { type NodeDescription, namesOf, type ReplicaFacts } from './description.ts'
+import { inspectOf, startOf } from './findings.ts'
 import { counted, joined } from './report.ts'
 
 /** What `repair` does with a node. */
@@ -63,7 +64,7 @@ export function planOf(state: Assessment, node: NodeDescription, from: string | 
   if (from !== null && from !== name) {
     return refused(
       `A music node gets its data from the leader, not from ${from}. After a lost majority, name the repaired node itself as the source, to go on with its disk.`,
-      { do: 'inspect', node: name },
+      inspectOf(node),
     )
   }
   if (node.status?.hasSaved === true || state.unsaved.some(({ id }) => id === node.id)) {
@@ -86,7 +87,7 @@ function usualPlan(state: Assessment, node: NodeDescription): Plan {
   const defect = defectOf(state, node)
   if (node.status === null && takesPart(state, node)) {
     const why = `${name} takes part in its cluster, but does not answer this command (${node.problem}).`
-    return refused(why, { do: 'inspect', node: name })
+    return refused(why, inspectOf(node))
   }
   if (cluster === undefined || (cluster.majority === 'lost' && isWithoutData(state))) {
     return planWithoutData(state, node)
@@ -99,7 +100,7 @@ function usualPlan(state: Assessment, node: NodeDescription): Plan {
     const isNeeded = able.some((it) => it === own) && able.length <= quorum(voters.length)
     if (isNeeded && voters.length > 2) {
       const why = `Without ${name} the music has no majority, so the other nodes come first.`
-      return refused(why, { do: 'inspect', node: name })
+      return refused(why, inspectOf(node))
     }
     return refilling(state, node, cluster)
   }
@@ -112,11 +113,11 @@ function usualPlan(state: Assessment, node: NodeDescription): Plan {
   }
   if (majority === 'unknown') {
     const why = `The music has no majority, and ${joined(state.unknown)} may hold more than ${name}.`
-    return refused(why, { do: 'inspect', node: name })
+    return refused(why, inspectOf(node))
   }
   return refused(
     `The music has no majority, and ${best.name} holds more than ${name}, so the repair begins there.`,
-    rivalsOf(state, cluster).length > 0 ? { do: 'inspect', node: name } : repairStep(best),
+    rivalsOf(state, cluster).length > 0 ? inspectOf(node) : repairStep(best),
   )
 }
 
@@ -130,12 +131,12 @@ function planFromItself(state: Assessment, node: NodeDescription): Plan {
   const home = state.clusters.find(({ id }) => id === node.facts?.clusterId)
   const own = home?.holders.find(({ id }) => id === node.id)
   if (home === undefined || own === undefined || own.facts.last.index === 0) {
-    return refused(`${name} holds no readable data to go on with.`, { do: 'inspect', node: name })
+    return refused(`${name} holds no readable data to go on with.`, inspectOf(node))
   }
   const isOwnHistory = home !== state.cluster || own.facts.lostWriteIndex > 0
   if (hasLostFiles(node) || (home.majority === 'present' && !isOwnHistory)) {
     const why = `A majority of its cluster holds all that ${name} has, so --from is not needed.`
-    return refused(why, { do: 'inspect', node: name })
+    return refused(why, inspectOf(node))
   }
   return recovering(state, own, home)
 }
@@ -149,12 +150,13 @@ function planWithoutData(state: Assessment, node: NodeDescription): Plan {
       return { kind: 'none' }
     }
     const why = `No readable disk holds the music, so ${name} has nothing to copy.`
-    return refused(why, { do: 'inspect', node: name })
+    return refused(why, inspectOf(node))
   }
   const others = state.unknown.filter((other) => other !== name)
   const unless = others.length === 0 ? '' : `, unless ${joined(others)} still can be started`
   return {
-    ...restarted(node),
+    kind: 'repair',
+    stop: stopOf(node),
     change: { kind: 'empty' },
     actions: [`${name} gets an empty disk.`, KEEPS_ASIDE],
     losses: [
@@ -162,7 +164,7 @@ function planWithoutData(state: Assessment, node: NodeDescription): Plan {
       ...memoryLoss(state, node),
     ],
     // Started nodes would begin an empty cluster, though there may be a backup.
-    next: [others.length === 0 ? { do: 'inspect', node: name } : { do: 'start', nodes: [name] }],
+    next: [others.length === 0 ? inspectOf(node) : startOf([node])],
   }
 }
 
@@ -202,9 +204,10 @@ function refilling(state: Assessment, node: NodeDescription, cluster: ClusterSta
       `${name} holds ${counted(facts.tracks, 'track')} of cluster ${facts.clusterId}. Writes that only that cluster has acknowledged are lost.`,
     )
   }
-  const plan = restarted(node)
+  const start = startOf([node])
   return {
-    ...plan,
+    kind: 'repair',
+    stop: stopOf(node),
     change: { kind: 'refill', clusterId: cluster.id },
     actions: [
       `${defect?.text ?? `${name} is no member of the cluster`}.`,
@@ -212,7 +215,7 @@ function refilling(state: Assessment, node: NodeDescription, cluster: ClusterSta
       KEEPS_ASIDE,
     ],
     losses,
-    next: isExpected(cluster, node.id) ? plan.next : [...plan.next, addStep(node)],
+    next: isExpected(cluster, node.id) ? [start] : [start, addStep(node)],
   }
 }
 
@@ -243,7 +246,9 @@ function recovering(state: Assessment, own: Holder, home: ClusterState): Repair 
   }
   const givenUp = state.clusters.filter((it) => it !== home).map(({ id }) => id)
   return {
-    ...restarted(own),
+    kind: 'repair',
+    stop: stopOf(own),
+    next: [startOf([own])],
     change: { kind: 'recover', clusterId: home.id, givenUp },
     actions: [
       `${name} becomes the only member of a new cluster, with its log up to entry ${facts.last.index} of term ${facts.last.term}.`,
@@ -259,9 +264,8 @@ function memoryLoss({ unknown }: Assessment, node: NodeDescription): string[] {
   return [`${node.name} does not answer. If it runs, what only its memory holds is lost.`]
 }
 
-/** What all plans that replace a disk share. */
-function restarted({ name, hasProcess }: NodeDescription): Pick<Repair, 'kind' | 'stop' | 'next'> {
-  return { kind: 'repair', stop: hasProcess ? [name] : [], next: [{ do: 'start', nodes: [name] }] }
+function stopOf({ name, hasProcess }: NodeDescription): string[] {
+  return hasProcess ? [name] : []
 }
 
 /** Why no new data folder with this much data can be written there. */
@@ -315,7 +319,7 @@ export function restoreRefusal(nodes: readonly NodeDescription[]): Refused | nul
     const { name, disk, facts } = node
     if (disk.kind !== 'empty' && facts?.hasWrites !== false) {
       const why = `The disk of ${name} holds data, and a backup is restored only into empty disks.`
-      return disk.kind === 'data' ? refused(why) : refused(why, { do: 'inspect', node: name })
+      return disk.kind === 'data' ? refused(why) : refused(why, inspectOf(node))
     }
     if (node.isReadOnly) return refused(`The disk of ${name} is read-only.`, makeWritableStep(node))
   }

@@ -3,6 +3,7 @@ import { becomeOwner } from '../../common/disk/become-owner.ts'
 import { withRemedy } from '../../common/operator/remedy.ts'
 import { commonSchema, readConfig } from '../../common/process/config.ts'
 import { exitCode, loadConfigOrExit } from '../../common/process/lifecycle.ts'
+import { limitNameLookups } from '../../common/process/name-lookups.ts'
 import { writerTo } from '../client/output.ts'
 import { recoverQuorum, restoreBackup } from '../operator/command.ts'
 import { writeCopy } from '../operator/copy.ts'
@@ -25,6 +26,7 @@ Usage: recover.js [--i-understand] [--despite-lost-disk]
                        data this build cannot read; nobody should change the queue meanwhile
 `
 
+limitNameLookups(process.env)
 process.exitCode = await main(process.argv.slice(2))
 
 async function main(args: string[]): Promise<number> {

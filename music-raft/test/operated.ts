@@ -18,6 +18,8 @@ const MAX_ROUNDS = 200
 export class Operator {
   /** The losses that repairs have announced. */
   readonly losses: string[] = []
+  /** What the doctor has asked of a person. This operator does none of it. */
+  readonly sentences: string[] = []
   /** The codes of all faults that the doctor has reported. */
   readonly seen = new Set<string>()
   readonly #cluster: RaftCluster
@@ -70,7 +72,9 @@ export class Operator {
 
   async #take(step: Step): Promise<void> {
     if (step.do === 'wait') return sleep(300)
-    if (step.do === 'start') {
+    if (step.do === 'manual') return void this.sentences.push(step.text)
+    if (step.do === 'restart') await kill(...step.nodes.map((name) => this.#node(name)))
+    if (step.do === 'start' || step.do === 'restart') {
       await Promise.all(step.nodes.map((name) => start(this.#node(name))))
       return
     }
@@ -79,10 +83,11 @@ export class Operator {
       return assert.equal(code, 0, stderr)
     }
     assert(step.do === 'repair', `unexpected step ${JSON.stringify(step)}`)
-    for (const name of (await this.plan(step.node)).stop) {
-      await this.#node(name).child.end('SIGTERM')
-    }
+    const { stop, saveState } = await this.plan(step.node)
+    await saveState?.()
+    for (const name of stop) await this.#node(name).child.end('SIGTERM')
     const plan = await this.plan(step.node)
+    if (plan.actions.length === 0) return this.#take({ do: 'start', nodes: stop })
     this.losses.push(...plan.losses)
     for (const next of (await plan.execute()).next) await this.#take(next)
   }

@@ -65,19 +65,19 @@ export class Enumeration {
   readonly #ended = new Set<string>()
   readonly #begun = new Set<string>()
 
-  constructor(advisor = ADVISOR) {
-    this.#advisor = advisor
-  }
+  readonly #renamed: boolean
 
-  get states(): number {
-    return this.#ended.size
+  /** `renamed`: of the worlds that differ only in the numbering of their nodes, one stands for all. */
+  constructor({ advisor = ADVISOR, renamed = true } = {}) {
+    this.#advisor = advisor
+    this.#renamed = renamed
   }
 
   /** Throws if a property does not hold, with the whole story. */
   check(situation: Situation): void {
     for (const past of PASTS) {
       const world = worldOf(situation, past)
-      const key = keyOf(world)
+      const key = keyOf(world, null, this.#renamed)
       if (this.#begun.has(key)) continue
       this.#begun.add(key)
       const hasHiddenDamage = world.some(({ runs, files }) => runs && files === 'damaged')
@@ -89,9 +89,16 @@ export class Enumeration {
           } catch (error) {
             const where = place === null ? 'with all disks' : `in the container of node ${place}`
             const title = `${describeSituation(situation)} (past: ${past}), ${where}`
-            throw new Error([title, ...[...visit.story, ...visit.world].map((it) => JSON.stringify(it)), String(error)].join('\n'), {
-              cause: error,
-            })
+            throw new Error(
+              [
+                title,
+                ...[...visit.story, ...visit.world].map((it) => JSON.stringify(it)),
+                String(error),
+              ].join('\n'),
+              {
+                cause: error,
+              },
+            )
           }
         }
         attempt(true, (visit) => this.#follow(visit))
@@ -109,7 +116,8 @@ export class Enumeration {
   /** The repairs that change something here, with every `--from`, whether or not `doctor` names them. */
   #unadvised(world: World, place: Place): Step[] {
     const description = describeWorld(world, place, true)
-    const hasWrites = writesIn(world.filter(({ id, files }) => (place ?? id) === id && files === 'sound')) !== 0
+    const hasWrites =
+      writesIn(world.filter(({ id, files }) => (place ?? id) === id && files === 'sound')) !== 0
     assert(!hasWrites || restoreRefusal(description.nodes) !== null, 'restore overwrites writes')
     const steps: Step[] = []
     for (const { id, name } of world.filter((node) => place === null || node.id === place)) {
@@ -124,12 +132,14 @@ export class Enumeration {
 
   #follow(visit: Visit): void {
     const { world, verify, story } = visit
-    const way = new Set<string>()
+    const way = new Map<string, string>()
     for (;;) {
-      const key = `${keyOf(world)}${visit.place} ${verify} ${visit.hasGivenUp}`
+      const mode = `${+verify}${+visit.hasGivenUp}`
+      const key = keyOf(world, visit.place, this.#renamed) + mode
       if (this.#ended.has(key)) break
-      assert(!way.has(key), 'the advice goes in a circle')
-      way.add(key)
+      const exact = keyOf(world, visit.place) + mode
+      assert(!way.has(exact), 'the advice goes in a circle')
+      way.set(exact, key)
       const findings = this.#advisor.findings(describeWorld(world, visit.place, verify))
       const fault = findings.find(({ severity }) => severity === 'fault')
       if (fault === undefined) {
@@ -143,7 +153,7 @@ export class Enumeration {
         this.#take(visit, step, true)
       }
     }
-    for (const key of way) this.#ended.add(key)
+    for (const key of way.values()) this.#ended.add(key)
   }
 
   /** The person knows which cluster is theirs. */
@@ -278,7 +288,10 @@ function replaceDisk(visit: Visit, node: ModelNode, { change, losses }: Repair):
     if (change.kind !== 'recover') return
     assert(copy !== null && losses.length > 0)
     const predecessors = [...copy.predecessors, copy.cluster, ...change.givenUp]
-    const begun = { cluster: `${copy.cluster}+${node.id}`, voters: [node.id], predecessors }
+    let cluster = `${copy.cluster}+`
+    while (visit.world.some((it) => it.copy?.cluster === cluster) || predecessors.includes(cluster))
+      cluster += '+'
+    const begun = { cluster, voters: [node.id], predecessors }
     node.copy = { ...copy, ...begun, heard: 'none', forked: false, isPutBack: false }
   })
   if (change.kind === 'recover') visit.hasGivenUp = true

@@ -101,8 +101,17 @@ export function worldOf(situation: Situation, past: Past): World {
 }
 
 function copyAt(position: keyof typeof WRITES_UP_TO, heard: Position): Copy {
-  const rest = { voters: IDS, predecessors: [], forked: false, isPutBack: false }
-  return { cluster: OWN_CLUSTER, position, writes: WRITES_UP_TO[position], heard, ...rest }
+  const writes = WRITES_UP_TO[position]
+  return {
+    cluster: OWN_CLUSTER,
+    position,
+    writes,
+    heard,
+    voters: IDS,
+    predecessors: [],
+    forked: false,
+    isPutBack: false,
+  }
 }
 
 const OTHER_COPIES: Partial<Record<Trouble['disk'], Copy | null>> = {
@@ -154,7 +163,10 @@ export function settle(world: World): void {
     listensTo(known.cluster, copy.cluster) &&
     ENDS_AS_OLDER_COPY[copy.position][known.heard]
   const olderCopies = world.filter(
-    (node) => takesPart(node) && node.copy?.isPutBack && world.some((it) => takesPart(it) && exposes(it, node)),
+    (node) =>
+      takesPart(node) &&
+      node.copy?.isPutBack &&
+      world.some((it) => takesPart(it) && exposes(it, node)),
   )
   for (const node of olderCopies) end(node, 74)
   const active = world.filter(takesPart)
@@ -198,7 +210,18 @@ function campaign(world: World, candidate: ModelNode): void {
     }
     // It learns nothing new about the nodes that are away.
     const heard = copy.position === 'none' ? 'none' : copy.heard
-    node.copy = { ...own, position, voters, heard, predecessors: copy.predecessors, isPutBack: false }
+    const { cluster, writes } = own
+    const { predecessors } = copy
+    node.copy = {
+      cluster,
+      position,
+      writes,
+      heard,
+      voters,
+      predecessors,
+      forked: false,
+      isPutBack: false,
+    }
     node.leaderId = candidate.id
   }
 }
@@ -211,17 +234,20 @@ function numberOf(text: string): number {
   return numbers.get(text) ?? 0
 }
 
-/** Equal for worlds that are alike. It is short, because millions are kept. */
-export function keyOf(world: World): string {
-  const codes: number[] = []
-  for (const { copy, files, runs, link, space, hasSaved, exitCode } of world) {
-    const flags = +runs + 2 * +hasSaved + 4 * +!!copy?.forked + 8 * +!!copy?.isPutBack
-    codes.push(flags + 16 * (exitCode ?? 0), numberOf(files), numberOf(link), numberOf(space))
-    codes.push(copy === null ? 0 : 1)
-    if (copy === null) continue
-    const voters = copy.voters.reduce((all, id) => all | (1 << id), copy.predecessors.length << 6)
-    codes.push(numberOf(copy.cluster), numberOf(copy.position), numberOf(copy.heard))
-    codes.push(copy.writes, voters)
-  }
-  return String.fromCharCode(...codes)
+/**
+ * Equal for worlds that are alike. It is short, because millions are kept. `marked` is a node that counts as special.
+ * `renamed`: also for worlds that differ only in the numbering of their nodes.
+ */
+export function keyOf(world: World, marked: number | null = null, renamed = false): string {
+  const keys = world.map(({ id, copy, files, runs, link, space, hasSaved, exitCode }) => {
+    const flags = +runs + 2 * +hasSaved + 4 * +(id === marked) + 8 * (exitCode ?? 0)
+    const key = String.fromCharCode(flags, numberOf(files), numberOf(link), numberOf(space))
+    if (copy === null) return `${key}\0`
+    const { cluster, position, heard, writes, voters, predecessors, forked, isPutBack } = copy
+    const marks =
+      1 + 2 * +forked + 4 * +isPutBack + 8 * +voters.includes(id) + 16 * predecessors.length
+    const names = [numberOf(cluster), numberOf(position), numberOf(heard)]
+    return key + String.fromCharCode(marks, writes, voters.length, ...names)
+  })
+  return (renamed ? keys.sort() : keys).join('')
 }
