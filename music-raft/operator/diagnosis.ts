@@ -94,8 +94,9 @@ function needOf(state: Assessment, node: NodeDescription): Need {
   const asItIs = node.hasProcess === true ? 'restart' : starts
   if (defect === null) return status !== null || disk.kind === 'empty' ? 'nothing' : asItIs
   if (isRepairDue(state, node)) return 'repair'
-  // Running, it can be seen from every container.
-  return status === null && defect.code === 'two-clusters' ? asItIs : 'others-first'
+  // Its vote is needed. Or it is of another cluster, and can be seen from every container while it runs.
+  const isUseful = defect.code === 'two-clusters' || cluster?.able.some(({ id }) => id === node.id)
+  return status === null && isUseful ? asItIs : 'others-first'
 }
 
 /** A loss is advised only when no other node can avoid it. */
@@ -176,7 +177,9 @@ function stoppedElsewhere(
   const names = joined(namesOf(nodes))
   const here = waiting.find(({ isLocal, status }) => isLocal && status === null)?.id ?? 0
   const ahead = nodes.find(({ id }) => id > here)
-  const then = ahead ? inspectOf(ahead) : manual(`Run doctor beside ${names}, and compare.`)
+  const then = ahead
+    ? inspectOf(ahead)
+    : manual(`If none of them starts, compare what doctor says beside each of ${names}.`)
   const alternatives: Alternative[] = [
     {
       when: 'If a machine is down, or a node runs already',

@@ -75,6 +75,7 @@ const FAULTS: Record<string, readonly [Advisor, RegExp]> = {
       ...ADVISOR,
       findings: (found) => {
         const findings = ADVISOR.findings(found)
+        if (!found.nodes.some(({ contact }) => contact === 'silent')) return findings
         const [gone] = findings
           .flatMap(({ alternatives = [] }) => alternatives)
           .filter(({ when }) => when.includes('gone for good'))

@@ -150,6 +150,8 @@ export class Enumeration {
       for (const [at, step] of fault.next.entries()) {
         if (step.do === 'manual') actAsPerson(visit, step.text, at === 0)
         if (step.do === 'manual' && step.text.startsWith('Decide')) this.#decide(visit, fault)
+        // A person who has compared all disks knows as much as one who sees them all.
+        if (step.do === 'manual' && step.text.includes('compare what doctor')) visit.place = null
         this.#take(visit, step, true)
       }
     }
@@ -198,10 +200,11 @@ export class Enumeration {
     // A container's repair begins with its stop.
     if (visit.place !== null && step.keepRunning !== true) stop([node], false)
     let plan = planned()
+    const saves = plan.kind === 'repair' && plan.change.kind === 'save'
     if (plan.kind === 'repair' && plan.stop.length > 0) {
       const nodes = plan.stop.map((name) => nodeOf(world, name))
       if (isAdvised) assertUnavoidable(visit, node, plan)
-      if (plan.change.kind === 'save') {
+      if (saves) {
         this.#count('save')
         for (const each of nodes) Object.assign(each, { files: 'sound', hasSaved: true })
       }
@@ -209,8 +212,8 @@ export class Enumeration {
       plan = planned()
     }
     visit.story.push(plan.kind === 'repair' ? plan.change : plan)
-    // After a save, the nodes start again, unless the operator is asked about a loss and knows that it is needed.
-    if (plan.kind === 'repair' && !(isAdvised && stopped.length > 0 && isAboutSilence(plan))) {
+    // After a save, nobody accepts a loss that is only for nodes that are gone for good.
+    if (plan.kind === 'repair' && !(isAdvised && saves && isAboutSilence(plan))) {
       if (isAdvised) assertUnavoidable(visit, node, plan)
       this.#count(plan.change.kind)
       replaceDisk(visit, node, plan)

@@ -5,7 +5,8 @@ import { systemClock } from '../../../common/clock.ts'
 import { CorruptLog, OlderCopy } from '../../../common/disk/storage-errors.ts'
 import { createLogger } from '../../../common/process/logger.ts'
 import { MemoryDisk } from '../../../common/record-log/test/memory-disk.ts'
-import { type LogPosition, NOOP } from '../../raft/messages.ts'
+import { RaftLog } from '../../raft/log.ts'
+import { type Entry, type LogPosition, NOOP } from '../../raft/messages.ts'
 import { RaftNode } from '../../raft/node.ts'
 import { discoverCluster } from '../../shell/bootstrap.ts'
 import { encodeEntry } from '../../shell/entry-codec.ts'
@@ -14,6 +15,9 @@ import { checkMembership } from '../../shell/peers/membership-check.ts'
 import { NOTHING_KNOWN, RollbackDetector } from '../../shell/rollback-detector.ts'
 import { dataFolder } from '../../shell/storage/data-folder.ts'
 import { emptyDisk, type Identity } from '../../shell/storage/identity.ts'
+import { IdentityFile } from '../../shell/storage/identity-file.ts'
+import type { RaftStorage } from '../../shell/storage/raft-storage.ts'
+import { listNode } from '../../shell/test/sender.ts'
 import { readSurvivor } from '../survivor.ts'
 import { configOf, oldDisk } from './disks.ts'
 
@@ -31,6 +35,14 @@ const ALL = Object.keys(POSITIONS) as Position[]
 
 const { log } = createLogger({ node: '0', level: 'silent', format: 'json' })
 const { initialConfiguration } = configOf('/any')
+const EMPTY_NODE = {
+  ...NOTHING_KNOWN,
+  clusterId: '',
+  lastIndex: 0,
+  term: 0,
+  hasNoWrites: true,
+  absentAt: 0,
+}
 const fail = (error: unknown) => assert.fail(String(error))
 
 async function table<T>(ask: (a: Position, b: Position) => T | Promise<T>) {
@@ -64,20 +76,34 @@ export const OPENS = {
   'damaged-snapshot': await opens(/snapshot$/),
 }
 
+function identityFile(fields: Partial<Identity>, id: number): IdentityFile {
+  const identity = { ...emptyDisk(id), disk: `disk${id}`, ...fields }
+  const disk = { directory: '/no-such-place', identity, storage: { clusterId: 'c' } as RaftStorage }
+  const file = new IdentityFile(disk, undefined, fail)
+  void file.close()
+  return file
+}
+
 function detector(id: number, own: Position, heard: Identity['heard'], other?: RollbackDetector) {
-  const position = POSITIONS[own]
-  const identity = { ...emptyDisk(id), disk: `disk${id}`, heard }
-  const storage = { position: own === 'none' ? null : position, clusterId: 'c' }
   return new RollbackDetector({
-    disk: { directory: '/no-such-place', identity, storage } as never,
-    fileSystem: undefined,
+    identity: identityFile({ heard }, id),
+    storage: { position: own === 'none' ? null : POSITIONS[own], clusterId: 'c' },
     peers: {
       position: async (_to, _timeout, asked) =>
-        (asked && ((await other?.handlePosition(id, asked, false)) as never)) ?? null,
+        asked && other
+          ? { ...EMPTY_NODE, ...(await other.handlePosition(id, asked, false)) }
+          : null,
     },
     clock: systemClock,
-    status: () => ({ configuration: initialConfiguration, lastApplied: position.index }),
     fatal: fail,
+  })
+}
+
+function entriesUpTo(position: Position): Entry[] {
+  const { term, index } = POSITIONS[position]
+  return Array.from({ length: index }, (_, at) => {
+    const entry = { index: at + 1, term, command: NOOP, data: new Uint8Array() }
+    return { ...entry, encoded: encodeEntry(entry) }
   })
 }
 
@@ -85,7 +111,10 @@ function detector(id: number, own: Position, heard: Identity['heard'], other?: R
 export const ENDS_AS_OLDER_COPY = await table((own, known) => {
   const witness = detector(2, 'third', { 1: { ...POSITIONS[known], disk: 'disk1', replaced: [] } })
   return detector(1, own, {}, witness)
-    .checkAtStartup()
+    .checkAtStartup(() => ({
+      configuration: initialConfiguration,
+      lastApplied: POSITIONS[own].index,
+    }))
     .then(
       () => false,
       (error) => error instanceof OlderCopy || fail(error),
@@ -96,13 +125,21 @@ export const ENDS_AS_OLDER_COPY = await table((own, known) => {
 export const FINDS_LOST_WRITE = await table((committed, leader) => {
   const own = POSITIONS[committed]
   const { term, index } = POSITIONS[leader]
-  const member = {
-    identity: { ...emptyDisk(1), committed: own } as Identity,
-    updateIdentity: (fields: Partial<Identity>) => void Object.assign(member.identity, fields),
-    saveIdentity: async () => undefined,
-  }
-  const deps = { member, position: () => own, isMember: () => true, log, fatal: () => undefined }
-  return !new LostWriteDetector(deps).admits({
+  const detector = new LostWriteDetector({
+    member: {
+      id: 1,
+      log: new RaftLog(POSITIONS.none, entriesUpTo(committed)),
+      raft: { commitIndex: own.index, lastApplied: own.index },
+      leadership: { term: own.term, leaderId: null },
+      membership: { isMember: () => true },
+    },
+    identity: identityFile({ committed: own }, 1),
+    log,
+    clock: systemClock,
+    fatal: () => undefined,
+  })
+  detector.started()
+  return !detector.admits({
     ...{ type: 'AppendEntries', from: 2, to: 1, term, sequence: 1, entries: [] },
     ...{ prevLogTerm: term, prevLogIndex: index, leaderCommit: 0 },
     ...{ recoveryNonce: 0, recoveryBarrier: 0 },
@@ -111,11 +148,8 @@ export const FINDS_LOST_WRITE = await table((committed, leader) => {
 
 /** `[voter][candidate]`. A voter without entries has lost its disk. */
 export const GRANTS_VOTE = await table((voter, candidate) => {
-  const { term, index } = POSITIONS[voter]
-  const entries = Array.from({ length: index }, (_, at) => {
-    const entry = { index: at + 1, term, command: NOOP, data: new Uint8Array() }
-    return { ...entry, encoded: encodeEntry(entry) }
-  })
+  const { term } = POSITIONS[voter]
+  const entries = entriesUpTo(voter)
   const lostDisk = voter === 'none'
   const hardState = lostDisk ? null : { currentTerm: term, votedFor: null, recovering: 0 }
   const restart = { hardState, snapshot: null, entries, initialConfiguration, lostDisk }
@@ -139,11 +173,11 @@ export function listensTo(own: string, other: string): boolean {
   let listens = heardClusters.get(key)
   if (listens !== undefined) return listens
   const nothing = () => undefined
-  const membership = { id: 1, clusterId: () => own, isMember: () => true }
+  const membership = { ...listNode, id: 1, clusterId: () => own, isMember: () => true }
   try {
     checkMembership(
       { ...membership, adoptCluster: nothing, noteLogVersion: nothing },
-      { from: 2, to: 1, clusterId: other, logVersion: 1, sequence: 1 },
+      { from: 2, to: 1, clusterId: other, logVersion: 1, sequence: 1, machine: listNode.machine },
       true,
     )
     listens = true
@@ -162,8 +196,7 @@ async function discovery(clusters: number, empty: number): Promise<'joins' | 'be
       const clusterId = answers[id - 2]
       if (clusterId === undefined) return null
       const isEmpty = clusterId === ''
-      const position = { clusterId, lastIndex: Number(!isEmpty), term: 0, hasNoWrites: isEmpty }
-      return { ...position, ...NOTHING_KNOWN, absentAt: 0 }
+      return { ...EMPTY_NODE, clusterId, lastIndex: Number(!isEmpty), hasNoWrites: isEmpty }
     },
   }
   // It writes this line after a first round without a result.
