@@ -94,8 +94,8 @@ function needOf(state: Assessment, node: NodeDescription): Need {
   const asItIs = node.hasProcess === true ? 'restart' : starts
   if (defect === null) return status !== null || disk.kind === 'empty' ? 'nothing' : asItIs
   if (isRepairDue(state, node)) return 'repair'
-  // Its vote is needed. Or it is of another cluster, and can be seen from every container while it runs.
-  const isUseful = defect.code === 'two-clusters' || cluster?.able.some(({ id }) => id === node.id)
+  // Its vote may be needed, and while it runs it can be seen from every container.
+  const isUseful = state.clusters.some(({ able }) => able.some(({ id }) => id === node.id))
   return status === null && isUseful ? asItIs : 'others-first'
 }
 

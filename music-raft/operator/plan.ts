@@ -105,8 +105,12 @@ function usualPlan(state: Assessment, node: NodeDescription): Plan {
     return refilling(state, node, cluster)
   }
   // From a container, a disk that does not start is seen only here. Refilled, its node answers everybody.
-  const isRival = rivalsOf(state, cluster).some(({ id }) => id === node.facts?.clusterId)
-  const isUseless = defect !== null && (own === undefined ? !isRival : isCovered(cluster, own))
+  const rivals = rivalsOf(state, cluster)
+  const rival = rivals.find(({ id }) => id === node.facts?.clusterId)
+  if (rivals.length > 0 && (own ?? rival) !== undefined) {
+    return planAmongRivals(state, node, rival ?? cluster)
+  }
+  const isUseless = defect !== null && (own === undefined || isCovered(cluster, own))
   if (isUseless && (majority === 'unknown' || !best.isLocal)) return refilling(state, node, cluster)
   if (own !== undefined && own.facts.last.index > 0 && !isBehind(own, best)) {
     return recovering(state, own, cluster)
@@ -117,8 +121,17 @@ function usualPlan(state: Assessment, node: NodeDescription): Plan {
   }
   return refused(
     `The music has no majority, and ${best.name} holds more than ${name}, so the repair begins there.`,
-    rivalsOf(state, cluster).length > 0 ? inspectOf(node) : repairStep(best),
+    rivals.length > 0 ? inspectOf(node) : repairStep(best),
   )
+}
+
+/** Several clusters hold writes, and none has a majority. Only a person can choose, and does so with `--from`. */
+function planAmongRivals(state: Assessment, node: NodeDescription, home: ClusterState): Plan {
+  const alone = { ...state, clusters: [home], cluster: home }
+  const plan = usualPlan(alone, node)
+  if (plan.kind === 'repair' && plan.losses.length === 0) return plan
+  const why = `The nodes belong to several clusters. To go on with that of ${node.name}, add --from ${node.name}.`
+  return refused(why, inspectOf(node))
 }
 
 /** `--from` names the node itself: the music goes on with its data. */

@@ -5,6 +5,7 @@ import { describe, test } from 'node:test'
 import { eventually } from '../../test/child.ts'
 import { readSurvivor } from '../operator/survivor.ts'
 import { type Node, RaftCluster } from './cluster.ts'
+import { Operator } from './operated.ts'
 
 const CAMPAIGNS = { ELECTION_TIMEOUT_MIN_MS: '4000', ELECTION_TIMEOUT_MAX_MS: '4500' }
 const WAITS = { ELECTION_TIMEOUT_MIN_MS: '200000', ELECTION_TIMEOUT_MAX_MS: '300000' }
@@ -72,6 +73,11 @@ describe('two histories in one term', { timeout: 600_000 }, () => {
       child.start()
       assert.equal((await child.exit).code, 74)
       assert(!child.lines.slice(from).some((line) => line.includes('serves clients')))
+
+      const operator = new Operator(cluster)
+      await operator.heal()
+      assert.equal(operator.losses.filter((loss) => loss.includes('writes are lost')).length, 2)
+      for (const node of nodes) assert.deepEqual(await node.ids(), queue)
     })
   }
 })

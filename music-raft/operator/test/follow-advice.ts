@@ -20,6 +20,7 @@ import {
   IDS,
   keyOf,
   type ModelNode,
+  OWN_CLUSTER,
   OWN_WRITES,
   PASTS,
   recoveringIn,
@@ -271,7 +272,7 @@ function isMostlyForeign(world: World): boolean {
 }
 
 function isDeceptive(world: World): boolean {
-  const isExposed = world.some(({ copy, files }) => copy?.heard === 'third' && files === 'sound')
+  const isExposed = world.some(({ copy, files }) => copy?.cluster === OWN_CLUSTER && copy.heard === 'third' && files === 'sound')
   return (
     isMostlyForeign(world) ||
     world.some(({ copy }) => copy?.position === 'rewritten' || (copy?.isPutBack && !isExposed))

@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { rm } from 'node:fs/promises'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { describe, test } from 'node:test'
+import { type Inventory, isLocal } from '../../common/operator/maintenance.ts'
+import { eventually } from '../../test/child.ts'
+import { maintenance } from '../operator/maintenance.ts'
+import { Client } from './client.ts'
+import { NO_ELECTIONS, RaftCluster } from './cluster.ts'
+import { kill, loseDisks, Operator, start } from './operated.ts'
+
+async function filled(relayed = false): Promise<RaftCluster> {
+  const cluster = await RaftCluster.start({ size: 3, env: NO_ELECTIONS, relayed })
+  await new Client(cluster).add('kept')
+  await cluster.agree()
+  return cluster
+}
+
+async function faults(inventory: Inventory) {
+  const findings = await maintenance.diagnose(inventory, { verify: false })
+  return findings.filter(({ severity }) => severity === 'fault')
+}
+
+describe('the doctor and real processes', { timeout: 600_000 }, () => {
+  test('the last copy is in the memory of a node that has not even applied it', async () => {
+    await using cluster = await filled()
+    const last = cluster.node(3)
+    await kill(...cluster.nodes)
+    await loseDisks(cluster.node(1), cluster.node(2))
+    await start(last)
+    assert.equal((await last.status()).queueLength, 0)
+    await rm(last.dataDir, { recursive: true })
+    const operator = new Operator(cluster)
+    const [first] = await faults(operator.inventory())
+    assert.deepEqual(first?.next, [{ do: 'repair', node: 'raft-node3', keepRunning: true }])
+    await assert.rejects(operator.plan('raft-node1'), /Only the memory of raft-node3/)
+    await operator.heal()
+    assert.deepEqual(await (await cluster.leader()).ids(), ['kept'])
+  })
+
+  test('a node that hangs is restarted, also from a container', async () => {
+    await using cluster = await filled()
+    const [hung = assert.fail()] = cluster.followers(await cluster.leader())
+    hung.child.signal('SIGSTOP')
+    const operator = new Operator(cluster, { inContainers: true })
+    const [first] = await faults(operator.inventory(hung.child.name))
+    assert.deepEqual(first?.next, [{ do: 'restart', nodes: [hung.child.name] }])
+    await operator.heal()
+    assert.deepEqual([operator.losses, await hung.ids()], [[], ['kept']])
+  })
+
+  test('a majority that does not answer the doctor is no lost majority', async (t) => {
+    await using cluster = await filled()
+    const [here = assert.fail()] = cluster.followers(await cluster.leader())
+    const sockets: Socket[] = []
+    const silent = createServer((socket) => sockets.push(socket.on('error', () => undefined)))
+    t.after(() => {
+      for (const socket of sockets) socket.destroy()
+      silent.close()
+    })
+    await once(silent.listen(0, '127.0.0.1'), 'listening')
+    const grpc = `127.0.0.1:${(silent.address() as AddressInfo).port}`
+    const seen = new Operator(cluster, { inContainers: true }).inventory(here.child.name)
+    const nodes = seen.nodes.map((node) => (isLocal(node) ? node : { ...node, grpc }))
+    const inventory = { ...seen, nodes }
+    const found = await faults(inventory)
+    assert.deepEqual(
+      found.map(({ code, next }) => [code, next[0]?.do]),
+      [1, 2].map(() => ['node-down', 'manual']),
+    )
+    const own = nodes.find(isLocal) ?? assert.fail()
+    assert.deepEqual((await maintenance.planRepair(inventory, own, { from: null })).actions, [])
+  })
+
+  test('a node that is cut off needs a person', async () => {
+    await using cluster = await filled(true)
+    const [apart = assert.fail()] = cluster.followers(await cluster.leader())
+    const { name } = apart.child
+    for (const { child } of cluster.followers(apart)) {
+      cluster.mesh?.cut(name, child.name)
+      cluster.mesh?.cut(child.name, name)
+    }
+    const inventory = new Operator(cluster).inventory()
+    await eventually('the doctor says so', async () => {
+      const [first] = await faults(inventory)
+      return first?.text === `${name} and its leader cannot reach each other.`
+    })
+  })
+})
