@@ -272,7 +272,10 @@ function isMostlyForeign(world: World): boolean {
 }
 
 function isDeceptive(world: World): boolean {
-  const isExposed = world.some(({ copy, files }) => copy?.cluster === OWN_CLUSTER && copy.heard === 'third' && files === 'sound')
+  const isExposed = world.some(
+    ({ copy, files }) =>
+      copy?.cluster === OWN_CLUSTER && copy.heard === 'third' && files === 'sound',
+  )
   return (
     isMostlyForeign(world) ||
     world.some(({ copy }) => copy?.position === 'rewritten' || (copy?.isPutBack && !isExposed))
