@@ -208,11 +208,13 @@ function refusalOf(node: Holder, holders: readonly Holder[]): Defect | null {
   }
   if (facts.forked) return lostWrites(node)
   const { diskId } = facts
-  if (diskId === null || facts.recovering) return null
+  // A follower has been checked by its leader, and may acknowledge more while the others are asked.
+  if (facts.recovering || (node.status?.leaderId ?? 0) !== 0) return null
   const position = { term: facts.term, index: facts.last.index }
   const witness = holders.find((other) => {
     const known = other.facts.heard[id]
     if (known === undefined) return false
+    if (diskId === null) return position.term <= known.term && position.index < known.index
     const isSameDisk = known.disk === diskId || known.disk === UNKNOWN_DISK
     return known.replaced.includes(diskId) || (isSameDisk && isBefore(position, known))
   })

@@ -131,8 +131,11 @@ function defective(
 function repairOf(state: Assessment, node: NodeDescription): readonly Step[] {
   const plan = planOf(state, node, null)
   if (plan.kind === 'refused') return plan.next
-  const isForeign = node.disk.kind === 'data' && node.facts?.clusterId !== state.cluster?.id
-  return [isForeign ? { do: 'repair', node: node.name } : repairStep(node)]
+  const { cluster } = state
+  const wanted = cluster === undefined ? [] : [cluster, ...rivalsOf(state, cluster)]
+  const isGivenUp =
+    node.disk.kind === 'data' && !wanted.some(({ id }) => id === node.facts?.clusterId)
+  return [isGivenUp ? { do: 'repair', node: node.name } : repairStep(node)]
 }
 
 function silenceOf(nodes: readonly NodeDescription[]): string {

@@ -78,6 +78,11 @@ export function planOf(state: Assessment, node: NodeDescription, from: string | 
     return refused(why, repairStep(unsaved))
   }
   if (plan.kind !== 'repair') return plan
+  const silent = state.nodes.find((it) => it.isLocal && memoryLoss(state, it).length > 0)
+  if (silent && plan.losses.length === 0 && state.cluster?.majority !== 'present') {
+    const why = `${silent.name} does not answer, and its memory may hold what no disk does, so it comes first.`
+    return refused(why, inspectOf(silent))
+  }
   return obstacleOf(node, plan.change.kind === 'recover' ? (node.facts?.bytes ?? 0) : 0) ?? plan
 }
 

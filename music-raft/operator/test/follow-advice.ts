@@ -221,10 +221,12 @@ export class Enumeration {
       for (const next of plan.next) this.#take(visit, next, false)
     } else if (stopped.length > 0) {
       this.#take(visit, { do: 'start', nodes: stopped.map(({ name }) => name) }, false)
-    } else if (plan.kind === 'refused' && isAdvised) {
+    }
+    if (plan.kind === 'refused') {
       for (const next of plan.next) {
         if (next.do === 'manual') actAsPerson(visit, next.text, true)
-        else if (next.do === 'repair') this.#take(visit, next, true)
+        // Only `repair` has read the files of the running nodes.
+        else if (next.do === 'repair' && !saves) this.#take(visit, next, true)
       }
     }
   }

@@ -183,7 +183,7 @@ function discover(active: readonly ModelNode[]): void {
   const outcome = DISCOVERY[Math.min(clusters.length, 2)]?.[empty.length - 1]
   for (const node of empty) {
     if (outcome === 'joins') node.copy = recoveringIn(clusters[0] ?? '')
-    if (outcome === 'begins') node.copy = { ...copyAt('first', 'first'), cluster: 'new', writes: 0 }
+    if (outcome === 'begins') node.copy = { ...copyAt('first', 'none'), cluster: 'new', writes: 0 }
   }
 }
 

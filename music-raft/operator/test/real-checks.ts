@@ -129,7 +129,8 @@ export const FINDS_LOST_WRITE = await table((committed, leader) => {
     member: {
       id: 1,
       log: new RaftLog(POSITIONS.none, entriesUpTo(committed)),
-      raft: { commitIndex: own.index, lastApplied: own.index },
+      raft: { commitIndex: own.index },
+      loop: { lastApplied: own.index },
       leadership: { term: own.term, leaderId: null },
       membership: { isMember: () => true },
     },
