@@ -85,6 +85,8 @@ async function ask(node: InventoryNode, deadlineMs: number): Promise<Answer> {
   } catch (error) {
     const { status, message: problem } = failureOf(error)
     if (/ECONNREFUSED|Name resolution failed/.test(problem)) return { contact: 'closed', problem }
+    // The client closes a channel that takes too long to connect.
+    if (/^Channel closed/.test(problem)) return { contact: 'silent', problem: 'no answer in time' }
     const isSilent = status === 'DEADLINE_EXCEEDED' || /UNREACH|ETIMEDOUT/.test(problem)
     return { contact: isSilent ? 'silent' : 'rejected', problem }
   }
