@@ -177,6 +177,7 @@ function decode(method: WriteMethod, response: Buffer): QueueOutput {
 function answerOf(error: unknown): Exclude<Answer, { kind: 'done' }> {
   if (error instanceof Refused) return { kind: 'refused' }
   if (!(error instanceof CodedError)) throw error
+  if (error.code === 'UPGRADE_UNFINISHED') return { kind: 'refused', needsAll: true }
   const unknown = error.code === 'OUTCOME_UNKNOWN' || error.code === 'INTERNAL'
   return { kind: unknown ? 'unknown' : 'refused' }
 }
