@@ -3,7 +3,10 @@ import { about, pageOf } from './about.ts'
 import { chooseRoute, type Probe, type Route } from './model/node-choice.ts'
 
 const OWN = './'
-const PROBE_TIMEOUT_MS = 2000
+/** If no node has answered yet, the browser or its link may just be slow. */
+const PROBE_TIMEOUT_MS = 15_000
+/** After the first answer, the other nodes have this long, or twice as long as that answer took. */
+const MIN_GRACE_MS = 1500
 /** The pause between two rounds of probes. */
 const REST_MS = 1000
 
@@ -34,37 +37,48 @@ export async function findNode(): Promise<void> {
   if (isProbing) return
   isProbing = true
   do {
-    await probeAll()
+    await chooseAgain()
     await new Promise((resolve) => setTimeout(resolve, REST_MS))
   } while (route.peek().kind !== 'own')
   isProbing = false
 }
 
-async function probeAll(): Promise<void> {
+async function chooseAgain(): Promise<void> {
   const facts = about.peek()
   if (facts === null) return
   const own = Number(facts.id)
   // The other nodes answer only the origins in PAGES.
   const isKnown = [...facts.pages.values()].some((page) => new URL(page).origin === location.origin)
   const pages = new Map([...(isKnown ? facts.pages : []), [own, OWN]])
-  const probes = await Promise.all(
-    [...pages].map(async ([id, page]) => [id, await probe(baseOf(page))] as const),
-  )
+  const probes = await probeAll(pages)
   const [before, left] = [base.peek(), stay]
-  route.value = chooseRoute(new Map(probes), own, route.peek())
+  route.value = chooseRoute(probes, own, route.peek())
   if (base.peek() === before) return
   stay = new AbortController()
   left.abort()
 }
 
+async function probeAll(pages: ReadonlyMap<number, string>): Promise<Map<number, Probe>> {
+  const began = performance.now()
+  const late = new AbortController()
+  const signal = AbortSignal.any([late.signal, AbortSignal.timeout(PROBE_TIMEOUT_MS)])
+  const probes = [...pages].map(async ([id, page]) => {
+    const said = await probe(baseOf(page), signal)
+    const graceMs = Math.max(MIN_GRACE_MS, 2 * (performance.now() - began))
+    if (said.kind !== 'silent') setTimeout(() => late.abort(), graceMs)
+    return [id, said] as const
+  })
+  return new Map(await Promise.all(probes))
+}
+
 /** A stale read is answered at once, also without a leader, and names the leader. */
-async function probe(at: string): Promise<Probe> {
+async function probe(at: string, signal: AbortSignal): Promise<Probe> {
   try {
     const response = await fetch(`${at}api/queue/GetQueue`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', 'x-node': 'page', 'x-consistency': 'stale' },
       body: JSON.stringify({ limit: 1 }),
-      signal: AbortSignal.timeout(PROBE_TIMEOUT_MS),
+      signal,
     })
     await response.text()
     if (!response.ok) return { kind: response.status === 401 ? 'locked' : 'silent' }

@@ -1,6 +1,7 @@
 // The queue page while its own node fails.
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Browser } from 'playwright-core'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { eventually } from '../child.ts'
@@ -104,6 +105,22 @@ for (const [fault, { says, begin, end }] of Object.entries(FAULTS)) {
   })
 }
 
+test('on a slow link, living nodes are not taken for dead', async (t) => {
+  const own = await cluster.leader()
+  await own.add('slow')
+  await using raft = await RaftPage.open(browser, own)
+  await raft.show('Queue')
+  await raft.track('slow').waitFor()
+  await raft.page.route('**/GetQueue', async (route) => {
+    await sleep(3000)
+    await route.continue().catch(() => undefined) // the page may have given it up
+  })
+  t.after(() => own.child.start())
+  await own.child.end('SIGKILL')
+  const said = raft.page.getByTestId(/^(detour|stranded)$/)
+  assert.equal(await said.getAttribute('data-testid'), 'detour')
+})
+
 test('under a name that PAGES does not have, the page calls no other node and offers links', async (t) => {
   const own = await cluster.leader()
   await using tab = await Tab.open(browser, `http://localhost:${own.httpPort}/#queue`)
@@ -111,7 +128,10 @@ test('under a name that PAGES does not have, the page calls no other node and of
   await tab.page.locator('[data-testid=freshness][data-kind=confirmed]').waitFor()
   t.after(() => own.child.start())
   await own.child.end('SIGKILL')
-  await tab.page.getByTestId('stranded').waitFor()
+  await tab.page
+    .getByTestId('stranded')
+    .getByText(/page of node \d or node \d\.$/)
+    .waitFor()
   assert.equal(await tab.page.getByTestId('stranded').getByRole('link').count(), 2)
   await tab.assertSound()
 })

@@ -6,11 +6,14 @@ import { route } from '../failover.ts'
 export function Detour({ view }: { readonly view: string }) {
   const chosen = route.value
   const own = throughGateway() ? 'The gateway' : `Node ${about.value?.id}`
-  const link = (id: number) => (
-    <a key={id} href={`${pageOf(id)}#${view}`}>
-      node {id}
-    </a>
-  )
+  const link = (id: number) => <a href={`${pageOf(id)}#${view}`}>node {id}</a>
+  const links = (ids: readonly number[]) =>
+    ids.map((id, at) => (
+      <span key={id}>
+        {at > 0 && (at === ids.length - 1 ? ' or ' : ', ')}
+        {link(id)}
+      </span>
+    ))
   const others = [...(about.value?.pages.keys() ?? [])].filter(
     (id) => throughGateway() || String(id) !== about.value?.id,
   )
@@ -25,9 +28,9 @@ export function Detour({ view }: { readonly view: string }) {
       {chosen.kind === 'none' && (
         <Notice tone="bad" testId="stranded">
           {own} does not answer.
-          {chosen.alive.length > 0 && <> Open the page of {chosen.alive.map(link)}.</>}
+          {chosen.alive.length > 0 && <> Open the page of {links(chosen.alive)}.</>}
           {chosen.alive.length === 0 && others.length > 0 && (
-            <> This page reaches no other node. Try the page of {others.map(link)}.</>
+            <> This page reaches no other node. Try the page of {links(others)}.</>
           )}
         </Notice>
       )}
