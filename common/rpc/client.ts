@@ -4,6 +4,7 @@ import type { Logger } from '../process/logger.ts'
 import type { Certificates } from '../tls/certificates.ts'
 import { channelSecurity } from '../tls/rpc.ts'
 import { addressed } from './addressee.ts'
+import { endAttemptsOnClose } from './connect-attempts.ts'
 import { type LogFormatter, logSent } from './logging.ts'
 import {
   MAX_MESSAGE_BYTES,
@@ -159,6 +160,7 @@ export function createClient<D>(
         ...interceptors,
       ],
     })
+    endAttemptsOnClose(opened)
     onConnectTimeout(opened, () => (opened === client ? reconnect(0) : opened.close()))
     return opened
   }

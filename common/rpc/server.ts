@@ -1,4 +1,5 @@
 import type { EventEmitter } from 'node:events'
+import type { Server, Socket } from 'node:net'
 import * as grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
 import { protoPath as healthProto } from 'grpc-health-check'
@@ -148,6 +149,7 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
     )
   })
   installAdmissionControl(server, definitions)
+  const sockets = openSockets(server)
   if (usesTls) logRefusedCallers(server, log)
   return {
     port: bound,
@@ -156,7 +158,9 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
       new Promise((resolve) => {
         const cut = setTimeout(() => {
           server.forceShutdown()
-          resolve() // a connection to a client that has vanished never closes
+          // grpc-js would wait for each client to close its end, which one that has vanished never does.
+          for (const socket of sockets) socket.destroy()
+          resolve()
         }, graceMs)
         server.tryShutdown(() => {
           clearTimeout(cut)
@@ -164,6 +168,17 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
         })
       }),
   }
+}
+
+/** The connections of a server that listens. This uses a private field of grpc-js, which has no public way to them. */
+function openSockets(server: grpc.Server): ReadonlySet<Socket> {
+  const sockets = new Set<Socket>()
+  for (const listening of (server['http2Servers'] as ReadonlyMap<Server, unknown>).keys()) {
+    listening.on('connection', (socket) => {
+      sockets.add(socket.once('close', () => sockets.delete(socket)))
+    })
+  }
+  return sockets
 }
 
 function implementation(
