@@ -21,10 +21,12 @@ const old = `${fresh}-old`
 process.on('exit', () => [fresh, old].forEach(remove))
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1))
 
-const [code] = await Promise.all([
+const [compiled, declared] = await Promise.all([
   compile('tsconfig.build.json', fresh),
+  compile('music-raft/library/tsconfig.declarations.json', fresh),
   buildPages(join(fresh, 'web')),
 ])
+const code = compiled || declared
 if (code === 0) {
   writeFileSync(join(fresh, 'commit'), commit())
   utimesSync(fresh, began, began)

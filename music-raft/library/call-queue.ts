@@ -1,0 +1,126 @@
+import { type Clock, nextTurn, sleep } from '../../common/clock.ts'
+import { RaftError } from './error.ts'
+import { explain } from './explain.ts'
+
+/** A call that no leader has taken after this time fails. That is long enough for several elections. */
+export const TIMEOUT_MS = 10_000
+/** A batch gets this long even if its first call has less time left, because the others may have just come. */
+const MIN_ATTEMPT_MS = 3000
+const RETRY_MS = 25
+
+/** With its header, a batch is smaller than the largest entry of the log, which has 1 MiB. */
+export const MAX_BATCH_BYTES = 1_000_000
+const MAX_BATCH_CALLS = 1024
+export const MAX_WAITING_BYTES = 64 * MAX_BATCH_BYTES
+export const MAX_WAITING_CALLS = 100_000
+
+export interface Call<Request> {
+  readonly request: Request
+  readonly bytes: number
+  readonly deadline: number
+  resolve(value: unknown): void
+  reject(error: unknown): void
+}
+
+/**
+ * Settles every call of the batch by the time `until`, or rejects. If it rejects with a RaftError, the calls fail with
+ * that. Any other error says that they had no effect, and they are tried again.
+ */
+export type Serve<Request> = (batch: readonly Call<Request>[], until: number) => Promise<void>
+
+/**
+ * Serves calls in batches, one batch at a time, in the order of the calls. Those that come while one batch is under way
+ * form the next one. So a lone call does not wait, and many calls share one round trip.
+ */
+export class CallQueue<Request> {
+  readonly #clock: Clock
+  readonly #serve: Serve<Request>
+  readonly #closing = new AbortController()
+  #waiting: Call<Request>[] = []
+  #bytes = 0
+  #isRunning = false
+
+  constructor(clock: Clock, serve: Serve<Request>) {
+    this.#clock = clock
+    this.#serve = serve
+  }
+
+  /** The size of the calls that wait or are under way. */
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** `bytes` is at most MAX_BATCH_BYTES. */
+  add(request: Request, bytes = 0): Promise<unknown> {
+    const { signal } = this.#closing
+    if (signal.aborted) return Promise.reject(signal.reason)
+    if (this.#waiting.length >= MAX_WAITING_CALLS || this.#bytes + bytes > MAX_WAITING_BYTES) {
+      return Promise.reject(new RaftError('NO_EFFECT', 'Too many calls are waiting at this node.'))
+    }
+    return new Promise((resolve, reject) => {
+      const deadline = this.#clock.now() + TIMEOUT_MS
+      this.#waiting.push({ request, bytes, deadline, resolve, reject })
+      this.#bytes += bytes
+      if (!this.#isRunning) void this.#run()
+    })
+  }
+
+  /** Calls that wait, and all later ones, fail with this error. */
+  close(error: RaftError): void {
+    this.#closing.abort(error)
+    this.#fail(this.#waiting.splice(0), error)
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true
+    while (this.#waiting.length > 0) {
+      // The callers that were just answered make their next calls first.
+      await nextTurn(this.#clock)
+      const batch = this.#take()
+      const [first] = batch
+      if (first === undefined) break
+      try {
+        await this.#serve(batch, Math.max(first.deadline, this.#clock.now() + MIN_ATTEMPT_MS))
+        this.#bytes -= bytesOf(batch)
+      } catch (error) {
+        if (error instanceof RaftError) this.#fail(batch, error)
+        else await this.#putBack(batch, error)
+      }
+    }
+    this.#isRunning = false
+  }
+
+  #take(): Call<Request>[] {
+    let count = 0
+    let bytes = 0
+    for (const call of this.#waiting) {
+      bytes += call.bytes
+      if (count === MAX_BATCH_CALLS || bytes > MAX_BATCH_BYTES) break
+      count += 1
+    }
+    return this.#waiting.splice(0, count)
+  }
+
+  async #putBack(batch: readonly Call<Request>[], cause: unknown): Promise<void> {
+    const { signal } = this.#closing
+    if (signal.aborted) return this.#fail(batch, signal.reason)
+    const all = batch.concat(this.#waiting)
+    const now = this.#clock.now()
+    this.#waiting = all.filter(({ deadline }) => deadline > now)
+    const late = all.slice(0, all.length - this.#waiting.length)
+    if (late.length > 0) {
+      const message = `The cluster did not take the call within ${TIMEOUT_MS / 1000} s: ${explain(cause)}`
+      this.#fail(late, new RaftError('NO_EFFECT', message, { cause }))
+    }
+    await sleep(this.#clock, RETRY_MS, signal)
+  }
+
+  #fail(calls: readonly Call<Request>[], error: unknown): void {
+    this.#bytes -= bytesOf(calls)
+    for (const call of calls) call.reject(error)
+  }
+}
+
+function bytesOf(calls: readonly Call<unknown>[]): number {
+  return calls.reduce((sum, { bytes }) => sum + bytes, 0)
+}

@@ -1,0 +1,30 @@
+import { StringDecoder } from 'node:string_decoder'
+import { asBuffer } from '../../common/as-buffer.ts'
+
+const CHUNK_LENGTH = 256 * 1024
+
+/** Joins lines of JSON, which contain no line break, into chunks. Each chunk is made when it is asked for. */
+export function* chunksOf(...parts: readonly (readonly string[])[]): Generator<Uint8Array> {
+  let text = ''
+  for (const lines of parts) {
+    for (const line of lines) {
+      text += `${line}\n`
+      if (text.length < CHUNK_LENGTH) continue
+      yield Buffer.from(text)
+      text = ''
+    }
+  }
+  if (text !== '') yield Buffer.from(text)
+}
+
+/** The complete lines of each chunk. A chunk may end anywhere, also within a character. */
+export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string[]> {
+  const decoder = new StringDecoder()
+  let rest = ''
+  for await (const chunk of chunks) {
+    const lines = decoder.write(asBuffer(chunk)).split('\n')
+    lines[0] = rest + lines[0]
+    rest = lines.pop() ?? ''
+    yield lines
+  }
+}

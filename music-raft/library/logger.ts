@@ -1,0 +1,24 @@
+import pino from 'pino'
+import { messageOf } from '../../common/errors.ts'
+import type { Logger } from '../../common/process/logger.ts'
+import { reworded } from './explain.ts'
+import type { RaftOptions } from './options.ts'
+
+/** A logger that writes nothing, and gives each line to the user's function, except those about single RPCs. */
+export function loggerFor(log: RaftOptions<unknown>['log']): Logger {
+  const logMethod = ([first, second]: readonly unknown[], _method: unknown, value: number) => {
+    const { values } = pino.levels
+    const level =
+      value >= (values['error'] ?? 0) ? 'error' : value === values['warn'] ? 'warn' : 'info'
+    const fields: { readonly rpc?: unknown; readonly err?: unknown } = Object(first)
+    if (level === 'info' && fields.rpc !== undefined) return
+    const text = String(typeof first === 'string' ? first : second)
+    try {
+      log?.(level, reworded(fields.err === undefined ? text : `${text}: ${messageOf(fields.err)}`))
+    } catch {
+      // A broken log function must not stop the node.
+    }
+  }
+  const level = log === undefined ? 'silent' : 'info'
+  return pino({ level, hooks: { logMethod } }, { write: () => undefined })
+}

@@ -1,0 +1,52 @@
+import type { Commands, InputOf } from './machine.ts'
+
+/** A running node. Its calls reject with RaftError. */
+export interface RaftNode<State, C extends Commands<State>> {
+  /** Resolves when this node has a leader and has caught up with it. Waits as long as that takes. */
+  ready(): Promise<void>
+  /**
+   * Runs a command once on every node, and resolves with its result when a majority has it on disk. The writes of one
+   * node take effect in the order of the calls.
+   */
+  write<Name extends keyof C & string>(
+    command: Name,
+    ...input: InputOf<C[Name]>
+  ): Promise<ReturnType<C[Name]>>
+  /**
+   * Calls `query` with a state that includes every write that was acknowledged before, on any node. `query` must not
+   * change the state. What it returns is not copied, and what it throws is passed on.
+   */
+  read<Value>(query: (state: State) => Value): Promise<Value>
+  /** What this node knows now. It asks no other node. */
+  status(): RaftStatus
+  /** On the leader: adds a node that was opened with `join`. Resolves when it has caught up and votes. */
+  addMember(id: number, address: string): Promise<void>
+  /** On the leader: removes a node, which may be the leader itself. */
+  removeMember(id: number): Promise<void>
+  /** Writes the state, as `read` would see it, into a file for `restoreBackup`. */
+  backup(file: string): Promise<void>
+  /** Gives writes under way a moment to finish, hands over leadership, and stops. Never rejects. */
+  close(): Promise<void>
+  /** Resolves after `close`. Rejects with the reason if the node stopped by itself, for example because its disk failed. */
+  readonly stopped: Promise<void>
+}
+
+export interface RaftStatus {
+  readonly id: number
+  readonly role: 'leader' | 'follower' | 'candidate' | 'stopped'
+  /** The id of the leader. null: none is known. */
+  readonly leader: number | null
+  readonly term: number
+  /** Whether this node has a leader and has caught up with it. */
+  readonly ready: boolean
+  /** The index of the last entry that its state includes. An entry holds one or more writes. */
+  readonly appliedIndex: number
+  /** `voter` is false while a new member catches up. */
+  readonly members: readonly {
+    readonly id: number
+    readonly address: string
+    readonly voter: boolean
+  }[]
+  /** Its commands have had other results than those of the leader, so the machine is not deterministic. */
+  readonly diverged: boolean
+}

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict'
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { eventually } from '../../../test/child.ts'
+import { watchProcess } from '../../../test/leftovers.ts'
+import { freePorts } from '../../../test/ports.ts'
+import type { RaftStatus } from '../../library/index.ts'
+import { exampleProject } from '../../library/test/example.ts'
+
+const IDS = [1, 2, 3]
+
+test('examples/key-value survives kills and a wiped disk under writes', {
+  timeout: 240_000,
+}, async (context) => {
+  const folder = exampleProject()
+  const [httpPorts, raftPorts] = [await freePorts(3), await freePorts(3)]
+  const processes = new Map<number, ChildProcess>()
+  const start = (id: number) => {
+    const words = ['server.mjs', id, httpPorts[id - 1], ...raftPorts].map(String)
+    const child = spawn(process.execPath, words, { cwd: folder, stdio: ['ignore', 'ignore', 2] })
+    processes.set(id, watchProcess(child))
+  }
+  const end = (id: number, signal: NodeJS.Signals) => {
+    const child = processes.get(id) ?? assert.fail()
+    child.kill(signal)
+    return once(child, 'exit')
+  }
+  const ask = async (id: number, method: string, key: string, body?: string) => {
+    const url = `http://127.0.0.1:${httpPorts[id - 1]}/${key}`
+    const response = await fetch(url, { method, body: body ?? null })
+    return [response.status, await response.text()] as const
+  }
+  const statusOf = (id: number) =>
+    ask(id, 'GET', '').then(
+      ([, text]) => JSON.parse(text) as RaftStatus,
+      () => null,
+    )
+  const allReady = () =>
+    eventually('all are ready', async () =>
+      (await Promise.all(IDS.map(statusOf))).every((status) => status?.ready),
+    )
+  const leader = async (): Promise<number> => (await statusOf(1))?.leader ?? leader()
+
+  for (const id of IDS) start(id)
+  let isWriting = true
+  context.after(() => {
+    isWriting = false
+    for (const child of processes.values()) child.kill('SIGKILL')
+  })
+  await allReady()
+  assert.deepEqual(await ask(1, 'PUT', 'colour', '"blue"'), [204, ''])
+  assert.deepEqual(await ask(2, 'GET', 'colour'), [200, '"blue"'])
+  assert.equal((await ask(3, 'POST', 'colour', '1'))[0], 409)
+  assert.equal((await ask(3, 'PUT', 'colour', 'no JSON'))[0], 400)
+  assert.equal((await ask(3, 'DELETE', 'missing'))[0], 404)
+
+  // Each writer counts on a key of its own. Only a call whose own node was killed may be in doubt.
+  const writers = [...IDS, ...IDS].map((id, at) => ({ id, key: `n${at}`, sum: 0, inDoubt: 0 }))
+  const writing = writers.map(async (writer) => {
+    while (isWriting) {
+      const [status, text] = await ask(writer.id, 'POST', writer.key, '1').catch((error) => {
+        if (error.cause?.code !== 'ECONNREFUSED') writer.inDoubt += 1
+        return [503, ''] as const
+      })
+      if (status === 200) {
+        const added = Number(text) - writer.sum
+        assert(added >= 1 && added <= 1 + writer.inDoubt, `${text} after ${JSON.stringify(writer)}`)
+        Object.assign(writer, { sum: Number(text), inDoubt: 0 })
+      } else assert.equal(status, 503, text)
+      await sleep(status === 200 ? 2 : 50)
+    }
+  })
+  const failed = Promise.all(writing)
+  const progress = (of = writers) => {
+    const before = of.map(({ sum }) => sum)
+    const goOn = () => of.every(({ sum }, at) => sum > (before[at] ?? 0) + 5)
+    return Promise.race([failed, eventually('the writers go on', goOn)])
+  }
+
+  for (const isWiped of [false, true]) {
+    await progress()
+    const id = await leader()
+    await end(id, 'SIGKILL')
+    await progress(writers.filter((writer) => writer.id !== id))
+    if (isWiped) await rm(join(folder, 'data', `${id}`), { recursive: true })
+    start(id)
+  }
+  await progress()
+  await Promise.all(IDS.map((id) => end(id, 'SIGKILL')))
+  for (const id of IDS) start(id)
+  await progress()
+  isWriting = false
+  await failed
+
+  for (const id of IDS) {
+    assert.deepEqual(await ask(id, 'GET', 'colour'), [200, '"blue"'])
+    for (const { key, sum } of writers) assert.deepEqual(await ask(id, 'GET', key), [200, `${sum}`])
+    assert.equal((await statusOf(id))?.diverged, false)
+  }
+  for (const id of IDS) assert.deepEqual(await end(id, 'SIGINT'), [0, null])
+})

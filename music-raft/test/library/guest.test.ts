@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import { Child } from '../../../test/child.ts'
+import { temporaryFolder } from '../../../test/leftovers.ts'
+import { freePorts } from '../../../test/ports.ts'
+
+async function run(env: Record<string, string>): Promise<readonly string[]> {
+  const addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
+  const child = new Child('host', 'music-raft/test/library/guest-main.js', env)
+  child.start({}, undefined, [temporaryFolder('guest-'), ...addresses])
+  assert.deepEqual(await child.exit, { code: 0, signal: null }, child.lines.join('\n'))
+  return child.lines
+}
+
+describe('the library is a guest in its process', { concurrency: true, timeout: 120_000 }, () => {
+  test('it prints nothing, changes nothing, and lets the process end after close', async () => {
+    // A server of this project would refuse these settings.
+    assert.deepEqual(await run({ TLS_CERT: 'none', LOG_LEVEL: 'loud', HOST: '?' }), [])
+  })
+
+  test('a disk that fails ends its node, and not the process', async () => {
+    const preload = new URL('../../../test/failing-disk.js', import.meta.url)
+    const lines = await run({ DISK: 'fails', NODE_OPTIONS: `--import=${preload}` })
+    assert.deepEqual(lines, ['the disk is dead'])
+  })
+})

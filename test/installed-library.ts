@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { OrdinaryUser } from './ordinary-user.ts'
+import { freePorts } from './ports.ts'
+
+const ROOT = join(import.meta.dirname, '../..')
+
+/** Calls that the declarations must refuse, and types that they must infer. */
+const TYPES = `
+const count: number | undefined = await node.write('increment', { key: 'a' })
+const size: number = await node.read((counts) => counts.size)
+// @ts-expect-error: there is no such command
+await node.write('decrement', { key: 'a' })
+// @ts-expect-error: the key is a string
+await node.write('increment', { key: 1 })
+// @ts-expect-error: the input is missing
+await node.write('increment')
+// @ts-expect-error: the result is a number
+const wrong: string = await node.write('increment', { key: 'a' })
+const { checkMachine } = await import('votelab/raft')
+checkMachine(machine, [['increment', { key: 'a' }]])
+// @ts-expect-error: the key is a string
+checkMachine(machine, [['increment', { key: 1 }]])
+`
+
+/** Tries the program of the manual in the folder of a user who has installed the package. */
+export async function tryLibrary(user: OrdinaryUser): Promise<void> {
+  const manual = await readFile(join(ROOT, 'docs/LIBRARY.md'), 'utf8')
+  let program = /```ts\n(.*?)```/s.exec(manual)?.[1] ?? ''
+  for (const [at, port] of (await freePorts(3)).entries()) {
+    program = program.replace(`:700${at + 1}'`, `:${port}'`)
+  }
+  const write = (name: string, content: string) => writeFile(join(user.folder, name), content)
+  await write('typed.mts', program)
+  await write('types.mts', program + TYPES)
+  await write('plain.mjs', program.replace('<string, number>', '').replace(': { key: string }', ''))
+  await compile(user)
+
+  // The second run finds the data of the first.
+  assert.equal(await runThree(user, 'plain.mjs'), 3)
+  assert.equal(await runThree(user, 'typed.mjs'), 6)
+
+  const paths = ['package.json', 'protos/queue.proto', 'examples/key-value/server.mjs']
+  const script = `
+    for (const path of ${JSON.stringify(paths)}) require.resolve('votelab/' + path)
+    import('votelab/raft').then((library) => console.log(Object.keys(library).join()))`
+  const exported = await user.run('node', '-e', script)
+  assert.equal(exported, 'RaftError,checkMachine,defineMachine,openRaft,restoreBackup\n')
+}
+
+/** The declarations of all packages are checked too. The compiler is ours, which the user may not be allowed to read. */
+async function compile({ folder }: OrdinaryUser): Promise<void> {
+  const words = ['--strict', '--module', 'nodenext', '--target', 'es2022', 'typed.mts', 'types.mts']
+  const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')
+  const { status, stdout } = spawnSync(process.execPath, [compiler, ...words], { cwd: folder })
+  assert.deepEqual([String(stdout), status], ['', 0])
+}
+
+/** Resolves with the highest count that a node has printed. Each prints nothing else, and ends after Ctrl-C. */
+async function runThree(user: OrdinaryUser, file: string): Promise<number> {
+  const children = ['1', '2', '3'].map((id) => user.start('node', file, id))
+  const ends = children.map(async (child) => {
+    const { stdout, stderr } = child
+    assert(stdout !== null && stderr !== null)
+    const [printed, errors, [code]] = await Promise.all([
+      text(stdout),
+      text(stderr),
+      once(child, 'exit'),
+    ])
+    assert.deepEqual([errors, code], ['', 0])
+    assert.match(printed, /^\d\n$/)
+    return Number(printed)
+  })
+  const printing = children.map(({ stdout }) => stdout && once(stdout, 'readable'))
+  await Promise.race([Promise.all(printing), ...ends])
+  await sleep(500) // the program handles the signal from its next line on
+  for (const child of children) child.kill('SIGINT')
+  return Math.max(...(await Promise.all(ends)))
+}
