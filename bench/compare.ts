@@ -2,7 +2,7 @@ import { FIRST, nodeAt, type Operation } from './load/client.ts'
 import type { Length } from './load/closed-loop.ts'
 import { Load, type Run } from './load/load.ts'
 import { MIN_ROUNDS, type Row, rowOf } from './rows.ts'
-import type { System } from './systems/system.ts'
+import type { Embedded, System } from './systems/system.ts'
 
 /** The same work for every system. */
 export interface Task {
@@ -12,6 +12,8 @@ export interface Task {
   readonly atATime: number
   /** Whether all nodes are called round-robin, and not only the leader. */
   readonly everywhere?: true
+  /** If given, the calls take turns with this many names, so that the state stops growing. */
+  readonly names?: number
   /** This many calls are made in each pass of the warm-up. */
   readonly warmUp: number
 }
@@ -43,7 +45,7 @@ const LEAD_IN_MS = 50
 const MIN_CALLS_EACH = 3
 
 /** Measures systems side by side: their first calls after a start, and then, when they are warm, every task in rounds. */
-export class Comparison<S extends System> {
+export class Comparison<S extends System | Embedded> {
   readonly #systems: readonly S[]
   readonly #loads: readonly Load[]
   readonly #prepare: Preparation<S>

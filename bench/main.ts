@@ -2,9 +2,11 @@ import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { benchIdle } from './idle.ts'
+import { benchLibrary } from './library.ts'
 import { machine } from './machine.ts'
 import {
   buildsOptions,
+  libraryOptions,
   type Options,
   photosOptions,
   queueOptions,
@@ -15,6 +17,7 @@ import { benchPhotos } from './photos.ts'
 import { benchQueue } from './queue.ts'
 import { benchRaft, type Measured } from './raft.ts'
 import { fileOf, isShown, type Result, report, reportCommand, textOf } from './report.ts'
+import { benchSnapshots } from './snapshots.ts'
 import { benchTimeline } from './timeline.ts'
 import { benchTricks } from './tricks.ts'
 import { benchTwoPhaseCommit } from './two-phase-commit.ts'
@@ -35,11 +38,14 @@ npm run bench -- 2pc [--vs postgres|record] [--before DIR] [--quick] [--out FILE
   raft --writes N           more writes before the memory is measured
   raft --load-processes N   that make the load
   2pc --concurrency N,...   deletes under way at a time (1,8,32,128)
+npm run bench -- library [--vs etcd] [--quick] [--seconds N] [--rounds N] [--out FILE.json]
+  measures write and read of examples/key-value, inside five programs
 npm run bench -- photos [--vs seaweedfs|record] [--before DIR] [--seconds N] [--rounds N] [--idle N] [--out FILE.json]
   measures uploads and downloads of 3 MB, in at most two minutes
   --idle N      then leaves the nodes idle for N seconds, and measures again
 npm run bench -- builds --before DIR  is short for raft --only writes,reads --rounds 10 --before DIR
 npm run bench -- queue [--out FILE]   measures the CPU time of the music queue alone, from 1,000 to 100,000 tracks
+npm run bench -- snapshots            measures how long a snapshot of examples/key-value blocks its program
 npm run bench -- idle                 starts both clusters with Docker, and measures what they need while nobody uses them
 npm run bench -- tricks               measures the nodes with and without each trick that tunes V8 or a library
 npm run bench -- timeline             measures where the time of one delete goes
@@ -51,6 +57,8 @@ const ROOT = join(import.meta.dirname, '../..')
 const [, , what = '', ...words] = process.argv
 if (what === 'raft') await measure('raft', read(raftOptions), benchRaft)
 else if (what === 'builds') await measure('raft', read(buildsOptions), benchRaft)
+else if (what === 'library') await measure('library', read(libraryOptions), benchLibrary)
+else if (what === 'snapshots') await benchSnapshots()
 else if (what === '2pc') await measure('2pc', read(twoPhaseCommitOptions), benchTwoPhaseCommit)
 else if (what === 'photos') await measure('photos', read(photosOptions), benchPhotos)
 else if (what === 'queue') benchQueue(read(queueOptions).out)

@@ -116,6 +116,13 @@ export function photosOptions(words: readonly string[]): PhotosOptions {
   return { ...options, effort, idle: wholeIn('idle', values.idle) }
 }
 
+export function libraryOptions(words: readonly string[]): Options {
+  const { before: _, ...options } = SHARED
+  const { values } = parseArgs({ args: [...words], options })
+  if (values.vs === 'record') throw new Error('--vs takes etcd, not record')
+  return sharedOptions(values, 'etcd')
+}
+
 export function queueOptions(words: readonly string[]): Pick<Options, 'out'> {
   return { out: parseArgs({ args: [...words], options: { out: TEXT } }).values.out || undefined }
 }

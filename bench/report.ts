@@ -8,7 +8,7 @@ const DOCUMENT = 'docs/PERFORMANCE.md'
 
 /** What a bench has found: the last line that it prints, and the file of `--out`. */
 export interface Result extends Measured {
-  readonly bench: 'raft' | '2pc' | 'photos'
+  readonly bench: 'raft' | 'library' | '2pc' | 'photos'
   readonly machine: ReturnType<typeof machine>
   readonly seconds: number
 }
@@ -28,7 +28,7 @@ export function textOf(result: Result): string {
   const { bench, machine, versions, rows, facts, seconds, rounds } = result
   const names = Object.keys(versions)
   const titles = [
-    bench === 'raft' ? 'five nodes' : 'three nodes',
+    bench === 'raft' || bench === 'library' ? 'five nodes' : 'three nodes',
     ...names.map((name) => `${name}, a second`),
     ...names.slice(1).map((name) => `${names[0]} ÷ ${name}`),
     ...names.map((name) => `${name}, p99 ms`),

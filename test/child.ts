@@ -10,7 +10,9 @@ const BUILD = join(import.meta.dirname, '..')
 /**
  * Options of Node.js for all processes: `NODE_ARGUMENTS="--cpu-prof --cpu-prof-dir=profiles" npm run bench -- raft`.
  */
-const nodeArguments = (process.env['NODE_ARGUMENTS'] ?? '').split(' ').filter((word) => word !== '')
+export const nodeArguments = (process.env['NODE_ARGUMENTS'] ?? '')
+  .split(' ')
+  .filter((word) => word !== '')
 
 /** How to start a process that is measured, and the file for its output. */
 export interface Measured {

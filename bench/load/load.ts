@@ -4,10 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { decodeFromCompressedBase64, type Histogram } from 'hdr-histogram-js'
 import { watchProcess } from '../../test/leftovers.ts'
-import type { System } from '../systems/system.ts'
-import type { Operation } from './client.ts'
+import type { Embedded, System } from '../systems/system.ts'
+import { nodeAt, type Operation } from './client.ts'
 import { type Length, latencies } from './closed-loop.ts'
-import type { Order, Report } from './main.ts'
+import type { Order, Report } from './orders.ts'
 
 const MAIN = join(import.meta.dirname, 'main.js')
 /** One clock tick in /proc. It has this length on every Linux. */
@@ -20,6 +20,8 @@ export interface Work {
   readonly length: Length
   /** The beginning of the names of everything that is written or deleted. */
   readonly label: string
+  /** See Order. */
+  readonly names?: number
 }
 
 /** What one system did in one measurement. */
@@ -35,27 +37,31 @@ export interface Run {
 
 /** The processes that generate the load of one system. They run until the end, so that their code is compiled. */
 export class Load {
-  readonly #system: System
-  readonly #children: readonly ChildProcess[]
+  readonly #system: System | Embedded
+  readonly #children: readonly ChildProcess[] = []
 
-  constructor(system: System, loadProcesses = system.loadProcesses) {
-    const { client, addresses } = system
+  constructor(system: System | Embedded, loadProcesses?: number) {
     this.#system = system
-    this.#children = Array.from({ length: loadProcesses }, () =>
+    if ('programs' in system) return
+    const { client, addresses } = system
+    this.#children = Array.from({ length: loadProcesses ?? system.loadProcesses }, () =>
       watchProcess(fork(MAIN, [client, ...addresses], { execArgv: [] })),
     )
   }
 
   /** Throws if a call fails, because the figures would mean nothing then. */
-  async run({ operation, nodes, atATime, length, label }: Work): Promise<Run> {
-    const used = this.#children.slice(0, Math.min(this.#children.length, atATime))
+  async run({ operation, nodes, atATime, length, label, names }: Work): Promise<Run> {
+    const system = this.#system
+    const callers =
+      'programs' in system ? nodes.map((at) => nodeAt(system.programs, at)) : this.#children
+    const used = callers.slice(0, atATime)
     const before = cpuMicrosOf(this.#system.pids())
     const all = await Promise.all(
       used.map((child, first) => {
         const step = used.length
         const slots = share(atATime, first, step)
         const own = 'calls' in length ? { calls: share(length.calls, first, step) } : length
-        return ask(child, { operation, nodes, slots, length: own, label, first, step })
+        return ask(child, { operation, nodes, slots, length: own, label, first, step, names })
       }),
     )
     const failed = all.find(({ failed }) => failed > 0)
@@ -92,13 +98,14 @@ function share(whole: number, at: number, parts: number): number {
   return Math.floor(whole / parts) + (at < whole % parts ? 1 : 0)
 }
 
-function ask(child: ChildProcess, order: Order): Promise<Report> {
+/** Sends a message to a process, and resolves with the next one that it sends. */
+export function ask<Answer = Report>(child: ChildProcess, order: Order | string): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const died = () => reject(new Error('a load process ended'))
     child.once('exit', died)
     child.once('message', (report) => {
       child.off('exit', died)
-      resolve(report as Report)
+      resolve(report as Answer)
     })
     child.send(order)
   })

@@ -1,0 +1,55 @@
+import { Comparison, type Task } from './compare.ts'
+import type { Options } from './options.ts'
+import type { Measured } from './raft.ts'
+import { Etcd } from './systems/etcd.ts'
+import { Library } from './systems/library.ts'
+import { NODE_INDEXES } from './systems/system.ts'
+
+/** Both systems overwrite this many keys. Otherwise the faster one would be measured with the larger state. */
+const KEYS = 10_000
+
+const WRITES: Task = {
+  what: 'writes at the leader',
+  operation: 'write',
+  atATime: 1,
+  warmUp: 500,
+  names: KEYS,
+}
+const READS: Task = { what: 'reads at the leader', operation: 'read', atATime: 1, warmUp: 500 }
+const MANY = { atATime: 256, warmUp: 4000 }
+const AT_A_FOLLOWER: readonly Task[] = [
+  { ...WRITES, what: 'writes at a follower' },
+  { ...READS, what: 'reads at a follower' },
+]
+const TASKS: readonly Task[] = [WRITES, READS].flatMap((task): Task[] => [
+  task,
+  ...AT_A_FOLLOWER.filter(({ operation }) => operation === task.operation),
+  { ...task, ...MANY },
+  { ...task, ...MANY, what: `${task.operation}s at all nodes`, everywhere: true },
+])
+
+/** Measures `write` and `read` of examples/key-value in five programs. `versus`: beside five nodes of `etcd`. */
+export async function benchLibrary({ versus, effort }: Options): Promise<Measured> {
+  const systems: (Library | Etcd)[] = []
+  try {
+    // The other system first, because it may not be installed.
+    if (versus === 'etcd') systems.push(await Etcd.start())
+    systems.unshift(await Library.start())
+    const comparison = new Comparison(systems, nodesFor)
+    // The reads need what these calls write.
+    const cold = await comparison.cold(WRITES, 'writes')
+    await comparison.warm(TASKS)
+    const { rows, rounds } = await comparison.measure(TASKS, effort)
+    await comparison.stop()
+    const versions = Object.fromEntries(systems.map(({ name, version }) => [name, version]))
+    return { rounds, versions, rows: [cold, ...rows], facts: [] }
+  } finally {
+    await Promise.all(systems.map((system) => system.stop()))
+  }
+}
+
+async function nodesFor(system: Library | Etcd, task: Task): Promise<readonly number[]> {
+  const leader = await system.leader()
+  if (task.everywhere) return NODE_INDEXES
+  return [AT_A_FOLLOWER.includes(task) ? (leader + 1) % NODE_INDEXES.length : leader]
+}
