@@ -260,7 +260,10 @@ function chooseHistory(
   coordinator: CoordinatorDescription,
   known: readonly { readonly content: Content }[],
 ): { readonly historyId: string; readonly isProven: boolean } {
-  const contents = known.map(({ content }) => content)
+  // A repair that found no pictures has begun a cluster of its own, which gives way to any other.
+  const contents = known
+    .map(({ content }) => content)
+    .filter((each) => each.pictures + commitsOf(each) > 0)
   const ids = [...new Set(contents.map(historyIdOf))].filter((id) => id !== '')
   const clusters = ids.map((id) => {
     const disks = contents.filter((each) => historyIdOf(each) === id)

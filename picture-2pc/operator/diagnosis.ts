@@ -62,6 +62,10 @@ function wholeClusterFault(cluster: Assessment): Finding | null {
   const isLost = isUsed ? isAllLost : all.some(({ disk }) => disk?.condition === 'empty')
   if (!isWithoutData || !isLost || all.some((each) => obstacleOf(each) !== null)) return null
   const text = 'No participant has any data, so only a backup has the pictures.'
+  // Its log may stand in the way of the restore.
+  if (coordinator.isHidden && coordinator.defect === null) {
+    return fault('no-data', all, text, stepsToHearFrom(cluster, [coordinator]))
+  }
   if (coordinator.defect !== null && coordinator.disk?.condition !== 'empty') {
     const plan = planRepair(cluster, coordinator.name, null)
     const repair: Step = { do: 'repair', node: coordinator.name }

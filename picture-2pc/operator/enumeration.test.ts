@@ -1,19 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PICTURE_NODES, type Situation, situations, troublesOf } from '../../test/situations.ts'
+import { PICTURE_NODES, type Situation, situations } from '../../test/situations.ts'
 import { planCopy } from './plan-participant.ts'
-import { PARTICIPANTS } from './test/cores.ts'
-import { Checker, PRODUCT } from './test/follow.ts'
-
-const TROUBLES = troublesOf('grpc-node1').map(({ disk, process }) => disk + process)
-
-/** Whether it is the first of the situations that differ only in which participant has which trouble. */
-function isFirstOfItsKind(situation: Situation): boolean {
-  const ranks = PARTICIPANTS.map((name) =>
-    TROUBLES.indexOf(`${situation[name]?.disk}${situation[name]?.process}`),
-  )
-  return ranks.every((rank, index) => rank >= (ranks[index + 1] ?? -1))
-}
+import { Checker, isFirstOfItsKind, PRODUCT } from './test/follow.ts'
 
 function* upToTwo(): Generator<Situation> {
   for (const count of [0, 1, 2]) yield* situations(PICTURE_NODES, count)

@@ -102,7 +102,8 @@ export function planCopy(
   const { name, defect, content } = own
   const isOwn = source === null || source === own
   // Such a disk has missed no delete of a picture that it has. So what only it has was put there on purpose.
-  const hasMissedNoDelete = content?.lacksPictures || (own.isComplete && defect !== null)
+  const hasMissedNoDelete =
+    content?.lacksPictures || (own.isComplete && defect !== null && source?.isComplete)
   const keepsOwnPictures =
     !isOwn &&
     hasMissedNoDelete === true &&
@@ -143,7 +144,7 @@ function* lossesOf(
   const { participants, sources, rivals } = cluster
   yield* misplacedDiskLoss(cluster, own)
   const isVouchedFor = source?.isComplete && participants.some((each) => each.isVouchedFor)
-  const changesNothing = source === own && own.isComplete
+  const changesNothing = own.isComplete && source?.isComplete
   for (const each of isVouchedFor || changesNothing ? [] : participants) {
     if (!each.isHidden) continue
     yield each === own
@@ -171,12 +172,21 @@ function* lossesOf(
     const counts = other === own ? isComparable : other.refused !== 'replaced'
     if (counts && hasMore(other, source)) {
       yield `${source.name} has less than ${other.name}: ${sizeOf(source)}, against ${sizeOf(other)}.`
-    } else if (other.refused === 'stale' && isComparable && source.isComplete && !isVouchedFor) {
-      if (hasMore(source, other) || source.content.inDoubt > other.content.inDoubt) continue
-      if (commitsOf(source.content) > commitsOf(other.content)) continue
-      yield `${source.name} has no more than ${other.name}, which is an older copy. Uploads, deletes and likes since then are lost, although they were acknowledged.`
+    } else if (source.isComplete && !isVouchedFor && mayBeCopyOfRefused(source, other)) {
+      yield `${source.name} has no more than ${other.name}, whose disk the coordinator refuses. Uploads, deletes and likes that both lack are lost, although they were acknowledged.`
     }
   }
+}
+
+/** The coordinator accepts every new disk, also one that was filled from a disk that it refuses. */
+function mayBeCopyOfRefused({ content }: Source, other: Source): boolean {
+  const votesOf = (each: Source['content']) => commitsOf(each) + each.inDoubt
+  return (
+    other.refused !== null &&
+    areComparable(content, other.content) &&
+    commitsOf(content) <= commitsOf(other.content) &&
+    votesOf(content) <= votesOf(other.content)
+  )
 }
 
 function sizeOf({ content }: Source): string {

@@ -55,7 +55,7 @@ export class OperatedCluster {
     return `127.0.0.1:${this.#ports[(NODES as readonly string[]).indexOf(name)]}`
   }
 
-  get #url(): string {
+  get url(): string {
     return `http://127.0.0.1:${this.#ports.at(-1)}`
   }
 
@@ -81,7 +81,7 @@ export class OperatedCluster {
     const nodes = NODES.map((name) => ({
       name,
       grpc: this.#addressOf(name),
-      http: name === COORDINATOR ? this.#url : null,
+      http: name === COORDINATOR ? this.url : null,
       env: (only ?? name) === name ? this.environmentOf(name) : null,
       exitCode: null,
     }))
@@ -132,7 +132,7 @@ export class OperatedCluster {
 
   async request(path: string, init: RequestInit = {}): Promise<{ status: number; text: string }> {
     const headers = { ...init.headers, connection: 'close' }
-    const response = await fetch(this.#url + path, { ...init, headers })
+    const response = await fetch(this.url + path, { ...init, headers })
     return { status: response.status, text: await response.text() }
   }
 
@@ -144,10 +144,14 @@ export class OperatedCluster {
     })
   }
 
-  async upload(name: string, query = ''): Promise<void> {
+  async upload(
+    name: string,
+    query = '',
+    bytes: string | Uint8Array<ArrayBuffer> = `bytes of ${name}`,
+  ): Promise<void> {
     await this.ready()
     const body = new FormData()
-    body.set('file', new Blob([`bytes of ${name}`]), name)
+    body.set('file', new Blob([bytes]), name)
     const { status, text } = await this.request(`/upload${query}`, { method: 'POST', body })
     assert.equal(status, 200, text)
   }

@@ -26,7 +26,9 @@ import {
 import { carryOut, obey, restore } from './model-steps.ts'
 import { type Place, surveyOf } from './model-survey.ts'
 
-const MAX_COMMANDS = 40
+const MAX_LINES = 200
+/** A position that was followed to its end is not followed again. At most about this many are remembered. */
+const MAX_REMEMBERED = 2_000_000
 
 /** What is checked. A test puts a fault in by replacing a part. */
 export const PRODUCT = {
@@ -36,12 +38,43 @@ export const PRODUCT = {
   planRepair,
 }
 
+/**
+ * What no survey can know. DISKS.md names the same.
+ *
+ * - `forgotten`: no sound disk knows of the last commits, so their loss cannot be named.
+ * - `two-clusters`: too few disks of this cluster are left to prove it the right one, so `doctor` may recommend a loss.
+ * - `misled`: the coordinator vouches for a wrong disk, because its own is of the same moment or cluster, and a third node
+ *   is troubled too. That looks just like a sound cluster in which the last good node is the troubled one.
+ */
+type Limit = 'forgotten' | 'two-clusters' | 'misled'
+
+function limitsOf(situation: Situation, { coordinator, participants }: World): readonly Limit[] {
+  const count = (wanted: string) =>
+    Object.values(situation).filter(({ disk }) => disk === wanted).length
+  const own = situation[COORDINATOR]?.disk ?? 'sound'
+  const remembers = coordinator.disk === 'sound' && coordinator.state === CURRENT.coordinator
+  const good = participants.filter((each) => each.disk === 'sound' && isCurrent(each)).length
+  const troubled = Object.keys(situation).length
+  const limits = {
+    forgotten: !remembers && good === 0,
+    'two-clusters': count('foreign') > 0 && (remembers ? good === 0 : troubled > 1),
+    misled: (own === 'foreign' || own === 'old-copy') && count(own) > 1 && troubled > 2,
+  }
+  return (Object.keys(limits) as Limit[]).filter((limit) => limits[limit])
+}
+
 /** Where an operator stands who follows the advice. */
 interface Position {
   readonly world: World
   readonly place: Place
   /** `some`: a loss was named and accepted. `cluster`: it was that of a whole cluster, which takes several repairs. */
   readonly accepted: 'none' | 'some' | 'cluster'
+}
+
+/** Whether it is the first of the situations that differ only in which participant has which trouble. */
+export function isFirstOfItsKind(situation: Situation): boolean {
+  const troubles = PARTICIPANTS.map((name) => JSON.stringify(situation[name] ?? ''))
+  return troubles.every((trouble, index) => trouble >= (troubles[index + 1] ?? ''))
 }
 
 /**
@@ -53,14 +86,11 @@ interface Position {
  * 3. "Healthy" is true.
  */
 export class Checker {
-  /** How often the advice went round the containers in vain, and ended only by "Only if … are gone for good". */
-  lastResorts = 0
   readonly #product: typeof PRODUCT
   readonly #done = new Set<string>()
   readonly #assessed = new Map<string, Assessment>()
   #commands: (string | Step)[] = []
-  /** The survey cannot know what no node remembers, nor always which of two clusters is the right one. */
-  #limits = { isForgotten: false, hasTwoClusters: false }
+  #limits: readonly Limit[] = []
 
   constructor(product: Partial<typeof PRODUCT> = {}) {
     this.#product = { ...PRODUCT, ...product }
@@ -69,20 +99,10 @@ export class Checker {
   /** For an operator who sees all disks, and for one in each container. With `triesFrom`, each also begins with every `--from`. */
   check(situation: Situation, triesFrom = true): void {
     const world = worldOf(situation)
-    const copies = copiesIn(world)
-    const foreign = Object.values(situation).filter(({ disk }) => disk === 'foreign').length
-    const remembers =
-      copiesIn({ ...world, participants: [] }).length > 0 && world.coordinator.disk === 'sound'
-    this.#limits = {
-      isForgotten:
-        !remembers && !world.participants.some((each) => each.disk === 'sound' && isCurrent(each)),
-      hasTwoClusters:
-        foreign > 0 &&
-        (!remembers || foreign + lostIn(situation) > 2 || !copies.includes('the list')) &&
-        Object.keys(situation).length > 1,
-    }
+    this.#limits = limitsOf(situation, world)
     if (!this.#isNew(`situation ${keyOf(world)} ${triesFrom}`)) return
     this.#assessed.clear()
+    if (this.#done.size > MAX_REMEMBERED) this.#done.clear()
     for (const place of [null, ...PICTURE_NODES]) {
       const at = { world, place, accepted: 'none' } as const
       this.#explaining(situation, place, () => this.#follow(at, false))
@@ -116,33 +136,34 @@ export class Checker {
 
   #isNew(key: string): boolean {
     const { size } = this.#done
-    const { isForgotten, hasTwoClusters } = this.#limits
-    return this.#done.add(`${key} ${isForgotten} ${hasTwoClusters}`).size > size
+    return this.#done.add(`${key} ${this.#limits}`).size > size
   }
 
   /** Without `verify`, `doctor --verify` is run only when `doctor` has nothing more to say. */
   #follow(first: Position, verify: boolean): void {
     /** The faults that were shown since the world last changed, by the place where they were. */
     let inVain = new Map<Place, Finding>()
+    const left = new Set<string>()
     for (let at: Position | null = first; at !== null; ) {
       const { world, place, accepted }: Position = at
       const key = keyOf(world)
+      assert(!left.has(key), 'no end: the advice leads back to where it was')
       if (
         inVain.size === 0 &&
         !this.#isNew(`${key} ${place} ${accepted} ${verify && hasHiddenDamage(world)}`)
       )
         return
-      assert(this.#commands.length < MAX_COMMANDS, 'no end: the advice goes on and on')
+      assert(this.#commands.length < MAX_LINES, 'no end: the advice goes on and on')
       const fault: Finding | undefined =
         this.#firstFault(at, verify) ?? (verify ? undefined : this.#firstFault(at, true))
       if (fault === undefined) return this.#checkHealth(at)
       let steps: readonly Step[] = fault.next
       if (inVain.has(place)) {
+        // The operator has been in the container of every silent node, and none of them could start.
         const lastResort = [...inVain.values()]
           .flatMap(({ alternatives = [] }) => alternatives)
           .find(({ when }) => when.includes('gone for good'))
         assert(inVain.size > 1 && lastResort !== undefined, 'no end: the advice goes in a circle')
-        this.lastResorts += 1
         steps = lastResort.steps
       } else {
         this.#checkAdvice(at, fault)
@@ -150,13 +171,16 @@ export class Checker {
       }
       inVain.set(place, fault)
       for (const step of steps) at = at && this.#take(at, step, steps === fault.next)
-      if (at !== null && keyOf(at.world) !== key) inVain = new Map()
+      if (at === null || keyOf(at.world) === key) continue
+      inVain = new Map()
+      left.add(key)
     }
   }
 
   #followAlternatives(at: Position, { alternatives = [] }: Finding): void {
     const { length } = this.#commands
-    for (const { steps } of alternatives) {
+    // Once is enough. An alternative may fail and be offered again for as long as a node stays cut off.
+    for (const { steps } of at.accepted === 'none' ? alternatives : []) {
       const after = this.#takeAll(at, steps)
       if (after !== null && keyOf(after.world) !== keyOf(at.world)) this.#follow(after, false)
       this.#commands.length = length
@@ -290,7 +314,8 @@ export class Checker {
   }
 
   #checkRecommended({ world, accepted }: Position, node: string, { losses }: Repair): void {
-    if (losses.length === 0 || accepted === 'cluster' || this.#limits.hasTwoClusters) return
+    if (losses.length === 0 || accepted === 'cluster' || this.#limits.includes('two-clusters'))
+      return
     const copies = copiesIn(world)
     const isAvoidable =
       copies.includes('the list') &&
@@ -299,7 +324,7 @@ export class Checker {
   }
 
   #checkHarm({ world, accepted }: Position, after: World, losses: readonly string[]): World {
-    if (losses.length > 0 || accepted === 'cluster' || this.#limits.isForgotten) return after
+    if (losses.length > 0 || accepted === 'cluster' || this.#limits.includes('misled')) return after
     const left = copiesIn(after)
     const lost = copiesIn(world).filter((each) => !left.includes(each))
     assert(lost.length === 0, `harm: the last copy of ${lost.join(' and ')} is gone`)
@@ -322,7 +347,7 @@ export class Checker {
     for (const name of new Set(world.participants.flatMap(({ state }) => picturesIn(state)))) {
       assert(cores.commit(name, { kind: 'like' }), 'not healthy: a like is aborted')
     }
-    if (accepted !== 'none' || this.#limits.isForgotten) return
+    if (accepted !== 'none' || this.#limits.includes('forgotten') || this.#limits.includes('misled')) return
     assert(world.participants.every(isCurrent), 'not healthy: a loss was never named')
   }
 }
@@ -343,12 +368,6 @@ function copiesIn({ coordinator, participants }: World): readonly string[] {
       : ['the idempotency keys']),
     ...(participants.some(isCurrent) ? ['the list', ...files] : []),
   ]
-}
-
-function lostIn(situation: Situation): number {
-  return Object.values(situation).filter(({ disk }) =>
-    ['empty', 'damaged-log', 'damaged-snapshot', 'deleted'].includes(disk),
-  ).length
 }
 
 /** Whether `doctor --verify` finds more than `doctor`. */

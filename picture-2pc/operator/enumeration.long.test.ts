@@ -1,0 +1,26 @@
+import { test } from 'node:test'
+import { Random } from '../../lab/world/random.ts'
+import { drawSituation, PICTURE_NODES, situations } from '../../test/situations.ts'
+import { Checker, isFirstOfItsKind } from './test/follow.ts'
+
+const SAMPLES = 10_000
+
+test('with two troubled nodes, every --from is safe whichever participant has which trouble', () => {
+  const checker = new Checker()
+  for (const situation of situations(PICTURE_NODES, 2)) checker.check(situation)
+})
+
+test('with three troubled nodes, the advice does no harm, has an end, and "healthy" is true', () => {
+  const checker = new Checker()
+  for (const situation of situations(PICTURE_NODES, 3)) {
+    checker.check(situation, isFirstOfItsKind(situation))
+  }
+})
+
+test(`the same holds for ${SAMPLES} situations in which all four nodes are troubled`, () => {
+  const checker = new Checker()
+  const random = new Random(1, 'situations')
+  for (let drawn = 0; drawn < SAMPLES; drawn += 1) {
+    checker.check(drawSituation(PICTURE_NODES, 4, (below) => random.below(below)))
+  }
+})

@@ -1,0 +1,175 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { cp, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { get, type IncomingMessage } from 'node:http'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { Refusal } from '../../common/operator/maintenance.ts'
+import { eventually } from '../../test/child.ts'
+import { mountDisk, whyNoDisks } from '../../test/disk-mount.ts'
+import { maintenance } from '../operator/maintenance.ts'
+import { survey } from '../operator/survey.ts'
+import { assertSurveyMatches } from '../operator/test/expected.ts'
+import { NODES, OperatedCluster } from './operated-cluster.ts'
+
+const [COORDINATOR, ONE, TWO, THREE] = NODES
+const MIB = 1024 * 1024
+const ONCE = { method: 'POST', headers: { 'idempotency-key': 'once' } }
+const noDisks = (await whyNoDisks()) ?? false
+
+async function damageLog(cluster: OperatedCluster, name: string): Promise<void> {
+  const path = join(cluster.diskOf(name), '00000000000000000001.log')
+  const bytes = await readFile(path)
+  bytes.writeUInt8(bytes.readUInt8(100) ^ 1, 100)
+  await writeFile(path, bytes.subarray(0, 101), { flag: 'r+' })
+}
+
+async function faults(cluster: OperatedCluster, verify: boolean, only?: string) {
+  const findings = await maintenance.diagnose(cluster.inventory(only), { verify })
+  return findings
+    .filter(({ severity }) => severity === 'fault')
+    .map(({ code, nodes }) => `${code} ${nodes}`)
+}
+
+// They wait more than they work.
+describe('a repair makes nothing worse', { concurrency: 3 }, () => {
+  test('two disks of an earlier cluster do not outvote the one that the coordinator vouches for', async () => {
+    await using earlier = await OperatedCluster.start()
+    for (const name of ['x', 'y']) await earlier.upload(name)
+    await earlier.stop(...NODES)
+    await using cluster = await OperatedCluster.start()
+    await cluster.upload('a')
+    await cluster.lose(ONE, TWO)
+    for (const name of [ONE, TWO])
+      await cp(earlier.diskOf(name), cluster.diskOf(name), { recursive: true })
+    const foreign = { disk: 'foreign', process: 'stopped' } as const
+    assertSurveyMatches(
+      { [ONE]: foreign, [TWO]: foreign },
+      await survey(cluster.inventory(), { verify: true }),
+    )
+    assert.deepEqual((await cluster.plan(THREE)).actions, [])
+    assert.match((await cluster.plan(THREE, ONE)).losses.join(), /grpc-node1 is of another cluster/)
+    assert.deepEqual(await cluster.heal(), [`disk-stale ${ONE}`, `disk-stale ${TWO}`])
+    assert.deepEqual(cluster.losses, [])
+    assert.deepEqual(await cluster.holders(), { a: 3 })
+  })
+
+  test('a damaged participant is not emptied by a repair from itself, nor called healthy after one from an empty disk', async () => {
+    await using cluster = await OperatedCluster.start()
+    await cluster.upload('a')
+    await cluster.stop(ONE)
+    await damageLog(cluster, ONE)
+    await assert.rejects(cluster.plan(ONE, ONE), {
+      name: 'Refusal',
+      next: [{ do: 'repair', node: ONE }],
+    })
+    await cluster.lose(TWO)
+    await cluster.start(TWO)
+    const plan = await cluster.plan(ONE, TWO)
+    assert.match(plan.losses.join(), /grpc-node2 has less than grpc-node3/)
+    await plan.execute()
+    await cluster.start(ONE)
+    assert.deepEqual((await cluster.heal()).toSorted(), [
+      `node-incomplete ${ONE}`,
+      `node-incomplete ${TWO}`,
+    ])
+    assert.equal((await cluster.request('/like/a', { method: 'POST' })).status, 200)
+  })
+
+  test('--verify reads the logs of running nodes, also from another container, and their memory mends them', async () => {
+    await using cluster = await OperatedCluster.start()
+    await cluster.upload('a')
+    await cluster.upload('alone', `?node=${ONE}`)
+    assert.equal((await cluster.request('/like/a', ONCE)).status, 200)
+    for (const name of [COORDINATOR, ONE]) await damageLog(cluster, name)
+    const expected = [`disk-damaged ${COORDINATOR}`, `disk-damaged ${ONE}`]
+    assert.deepEqual(await faults(cluster, true, THREE), expected)
+    assert.deepEqual(await cluster.heal(), expected)
+    assert.deepEqual(cluster.losses, [])
+    assert.deepEqual(await cluster.holders(), { a: 3, alone: 1 })
+    assert.equal((await cluster.request('/like/a', ONCE)).status, 200)
+    assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
+  })
+
+  test('the coordinator loses nothing that commits between the saving of its memory and its stop', async () => {
+    await using cluster = await OperatedCluster.start()
+    await cluster.upload('a')
+    await rm(cluster.diskOf(COORDINATOR), { recursive: true })
+    const [finding] = await maintenance.diagnose(cluster.inventory(), { verify: false })
+    assert.deepEqual(finding?.next, [{ do: 'repair', node: COORDINATOR, keepRunning: true }])
+    await (await cluster.plan(COORDINATOR)).saveState?.()
+    assert.equal((await cluster.request('/like/a', ONCE)).status, 200)
+    await cluster.stop(COORDINATOR)
+    assert.deepEqual(await cluster.heal(), [`repair-unfinished ${COORDINATOR}`])
+    assert.deepEqual(cluster.losses, [])
+    assert.equal((await cluster.request('/like/a', ONCE)).status, 200)
+    assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
+  })
+
+  test('only the memory of a participant has the list, and only a damaged disk has the files', async () => {
+    await using cluster = await OperatedCluster.start()
+    await cluster.upload('a')
+    await cluster.request('/like/a', { method: 'POST' })
+    await cluster.lose(THREE)
+    await cluster.stop(TWO)
+    await damageLog(cluster, TWO)
+    await rm(cluster.diskOf(ONE), { recursive: true })
+    assert.equal((await cluster.heal())[0], `disk-deleted ${ONE}`)
+    assert.deepEqual(cluster.losses, [])
+    assert.deepEqual(await cluster.holders(), { a: 3 })
+    assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
+    assert.equal((await cluster.request('/download/a')).text, 'bytes of a')
+  })
+
+  test('a participant that is 55 % full is repaired, and one without room is told how much to free', {
+    skip: noDisks,
+  }, async () => {
+    await using disk = await mountDisk(20)
+    await using cluster = await OperatedCluster.start()
+    await cluster.lose(ONE)
+    await mkdir(join(disk.path, ONE))
+    await symlink(join(disk.path, ONE), cluster.diskOf(ONE))
+    await cluster.start(ONE)
+    for (const name of ['a', 'b', 'c']) await cluster.upload(name, '', randomBytes(3 * MIB))
+    await cluster.stop(ONE)
+    await damageLog(cluster, ONE)
+    assert.match(
+      (await cluster.plan(ONE)).actions.join(),
+      /needs up to 4 MB on the disk of grpc-node1/,
+    )
+    assert.deepEqual(await faults(cluster, false), [`disk-damaged ${ONE}`])
+
+    disk.fill(2)
+    const refusal = await cluster.plan(ONE).catch((error: unknown) => error)
+    assert(refusal instanceof Refusal)
+    assert.deepEqual(refusal.next, [{ do: 'manual', text: 'Free 2 MB on the disk of grpc-node1.' }])
+    assert.deepEqual(await faults(cluster, false), [`no-room-for-repair ${ONE}`])
+    disk.fill(4)
+    await cluster.repair(ONE)
+    await cluster.ready()
+    disk.free()
+    await rm(join(disk.path, ONE, 'before-refill-1'), { recursive: true })
+    assert.deepEqual(await cluster.heal(), [])
+    assert.deepEqual(await cluster.holders(), { a: 3, b: 3, c: 3 })
+  })
+
+  test('the question to the coordinator does not wait behind downloads', async () => {
+    await using cluster = await OperatedCluster.start()
+    await cluster.upload('large', '', randomBytes(8 * MIB))
+    // More than the coordinator sends at a time. Nobody reads them, and those that wait keep the queue full.
+    const started: IncomingMessage[] = []
+    const downloads = Array.from({ length: 200 }, () =>
+      get(`${cluster.url}/download/large`, { agent: false }, (response) =>
+        started.push(response),
+      ).on('error', () => undefined),
+    )
+    try {
+      await eventually('the downloads take all places', () => started.length >= 128)
+      const { coordinator } = await survey(cluster.inventory())
+      assert.equal(coordinator.process, 'answers')
+      assert(started.length < downloads.length, 'the survey has waited for all downloads')
+    } finally {
+      for (const each of downloads) each.destroy()
+    }
+  })
+})
