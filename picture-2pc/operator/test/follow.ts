@@ -347,7 +347,12 @@ export class Checker {
     for (const name of new Set(world.participants.flatMap(({ state }) => picturesIn(state)))) {
       assert(cores.commit(name, { kind: 'like' }), 'not healthy: a like is aborted')
     }
-    if (accepted !== 'none' || this.#limits.includes('forgotten') || this.#limits.includes('misled')) return
+    if (
+      accepted !== 'none' ||
+      this.#limits.includes('forgotten') ||
+      this.#limits.includes('misled')
+    )
+      return
     assert(world.participants.every(isCurrent), 'not healthy: a loss was never named')
   }
 }
