@@ -184,7 +184,10 @@ function* connections({ coordinator, participants }: Assessment): Generator<Find
   if (handshake === null || handshake.isFenced) return
   const answering = participants.filter(({ process }) => process === 'answers')
   const unconnected = answering.filter((each) => handshake.unconnected.includes(each.name))
-  const slow = answering.filter((each) => handshake.slow.includes(each.name))
+  // A node whose files are gone does not answer the coordinator's question either.
+  const slow = answering.filter(
+    (each) => each.defect === null && handshake.slow.includes(each.name),
+  )
   const thenLook = (text: string): Step[] => [{ do: 'manual', text }, { do: 'wait' }]
   if (slow.length > 0) {
     const text = `${name} gets no answer in time from ${listed(slow)}, so transactions may abort.`

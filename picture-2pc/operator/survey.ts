@@ -10,6 +10,7 @@ import { checkPictures } from './check-pictures.ts'
 import { askCoordinator, askReadiness, coordinatorOf } from './coordinator-api.ts'
 import {
   type ClusterDescription,
+  type Content,
   ContentCounter,
   type CoordinatorDescription,
   describeLog,
@@ -164,6 +165,9 @@ async function surveyParticipant(
   { listsPictures, verifiesLog }: Record<'listsPictures' | 'verifiesLog', boolean>,
 ): Promise<ParticipantDescription> {
   const { name } = node
+  // A short list comes with the state, even if its pictures were only to be counted.
+  const trimmed = (content: Content): Content =>
+    listsPictures ? content : { ...content, state: { ...content.state, pictures: [] } }
   const read = async (earlier: StatusResponse__Output): Promise<ParticipantDescription> => {
     const client = peers.named(name)
     const counter = new ContentCounter()
@@ -177,7 +181,7 @@ async function surveyParticipant(
       disk: disk ? diskReportedAs(disk) : null,
       build,
       isFull: diskFull,
-      content: counter.describe(name, state, summaryOf(name, earlier)),
+      content: trimmed(counter.describe(name, state, summaryOf(name, earlier))),
       lastingDoubts: [],
       files: null,
       freeRatio: diskFreeRatio > 0 ? diskFreeRatio : null,
@@ -200,9 +204,7 @@ async function surveyParticipant(
   const content = state && new ContentCounter().describe(name, state)
   return {
     ...description,
-    content:
-      content &&
-      (listsPictures ? content : { ...content, state: { ...content.state, pictures: [] } }),
+    content: content && trimmed(content),
     lastingDoubts: [],
     files: null,
     freeRatio: null,
@@ -242,7 +244,7 @@ async function withChecks(
   )
   const needed = new Set(
     checked.flatMap(({ disk, content }) =>
-      disk?.condition === 'deleted' ? [] : (content?.damaged ?? []),
+      (disk?.condition ?? 'sound') === 'sound' ? (content?.damaged ?? []) : [],
     ),
   )
   if (needed.size === 0) return checked
