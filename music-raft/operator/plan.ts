@@ -199,13 +199,11 @@ function saving({ unsaved, nodes }: Assessment): Plan {
   const stop = namesOf(
     nodes.filter(({ id, status }) => status?.hasSaved || unsaved.some((it) => it.id === id)),
   )
-  const saves = namesOf(unsaved).map(
-    (name) => `Before that, ${name} stops taking part and writes its memory to its disk.`,
-  )
+  const save = `Before that, have ${joined(namesOf(unsaved))} halt, and write to disk what only memory holds.`
   return {
     kind: 'repair',
     change: { kind: 'save' },
-    actions: [...saves, `Start ${joined(stop)} on the saved data.`],
+    actions: [...(unsaved.length > 0 ? [save] : []), `Start ${joined(stop)} on the saved data.`],
     losses: [],
     stop,
     next: [{ do: 'start', nodes: stop }],
