@@ -5,6 +5,9 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { writeIdentity } from '../../common/disk/identity.ts'
 import { CodedError } from '../../common/errors.ts'
+import { MemoryDisk } from '../../common/record-log/test/memory-disk.ts'
+import { eventually } from '../../test/child.ts'
+import { NOTHING_KNOWN } from './rollback-detector.ts'
 import { dataFolder } from './storage/data-folder.ts'
 import { emptyDisk } from './storage/identity.ts'
 import { RaftStorage } from './storage/raft-storage.ts'
@@ -39,4 +42,16 @@ test('nobody names the cluster of a node that does not know whether it has begun
   )
   await node.stop()
   await rm(directory, { recursive: true })
+})
+
+test('an empty disk that has heard of its cluster still knows it after a crash', async () => {
+  const fileSystem = new MemoryDisk()
+  const { node, wire } = await lonelyNode({ directory: '/data', fileSystem }, 3)
+  const log = { lastIndex: 1, term: 1, hasNoWrites: false, absentAt: 0 }
+  wire.position = { clusterId: 'c', ...log, ...NOTHING_KNOWN }
+  node.start()
+  await eventually('it has begun', () => node.member.loop !== null)
+  const again = await lonelyNode({ directory: '/data', fileSystem: fileSystem.crash() }, 3)
+  await Promise.all([node.stop(), again.node.stop()])
+  assert.equal(again.node.status().clusterId, 'c')
 })

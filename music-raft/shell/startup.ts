@@ -82,7 +82,8 @@ export class Startup<Outcome> {
     const lostDisk = joins || clusterId !== ''
     if (clusterId !== '') member.membership.join(clusterId)
     if (!lostDisk) disk.found.hardState = await disk.storage.bootstrap(id, term)
-    identity.update({ hasBegun: true, initialConfiguration, lostDisk })
+    // Also after a crash it must know its cluster, or a node that awaits it would never add it (auto-join.ts).
+    identity.update({ hasBegun: true, initialConfiguration, lostDisk, cluster: clusterId })
     const options = { clock, fileSystem: platform.disk.fileSystem, signal }
     return writeIdentityWhenRoom(disk.directory, disk.identity, options)
   }

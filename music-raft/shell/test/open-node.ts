@@ -1,7 +1,7 @@
 import { createLogger } from '../../../common/process/logger.ts'
 import type { Message } from '../../raft/messages.ts'
 import { openNode } from '../assembly.ts'
-import type { Endpoint, Network } from '../network.ts'
+import type { Endpoint, Network, PositionInfo } from '../network.ts'
 import { Refused } from '../pending-requests.ts'
 import type { Platform } from '../platform.ts'
 import { inTicks, type NodeSettings } from '../settings.ts'
@@ -29,13 +29,18 @@ export function settingsOf(addresses: readonly string[], id = 1): NodeSettings {
   }
 }
 
-/** Node 1 of `voters`, which has not started. No other node answers it. */
+/** Node 1 of `voters`, which has not started. The others answer nothing but `wire.position`. */
 export async function lonelyNode(
   disk: Platform['disk'],
   voters = 1,
   machine: StateMachine<number> = new ListMachine(),
 ) {
-  const wire = { sent: [] as Message[], isClosed: false, endpoint: null as Endpoint | null }
+  const wire = {
+    sent: [] as Message[],
+    isClosed: false,
+    endpoint: null as Endpoint | null,
+    position: null as PositionInfo | null,
+  }
   const network: Network = {
     announce: async () => ({ close: async () => undefined }),
     connect: () => ({
@@ -46,7 +51,7 @@ export async function lonelyNode(
       send: (message) => void wire.sent.push(message),
       forward: () => Promise.reject(new Refused('notLeader', null)),
       leaderIs: () => undefined,
-      position: async () => null,
+      position: async () => wire.position,
       drain: async () => undefined,
       close: async () => {
         wire.isClosed = true
