@@ -26,7 +26,8 @@ const FAULTS: Record<string, [Partial<typeof PRODUCT>, Situation, RegExp]> = {
       'grpc-node1': { disk: 'foreign', process: 'runs' },
       'grpc-node2': { disk: 'foreign', process: 'runs' },
     },
-    /harm: the last copy of the list/,
+    // The foreign disks are taken for the right ones, and the real coordinator refuses them again and again.
+    /no end: the advice goes in a circle/,
   ],
   'a damaged participant is emptied by a repair from itself': [
     {

@@ -57,7 +57,7 @@ function limitsOf(situation: Situation, { coordinator, participants }: World): r
   const troubled = Object.keys(situation).length
   const limits = {
     forgotten: !remembers && good === 0,
-    'two-clusters': count('foreign') > 0 && (remembers ? good === 0 : troubled > 1),
+    'two-clusters': count('foreign') > 0 && (remembers ? good === 0 || troubled > 3 : troubled > 1),
     misled: (own === 'foreign' || own === 'old-copy') && count(own) > 1 && troubled > 2,
   }
   return (Object.keys(limits) as Limit[]).filter((limit) => limits[limit])
