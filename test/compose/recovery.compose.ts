@@ -67,9 +67,8 @@ test('the commands that doctor prints repair a participant whose volume was empt
     report = await shell('docker compose exec -T http-node1 votelab doctor || true')
     return report.includes('votelab repair grpc-node2')
   })
-  for (const [, line = ''] of [...report.matchAll(/^ +\$ (.+)$/gm)].slice(0, 3)) {
-    await shell(line.includes('votelab repair') ? `${line} --yes < /dev/null` : line)
-  }
+  const block = /^ +\$ (.+)$/m.exec(report)?.[1] ?? assert.fail(report)
+  await shell(block.replace('votelab repair grpc-node2', '$& --yes < /dev/null'))
   await healthy()
   assert.equal(await shell(`${curl} 'localhost:5001/download/kept.txt?node=grpc-node2'`), 'kept')
 })
