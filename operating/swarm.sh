@@ -18,6 +18,8 @@ END
 IFS='
 '
 container=.Spec.TaskTemplate.ContainerSpec
+RUNNING='running running '
+LOST='The job was removed, or its machine has failed. Run the command again.'
 
 fail() {
   echo "$1" >&2
@@ -47,15 +49,16 @@ has_task() {
   [ -n "$task" ] && [ "$task" != "${2:-}" ]
 }
 
-# SERVICE: whether `task` has started, and may have ended already. Sets `state`.
+# SERVICE: whether the start of `task` is over. Sets `state`, which is RUNNING if it has succeeded.
 has_started() {
-  state=$(inspect_task "$task" '{{.Status.State}} {{.Status.Err}}')
+  state=$(inspect_task "$task" '{{.Status.State}} {{.DesiredState}} {{.Status.Err}}')
   case $state in
     pending*'port already in use'*) return 1 ;; # by the node's last container, which is ending
     pending*'no suitable node'*)
       fail "The machine of $1 is down or has no label. Start it, or replace it: docs/MACHINES.md says how."
       ;;
-    rejected*) fail "The swarm could not start a container for $1: ${state#* }" ;;
+    rejected*) fail "The swarm could not start a container for $1: ${state#* * }" ;;
+    *' shutdown '* | *' remove '*) ;; # the swarm has given it up, perhaps because its machine has failed
     new* | pending* | assigned* | accepted* | preparing* | ready* | starting*) return 1 ;;
   esac
 }
@@ -115,9 +118,9 @@ start() {
     for _ in 1 2; do
       await "The swarm has made no task for $service." has_task "$service" "$task"
       await_start "$service"
-      [ "$state" != 'running ' ] || break
+      [ "$state" != "$RUNNING" ] || break
     done
-    if [ "$state" != 'running ' ]; then
+    if [ "$state" != "$RUNNING" ]; then
       docker service logs --raw --tail 3 "$task" >&2
       fail "$service has ended again after its start."
     fi
@@ -135,6 +138,7 @@ create_job() {
     {{- range .Spec.TaskTemplate.Networks}}--network={{println .Target}}{{end}}
     {{- with index .Spec.Labels \"com.docker.stack.namespace\"}}--label=com.docker.stack.namespace={{println .}}{{end}}
     {{- with $container}}
+      {{- range \$key, \$value := .Labels}}--container-label={{\$key}}={{println \$value}}{{end}}
       {{- range .Secrets}}--secret=source={{.SecretName}},target={{println .File.Name}}{{end}}
       {{- range .Mounts}}--mount=type={{.Type}},source={{.Source}},target={{.Target}},readonly={{.ReadOnly}}
         {{- with .VolumeOptions}}{{range \$key, \$value := .Labels}},volume-label={{\$key}}={{\$value}}{{end}}{{end}}
@@ -162,7 +166,7 @@ follow_job() {
   state=$(inspect_task "$task" '{{.Status.State}} {{.Status.ContainerStatus.ExitCode}}')
   case $state in
     'complete 0' | 'failed '[1-9]*) ;;
-    *) fail 'The job was removed, or its machine has failed. Run the command again.' ;;
+    *) fail "$LOST" ;;
   esac
   docker service logs --raw "$job"
   exit "${state#* }"
@@ -170,6 +174,7 @@ follow_job() {
 
 # COMMAND…: runs it in the container of the job. Only the engine of that machine can connect a file to it.
 exec_in_job() {
+  [ "$state" = "$RUNNING" ] || fail "$LOST"
   id=$(inspect_task "$task" '{{.Status.ContainerStatus.ContainerID}}')
   machine=$(docker service ps --format '{{.Node}}' "$job")
   if [ "$machine" = "$(docker info --format '{{.Name}}')" ]; then

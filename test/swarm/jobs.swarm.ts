@@ -137,7 +137,7 @@ test('with a machine down, doctor names its nodes alone, and a job for them fail
   try {
     const { code, output } = await shell.run(votelab('raft-node2', 'doctor'))
     assert.equal(code, 1, output)
-    assert.match(output, /The machine of \S+ is down/)
+    assert.match(output, /machine of \S+ is down|its machine has failed/)
     for (const node of ['raft-node1', 'raft-node3', 'raft-node4']) {
       const { output } = await shell.run(`${votelab(node, 'doctor --json')} 2> /dev/null`)
       const [{ findings }] = JSON.parse(output).clusters

@@ -41,8 +41,9 @@ export async function remove(stack: string): Promise<void> {
   await machine('run', 1, 'stack', 'rm', stack)
   for (const number of [1, 2, 3]) {
     const ours = ['--filter', `label=com.docker.stack.namespace=${stack}`]
-    // A container uses its volume until it has stopped.
+    // A container uses its volume until it is removed. The swarm forgets one whose service was removed just before a power cut.
     for (let left = 'some'; left !== ''; ) {
+      await machine('run', number, 'container', 'prune', '--force', ...ours)
       left = await machine('run', number, 'ps', '-aq', ...ours)
     }
     const volumes = await machine('run', number, 'volume', 'ls', '-q', ...ours)
