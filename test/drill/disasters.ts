@@ -1,12 +1,13 @@
 import { once } from 'node:events'
-import { cp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { MUSIC_NODES, PICTURE_NODES } from '../situations.ts'
+import { damageLogs, emptyDisk, replaceDisk } from './disks.ts'
 import type { Installation } from './installation.ts'
 
-export const PARTICIPANTS = ['grpc-node1', 'grpc-node2', 'grpc-node3']
-export const MUSIC = [1, 2, 3, 4, 5].map((id) => `raft-node${id}`)
-export const ALL = ['http-node1', ...PARTICIPANTS, ...MUSIC]
+export const PARTICIPANTS = PICTURE_NODES.slice(1)
+export const ALL = [...PICTURE_NODES, ...MUSIC_NODES]
 /** As in the stack files. */
 const MACHINES = [
   ['http-node1', 'grpc-node1', 'raft-node1', 'raft-node4'],
@@ -27,10 +28,8 @@ export interface Scene {
 /** Kills some nodes and harms their disks. Resolves with these nodes. */
 type Disaster = (scene: Scene) => Promise<readonly string[]>
 
+/** What goes beyond one or two troubled nodes of `situations.ts`. */
 export const DISASTERS: Readonly<Record<string, Disaster>> = {
-  'an empty disk': (scene) => harm(scene, oneOfEach(scene), empty),
-  'an old disk': (scene) => harm(scene, oneOfEach(scene), old),
-  'a damaged disk': (scene) => harm(scene, oneOfEach(scene), damage),
   'two swapped disks': async (scene) => {
     const nodes = some(scene, ALL, 2)
     await scene.at.order('kill', nodes)
@@ -45,16 +44,13 @@ export const DISASTERS: Readonly<Record<string, Disaster>> = {
     }
     return nodes
   },
-  'a lost machine': (scene) => harm(scene, MACHINES[scene.draw(3)] ?? [], empty),
-  'a lost majority': (scene) => harm(scene, some(scene, MUSIC, 3 + scene.draw(2)), empty),
-  'everything lost but a backup': (scene) => harm(scene, ALL, empty),
-  'all disks are copies': (scene) => harm(scene, ALL, old),
+  'a lost machine': (scene) => harm(scene, MACHINES[scene.draw(3)] ?? [], emptyDisk),
+  'a lost majority': (scene) => harm(scene, some(scene, MUSIC_NODES, 3 + scene.draw(2)), emptyDisk),
+  'everything lost but a backup': (scene) => harm(scene, ALL, emptyDisk),
+  'all disks are copies': (scene) => harm(scene, ALL, replaceDisk),
   'a repair that is killed': async (scene) => {
-    const nodes = await harm(
-      scene,
-      oneOfEach(scene).filter((node) => node !== 'http-node1'),
-      damage,
-    )
+    const chosen = [...some(scene, PARTICIPANTS, 1), ...some(scene, MUSIC_NODES, 1)]
+    const nodes = await harm(scene, chosen, damageLogs)
     for (const node of nodes) {
       const { child, done } = scene.at.spawn([
         'repair',
@@ -78,30 +74,6 @@ async function harm(
   await scene.at.order('kill', nodes)
   for (const node of nodes) await how(join(scene.at.data, node), join(scene.copies, node))
   return nodes
-}
-
-function empty(disk: string): Promise<void> {
-  return rm(disk, { recursive: true, force: true })
-}
-
-async function old(disk: string, copy: string): Promise<void> {
-  await empty(disk)
-  await cp(copy, disk, { recursive: true })
-}
-
-/** Changes a byte near the beginning of every log. A change in the last record could be a torn write. */
-async function damage(disk: string): Promise<void> {
-  const names = await readdir(disk, { recursive: true }).catch(() => [])
-  for (const name of names.filter((each) => each.endsWith('.log'))) {
-    const bytes = await readFile(join(disk, name))
-    if (bytes.length > 100) bytes.writeUInt8((bytes.readUInt8(100) + 1) % 256, 100)
-    await writeFile(join(disk, name), bytes)
-  }
-}
-
-/** The clusters are independent, so one disaster tries both. */
-function oneOfEach(scene: Scene): readonly string[] {
-  return [...some(scene, ['http-node1', ...PARTICIPANTS], 1), ...some(scene, MUSIC, 1)]
 }
 
 function some({ draw }: Scene, nodes: readonly string[], count: number): readonly string[] {

@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { clusters } from '../../cli/clusters.ts'
 import { askControl } from '../../cli/control.ts'
 import type { DoctorReport } from '../../cli/operator/doctor.ts'
 import type { TlsSetup } from '../../cli/tls-setup.ts'
+import { faultService } from '../../common/faults/fault-injector.ts'
+import { createLogger } from '../../common/process/logger.ts'
+import { createClient } from '../../common/rpc/client.ts'
+import { defaultFormatter } from '../../common/rpc/logging.ts'
 import { eventually } from '../child.ts'
 import { removeFolder, temporaryFolder, watchProcess } from '../leftovers.ts'
 import { freePort } from '../ports.ts'
@@ -30,6 +34,8 @@ export class Installation implements AsyncDisposable {
   /** Environment variables for all commands, and so for the nodes. */
   readonly settings: NodeJS.ProcessEnv = { LOG_LEVEL: 'warn' }
   readonly #starts: { readonly child: ChildProcess; readonly done: Promise<Outcome> }[] = []
+  /** For a node whose lock file is deleted later. */
+  readonly #processes = new Map<string, number>()
   #tls: TlsSetup | null = null
 
   static async create(): Promise<Installation> {
@@ -160,6 +166,41 @@ export class Installation implements AsyncDisposable {
         .map(({ name }) => askControl(control, 'POST', `/nodes/${name}/${command}`)),
     )
     await Promise.allSettled(orders)
+  }
+
+  /** Partitions each of `cutOff` from the rest of this cluster, at both ends of each link, and heals all other links. */
+  async cutOff(cluster: readonly string[], cutOff: readonly string[]): Promise<void> {
+    const members = Object.values(clusters(this.data)).flatMap((each) => each.members)
+    const { log } = createLogger({ node: 'drill', level: 'silent', format: 'json' })
+    const cuts = members
+      .filter(({ name }) => cluster.includes(name))
+      .map(async ({ name, ports }) => {
+        const others = cluster.filter((other) => other !== name)
+        const from = others.filter((other) => cutOff.includes(name) || cutOff.includes(other))
+        if (ports['HTTP'] !== undefined) {
+          const path = `/nodes/${name}/cut?from=${from.join()}`.replaceAll('raft-node', '')
+          return void (await (await this.fetch(name, path, { method: 'POST' })).text())
+        }
+        const options = { log, node: 'drill', peer: name, formatter: defaultFormatter }
+        const client = createClient(faultService, `127.0.0.1:${ports['gRPC']}`, options)
+        await client
+          .unary('Cause', { kind: 'cut', nodes: from }, { deadlineMs: 5000 })
+          .finally(() => client.close())
+      })
+    await Promise.allSettled(cuts) // some nodes may be down
+  }
+
+  /** The process id of a node, from its lock file. Null: it does not run. */
+  async processOf(node: string): Promise<number | null> {
+    const states = Object.values(clusters(this.data)).map(({ control }) =>
+      askControl(control, 'GET', '/nodes'),
+    )
+    const status = (await Promise.all(states)).flat().find((each) => each?.name === node)
+    if (!status || status.state === 'dead') return null
+    const owner = await readFile(join(this.data, node, 'LOCK'), 'utf8').catch(() => '')
+    const pid = Number(/\(process (\d+)\)/.exec(owner)?.[1]) || this.#processes.get(node)
+    if (pid !== undefined) this.#processes.set(node, pid)
+    return pid ?? null
   }
 
   async stop(): Promise<void> {
