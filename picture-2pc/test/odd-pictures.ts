@@ -1,5 +1,6 @@
 // Pictures on which browsers and `sharp` may disagree.
 
+import { deflateSync } from 'node:zlib'
 import { crc32 } from '@node-rs/crc32'
 import { PNG } from 'pngjs'
 import { sharp } from './photos.ts'
@@ -41,6 +42,17 @@ export function pngOfSize(width: number, height: number): Buffer {
   const bytes = png()
   const header = chunk('IHDR', Buffer.concat([words(width, height), bytes.subarray(24, 29)]))
   return Buffer.concat([bytes.subarray(0, 8), header, bytes.subarray(33)])
+}
+
+/** A whole PNG with `gAMA`, of one bit for each pixel. */
+export function blackPngWithGamma(width: number, height: number): Buffer {
+  return Buffer.concat([
+    png().subarray(0, 8),
+    chunk('IHDR', Buffer.concat([words(width, height), Buffer.of(1, 0, 0, 0, 0)])),
+    chunk('gAMA', words(100_000)),
+    chunk('IDAT', deflateSync(Buffer.alloc(height * (1 + Math.ceil(width / 8))))),
+    chunk('IEND', Buffer.alloc(0)),
+  ])
 }
 
 /** Puts the codes of a colour space in the place of the optional box `pixi`, and lets the boxes around it grow. */

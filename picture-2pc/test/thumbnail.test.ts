@@ -4,7 +4,7 @@ import { join, relative } from 'node:path'
 import { after, before, test } from 'node:test'
 import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
 import { PictureCluster, SHIPPED } from './cluster.ts'
-import { oddPictures, pngOfSize } from './odd-pictures.ts'
+import { blackPngWithGamma, oddPictures, pngOfSize } from './odd-pictures.ts'
 import { NEEDS_SHARP, photo, sharp } from './photos.ts'
 
 const PATIENT = { VOTE_TIMEOUT_MS: '20000', ACK_TIMEOUT_MS: '20000' }
@@ -93,6 +93,8 @@ test('a picture that the decoder cannot match is shown itself', NEEDS_SHARP, asy
 test('no picture of more than 50 million pixels is shown itself', NEEDS_SHARP, async () => {
   assert.equal(await answerTo('most.png', pngOfSize(10_000, 5000)), '../picture/most.png')
   assert.equal(await answerTo('more.png', pngOfSize(10_000, 5001)), 422)
+  assert.equal(await answerTo('dark.png', blackPngWithGamma(100, 50)), '../picture/dark.png')
+  assert.equal(await answerTo('huge.png', blackPngWithGamma(10_000, 5001)), 200)
   assert.equal(await answerTo('bomb.png', pngOfSize(65_536, 65_536)), 422)
 })
 

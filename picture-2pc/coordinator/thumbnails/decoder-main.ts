@@ -1,5 +1,5 @@
 // The decoder: a child process of the coordinator that turns pictures into thumbnails, one at a time.
-// Arguments: the limit on pixels, and the limit on its memory in bytes.
+// Arguments: the limit on pixels, the limit on its memory in bytes, and the most pixels of a picture that is shown itself.
 import { writeFile } from 'node:fs/promises'
 import { residentBytes } from '../../../common/process/resident-bytes.ts'
 import { inspect } from './inspect.ts'
@@ -18,7 +18,7 @@ const LOADERS = ['Jpeg', 'Png', 'Webp', 'Nsgif', 'Heif'].map(
 )
 const MEMORY_CHECK_MS = 20
 
-const [maxPixels = 0, maxBytes = 0] = process.argv.slice(2).map(Number)
+const [maxPixels = 0, maxBytes = 0, maxOriginalPixels = 0] = process.argv.slice(2).map(Number)
 
 /** `process.exit` would wait for the thread that decodes. */
 const die = () => process.kill(process.pid, 'SIGKILL')
@@ -60,7 +60,8 @@ async function answer(sharp: Sharp, picture: Buffer): Promise<void> {
     const image = sharp(picture, options)
     const { pixels, unsupported } = inspect(picture, await image.metadata().catch(() => null))
     reply({ kind: 'measured', pixels })
-    if (unsupported === null) {
+    // A picture that is too large to be shown itself gets the best thumbnail that the decoder can make.
+    if (unsupported === null || pixels > maxOriginalPixels) {
       const webp = await thumbnailOf(sharp, image)
       reply({ kind: 'made', webp, residentBytes: residentBytes() })
     } else {

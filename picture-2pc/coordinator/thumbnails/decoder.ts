@@ -30,7 +30,8 @@ export class Decoder {
 
   private constructor(limits: ThumbnailLimits, main: string) {
     this.#limits = limits
-    this.#child = fork(main, [String(limits.maxPixels), String(limits.maxDecoderBytes)], {
+    const { maxPixels, maxDecoderBytes, maxOriginalPixels } = limits
+    this.#child = fork(main, [maxPixels, maxDecoderBytes, maxOriginalPixels].map(String), {
       // It parses the files of users, so it gets no secrets. With one malloc arena, freed memory is used again.
       env: { MALLOC_ARENA_MAX: '1' },
       execArgv: [],
