@@ -4,8 +4,6 @@ import { type ListPage, type Picture, pageOf } from './model/shelf.ts'
 
 /** A request ends when nothing has moved for this long. The coordinator lets one wait for up to a minute. */
 const IDLE_MS = 90_000
-/** The coordinator answers `/readyz` within a second. */
-const READY_MS = 5000
 
 /** The answer of `GET /about`, which does not change while the coordinator runs. */
 export interface About {
@@ -101,7 +99,7 @@ export async function transactions(limit: number): Promise<readonly unknown[]> {
 /** Whether the coordinator and all participants answer, so that a transaction can commit. */
 export async function allAnswer(): Promise<boolean> {
   try {
-    const { ready, participants } = fieldsOf(await (await get('readyz', 'GET', READY_MS)).json())
+    const { ready, participants } = fieldsOf(await (await get('readyz')).json())
     const answers = (state: unknown) => state === 'connected' || state === 'disk full'
     return ready === true && Object.values(fieldsOf(participants)).every(answers)
   } catch {
@@ -208,13 +206,9 @@ async function json(url: string): Promise<unknown> {
   return response.json()
 }
 
-async function get(
-  url: string,
-  method: 'GET' | 'HEAD' = 'GET',
-  withinMs = IDLE_MS,
-): Promise<Response> {
+async function get(url: string, method: 'GET' | 'HEAD' = 'GET'): Promise<Response> {
   try {
-    return await fetch(url, { method, cache: 'no-store', signal: AbortSignal.timeout(withinMs) })
+    return await fetch(url, { method, cache: 'no-store', signal: AbortSignal.timeout(IDLE_MS) })
   } catch {
     throw new Error('The coordinator does not answer.') // browsers do not say why a request failed
   }

@@ -58,7 +58,7 @@ for (const victim of ['grpc-node2', 'http-node1']) {
     const why =
       victim === 'http-node1'
         ? /^The coordinator has not answered.*no picture can be changed/
-        : /^No answer from grpc-node2.*no picture can be stored.*yes of every node/
+        : /^No answer from grpc-node2, so nothing can be stored: every node must vote yes/
     await page.getByText(why).waitFor()
     await page
       .getByTestId('batch')

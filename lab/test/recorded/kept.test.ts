@@ -73,6 +73,7 @@ test('requests of an older recording are told as far as it knows them', () => {
   assert.equal(told('VOTE', '7'), 'a vote for the song with the id 7')
   assert.equal(told('REPEAT', '7'), 'a retried request about 7')
   assert.equal(told('PLAY'), 'the request to play the next song')
+  assert.equal(told('PLAYTRACK', '7'), 'the request to play the song with the id 7')
   assert.deepEqual([told('NOOP'), told('CHECK')], [undefined, undefined])
 })
 

@@ -18,8 +18,8 @@ export function Outage() {
   if (absent.length > 0) {
     return (
       <Notice tone="warn" testId="outage">
-        No answer from {absent.join(' and ')}. Until that changes, no picture can be stored, liked
-        or deleted, because a transaction needs the yes of every node. Uploads wait.
+        No answer from {absent.join(' and ')}, so nothing can be stored: every node must vote yes.
+        Uploads wait.
       </Notice>
     )
   }
