@@ -2,7 +2,6 @@ import { type DataDirectory, openDataDirectory } from '../../common/disk/data-di
 import { Certificates } from '../../common/tls/certificates.ts'
 import { openNode } from '../shell/assembly.ts'
 import { grpcNetwork } from '../shell/peers/grpc-network.ts'
-import { inTicks } from '../shell/settings.ts'
 import { systemPlatform } from '../shell/system-platform.ts'
 import { reloaded } from './command.ts'
 import { RaftError } from './error.ts'
@@ -16,7 +15,11 @@ import { RunningNode } from './running-node.ts'
 
 const SETTINGS = {
   // The node shares its event loop with the user's program. With these times, that may block it for over a second.
-  ...inTicks(250, 1500, 3000),
+  // Ticks are long, because at each one a busy leader tells all followers what is committed.
+  tickMs: 50,
+  heartbeatTicks: 5,
+  electionTimeoutMinTicks: 30,
+  electionTimeoutMaxTicks: 60,
   fastFailover: true,
   bootstrapGraceMs: 5000,
   // Of one attempt. A call has time for several.
