@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
 import { mkdir, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -97,7 +98,8 @@ async function playDisasters(at: Installation, names: readonly string[], draw: D
     for (const node of nodes ?? []) harmed.add(node)
   }
   // Docker starts nodes again by itself. If all disks are empty, that begins new clusters, and no program can know better.
-  if (draw(2) === 0 && !isAllGone) await at.order('start', [...harmed])
+  const hasMusic = MUSIC_NODES.some((node) => existsSync(join(at.data, node)))
+  if (draw(2) === 0 && !isAllGone && hasMusic) await at.order('start', [...harmed])
   const operator = new Operator(at, past.backup)
   await operator.heal()
   await checkKept(at, past, operator, harmed, names.includes('all disks are copies'))
