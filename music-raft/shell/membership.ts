@@ -1,5 +1,5 @@
 import type { Logger } from '../../common/process/logger.ts'
-import { NO_CONFIGURATION } from '../raft/configuration.ts'
+import { isMember, NO_CONFIGURATION } from '../raft/configuration.ts'
 import type { Configuration, Member, NodeId } from '../raft/messages.ts'
 import { type EntryKinds, entryKinds } from './entry-kinds.ts'
 import type { ClusterMembership } from './peers/membership-check.ts'
@@ -31,6 +31,11 @@ export class Membership implements ClusterMembership {
   isReportedRemoved = false
   /** The newest version of the log that each member knows, as its last message said. */
   readonly #logVersions = new Map<NodeId, number>()
+  /**
+   * The version that all of these members know, as the last leader said. Followers do not talk to each other, so without
+   * it a new leader would refuse newer kinds of entries for as long as another follower is down.
+   */
+  #vouched = { logVersion: 1, configuration: NO_CONFIGURATION }
 
   constructor(
     { id, members }: Pick<NodeSettings, 'id' | 'members'>,
@@ -81,17 +86,27 @@ export class Membership implements ClusterMembership {
     this.#logVersions.set(id, logVersion)
   }
 
-  /**
-   * Whether every member can read entries of this kind. A member that has sent no message yet may know only the first
-   * version.
-   */
+  noteCommonLogVersion(logVersion: number): void {
+    this.#vouched = { logVersion: Math.max(1, logVersion), configuration: this.configuration }
+  }
+
+  /** The newest version of the log that every member knows. A member of which nothing is known counts as version 1. */
+  get commonLogVersion(): number {
+    const { voters, learners } = this.configuration
+    const { configuration, logVersion: vouched } = this.#vouched
+    let common = this.logVersion
+    for (const { id } of [...voters, ...learners]) {
+      if (id === this.id) continue
+      const version = this.#logVersions.get(id) ?? (isMember(configuration, id) ? vouched : 1)
+      common = Math.min(common, version)
+    }
+    return common
+  }
+
+  /** Whether every member can read entries of this kind. */
   allSupport(kind: string): boolean {
     const needed = this.kinds.get(kind) ?? Number.POSITIVE_INFINITY
-    if (needed === 1) return true
-    const { voters, learners } = this.configuration
-    const others = [...voters, ...learners].filter(({ id }) => id !== this.id)
-    const versions = others.map(({ id }) => this.#logVersions.get(id) ?? 1)
-    return Math.min(this.logVersion, ...versions) >= needed
+    return needed === 1 || this.commonLogVersion >= needed
   }
 
   /** A leader sends its cluster id. */

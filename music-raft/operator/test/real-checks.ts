@@ -177,8 +177,21 @@ export function listensTo(own: string, other: string): boolean {
   const membership = { ...listNode, id: 1, clusterId: () => own, isMember: () => true }
   try {
     checkMembership(
-      { ...membership, adoptCluster: nothing, noteLogVersion: nothing },
-      { from: 2, to: 1, clusterId: other, logVersion: 1, sequence: 1, machine: listNode.machine },
+      {
+        ...membership,
+        adoptCluster: nothing,
+        noteLogVersion: nothing,
+        noteCommonLogVersion: nothing,
+      },
+      {
+        from: 2,
+        to: 1,
+        clusterId: other,
+        logVersion: 1,
+        commonLogVersion: 1,
+        sequence: 1,
+        machine: listNode.machine,
+      },
       true,
     )
     listens = true

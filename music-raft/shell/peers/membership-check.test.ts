@@ -12,11 +12,12 @@ test('what a node of another cluster or state machine says of its version is not
     isMember: (id: number) => id === 2,
     adoptCluster: () => undefined,
     noteLogVersion: (id: number, version: number) => void versions.set(id, version),
+    noteCommonLogVersion: () => assert.fail('only a leader speaks for the others'),
   }
   const check = (clusterId: string, from: number, machine = listNode.machine) =>
     checkMembership(
       membership,
-      { clusterId, from, to: 1, sequence: 1, logVersion: 9, machine },
+      { clusterId, from, to: 1, sequence: 1, logVersion: 9, commonLogVersion: 9, machine },
       false,
     )
   assert.throws(() => check('c2', 2), { code: 'WRONG_CLUSTER' })

@@ -12,6 +12,8 @@ export interface ClusterMembership extends Sender {
   adoptCluster(clusterId: string): void
   /** Called with every message of the same cluster. */
   noteLogVersion(id: NodeId, logVersion: number): void
+  /** Called with every message of a leader of the same cluster. */
+  noteCommonLogVersion(logVersion: number): void
 }
 
 /** Refuses a message that is meant for another node, or for another state machine. Throws CodedError WRONG_CLUSTER. */
@@ -59,5 +61,6 @@ export function checkMembership(
     )
   }
   membership.noteLogVersion(from, logVersion)
+  if (fromLeader) membership.noteCommonLogVersion(envelope.commonLogVersion)
   if (fromLeader && own === '' && clusterId !== '') membership.adoptCluster(clusterId)
 }

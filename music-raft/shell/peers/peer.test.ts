@@ -51,6 +51,7 @@ async function serveNode(t: TestContext, other: Other) {
     isMember: () => false,
     adoptCluster: (id: string) => adopted.push(id),
     noteLogVersion: () => undefined,
+    noteCommonLogVersion: () => undefined,
   }
   const served = bindRaftService({
     membership,
@@ -100,6 +101,7 @@ function connect(t: TestContext, port: number, silenceMs = PATIENT_MS) {
       isMember: () => true,
       adoptCluster: () => undefined,
       noteLogVersion: () => undefined,
+      noteCommonLogVersion: () => undefined,
     },
     snapshot: { openChecked: async () => null },
     listener: {

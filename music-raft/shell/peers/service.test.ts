@@ -24,6 +24,7 @@ async function start(t: TestContext) {
       isMember: (id) => id === 2,
       adoptCluster: () => undefined,
       noteLogVersion: () => undefined,
+      noteCommonLogVersion: () => undefined,
     },
     snapshot: { receive: async () => null },
     endpoint: {

@@ -69,6 +69,8 @@ export interface Sender {
   readonly machine: string
   /** The newest version of the log that it knows. */
   readonly logVersion: number
+  /** The newest version that all members know. Absent: it does not know the members yet. */
+  readonly commonLogVersion?: number
   /** '' while this node does not know it. */
   clusterId(): string
 }
@@ -81,6 +83,8 @@ export interface WireEnvelope {
   readonly sequence: number
   /** The newest version of the log that the sender knows. */
   readonly logVersion: number
+  /** The newest version that all members know. 0: the sender does not say. */
+  readonly commonLogVersion: number
   /** The name of the sender's state machine. */
   readonly machine: string
 }
@@ -105,8 +109,16 @@ export function wireEnvelope(
   { to, sequence }: Pick<Message, 'to' | 'sequence'>,
   sender: Sender,
 ): WireEnvelope {
-  const { id: from, logVersion, machine } = sender
-  return { clusterId: sender.clusterId(), from, to, sequence, logVersion, machine }
+  const { id: from, logVersion, commonLogVersion = 0, machine } = sender
+  return {
+    clusterId: sender.clusterId(),
+    from,
+    to,
+    sequence,
+    logVersion,
+    commonLogVersion,
+    machine,
+  }
 }
 
 export function writeRequest(message: StreamedRequest, sender: Sender): object {
@@ -215,10 +227,10 @@ export const raftSenders: Senders = {
  */
 export function checkEnvelope(envelope: Envelope__Output | null): WireEnvelope {
   if (envelope === null) return invalid('envelope is missing')
-  const { clusterId, from, to, sequence, logVersion } = envelope
+  const { clusterId, from, to, sequence, logVersion, commonLogVersion } = envelope
   const machine = envelope.machine || UNNAMED_MACHINE
-  return [from, to, sequence, logVersion].every(isCount)
-    ? { clusterId, from, to, sequence, logVersion, machine }
+  return [from, to, sequence, logVersion, commonLogVersion].every(isCount)
+    ? { clusterId, from, to, sequence, logVersion, commonLogVersion, machine }
     : invalid('envelope is out of range')
 }
 
