@@ -8,6 +8,7 @@ import { ConfigError } from './config-error.ts'
 import { writeLivenessFile } from './liveness.ts'
 import type { Logger } from './logger.ts'
 import { limitNameLookups } from './name-lookups.ts'
+import { collectStartGarbage } from './start-garbage.ts'
 
 /** A running node. */
 export interface RunningNode {
@@ -89,8 +90,7 @@ export async function runUntilStopped({
   }
   try {
     const running = await start(fatal)
-    // An idle process would keep the garbage of its start for two minutes. `gc` exists only with --expose-gc.
-    globalThis.gc?.({ type: 'major', execution: 'sync', flavor: 'last-resort' })
+    await collectStartGarbage()
     compileEarlyOnceBusy()
     // Without the last argument, this would throw if npm start ends at this moment.
     process.send?.('serves', undefined, undefined, () => undefined)
