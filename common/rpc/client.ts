@@ -265,8 +265,7 @@ export function createClient<D>(
 function onConnectTimeout(client: grpc.Client, onTimeout: () => void): void {
   const channel = client.getChannel()
   const state = channel.getConnectivityState(false)
-  if (state === grpc.connectivityState.SHUTDOWN) return
-  const { CONNECTING, TRANSIENT_FAILURE } = grpc.connectivityState
+  if (state === SHUTDOWN) return
   const isConnecting = state === CONNECTING || state === TRANSIENT_FAILURE
   const until = isConnecting ? Date.now() + CONNECT_TIMEOUT_MS : Number.POSITIVE_INFINITY
   channel.watchConnectivityState(state, until, (error) =>
@@ -305,26 +304,40 @@ function methodNamed(
   return method
 }
 
-/** Starts connecting if it is not. */
-function isConnected(client: grpc.Client): boolean {
-  return client.getChannel().getConnectivityState(true) === grpc.connectivityState.READY
+const { IDLE, CONNECTING, READY, TRANSIENT_FAILURE, SHUTDOWN } = grpc.connectivityState
+
+/** Starts connecting if it is not. A closed channel stays closed; grpc-js would revive it. */
+function stateOf(client: grpc.Client): grpc.connectivityState {
+  const channel = client.getChannel()
+  return channel.getConnectivityState(channel.getConnectivityState(false) !== SHUTDOWN)
 }
 
-function isReady(client: grpc.Client, until: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    client.waitForReady(until, (error) => resolve(error === undefined))
-  })
+function isConnected(client: grpc.Client): boolean {
+  return stateOf(client) === READY
+}
+
+/** Resolves with the first state that is none of these, or with the state at the time `until`. */
+async function stateAfter(
+  client: grpc.Client,
+  passing: readonly grpc.connectivityState[],
+  until: number,
+): Promise<grpc.connectivityState> {
+  for (;;) {
+    const state = stateOf(client)
+    if (!passing.includes(state) || Date.now() >= until) return state
+    await new Promise((resolve) =>
+      client.getChannel().watchConnectivityState(state, until, resolve),
+    )
+  }
+}
+
+async function isReady(client: grpc.Client, until: number): Promise<boolean> {
+  return (await stateAfter(client, [IDLE, CONNECTING, TRANSIENT_FAILURE], until)) === READY
 }
 
 async function isStillConnecting(client: grpc.Client, until: number): Promise<boolean> {
-  const channel = client.getChannel()
-  const { IDLE, CONNECTING } = grpc.connectivityState
-  for (;;) {
-    const state = channel.getConnectivityState(true)
-    if (state !== IDLE && state !== CONNECTING) return false
-    if (Date.now() >= until) return true
-    await new Promise((resolve) => channel.watchConnectivityState(state, until, resolve))
-  }
+  const connecting = [IDLE, CONNECTING]
+  return connecting.includes(await stateAfter(client, connecting, until))
 }
 
 function callOptions({ deadlineMs }: CallOptions): grpc.CallOptions {

@@ -7,7 +7,7 @@ import type * as grpc from '@grpc/grpc-js'
 interface Connector {
   /** Makes the TCP connection, and then the handshakes of TLS and HTTP/2. */
   connect(...args: unknown[]): Promise<unknown>
-  tcpConnect(address: NetConnectOpts): Promise<Socket>
+  tcpConnect(address: NetConnectOpts, options: grpc.ChannelOptions): Promise<Socket>
 }
 
 interface Channel {
@@ -34,8 +34,10 @@ export function endAttemptsOnClose(client: grpc.Client): void {
     const original = Object.getPrototypeOf(connector) as Connector
     connector.connect = (...given) =>
       original.connect.apply(connector, given).finally(() => attempts.delete(connector))
-    connector.tcpConnect = (address) =>
+    connector.tcpConnect = (address, options) =>
       new Promise((resolve, reject) => {
+        const isProxied = 'grpc.http_connect_target' in options
+        if (isProxied) return resolve(original.tcpConnect.call(connector, address, options))
         if (isClosed) return reject(new Error('the channel is closed'))
         const socket = connect(address, () => resolve(socket))
         socket.on('error', reject).on('close', () => reject(new Error('Socket closed')))
