@@ -15,7 +15,7 @@ export async function run(
   action: (deployment: Deployment, terminal: Terminal) => Promise<number>,
 ): Promise<never> {
   const { process, environment } = context
-  limitNameLookups(process.env)
+  limitNameLookups(environment)
   const terminal = new Terminal(process)
   const docker = containerCommands(environment)
   let code = 1
