@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { dirname, join } from 'node:path'
 import { crc32c } from '@node-rs/crc32'
 import { asBuffer } from '../as-buffer.ts'
+import { messageOf } from '../errors.ts'
 import { type FileSystem, nodeFileSystem, writeAll } from './file-system.ts'
 import { isOutOfSpace, StorageFailure, toStorageError } from './storage-errors.ts'
 
@@ -104,7 +105,7 @@ export async function renameDurably(
     await guarded(() => fs.rename(from, to))
     await fs.sync(directory).catch((cause: unknown) => {
       // Not `DiskFull`, even if there is no space, because the file has already changed.
-      throw new StorageFailure(`forcing ${to} to the disk failed`, { cause })
+      throw new StorageFailure(`forcing ${to} to the disk failed: ${messageOf(cause)}`, { cause })
     })
   } finally {
     await fs.close(directory)
