@@ -1,5 +1,6 @@
 import type { Alternative, Finding, Step } from '../../common/operator/maintenance.ts'
 import { type Assessed, type Assessment, isBlank, orphansIn } from './assessment.ts'
+import { runs } from './description.ts'
 import { obstacleOf, planRepair } from './plan.ts'
 import { damagedPicturesOf, replaceByHand } from './plan-participant.ts'
 import { hiddenNodes, ifGoneForGood, NO_ROOM, stepsToHearFrom } from './plan-parts.ts'
@@ -68,8 +69,10 @@ function wholeClusterFault(cluster: Assessment): Finding | null {
   }
   if (coordinator.defect !== null && coordinator.disk?.condition !== 'empty') {
     const plan = planRepair(cluster, coordinator.name, null)
-    const repair: Step = { do: 'repair', node: coordinator.name }
-    return fault('no-data', all, text, plan.kind === 'refusal' ? plan.next : [repair])
+    if (plan.kind === 'refusal') return fault('no-data', all, text, plan.next)
+    // Only a repair that sees its disk can tell whether its memory must be saved.
+    const keep = runs(coordinator) ? ({ keepRunning: true } as const) : {}
+    return fault('no-data', all, text, [{ do: 'repair', node: coordinator.name, ...keep }])
   }
   const beginEmpty: Step = isUsed ? { do: 'repair', node: participants[0]?.name ?? '' } : start
   const when = 'Only if there is no backup, to begin without pictures'

@@ -14,6 +14,14 @@ test('with up to two troubled nodes, the advice does no harm, has an end, and "h
   for (const situation of upToTwo()) checker.check(situation, isFirstOfItsKind(situation))
 })
 
+test('the memory of a coordinator is saved also when no participant has data', () => {
+  new Checker().check({
+    'http-node1': { disk: 'damaged-log', process: 'runs' },
+    'grpc-node1': { disk: 'empty', process: 'runs' },
+    'grpc-node2': { disk: 'empty', process: 'hangs' },
+  })
+})
+
 const FAULTS: Record<string, [Partial<typeof PRODUCT>, Situation, RegExp]> = {
   'two foreign disks outvote the one that the coordinator vouches for': [
     {
