@@ -104,7 +104,7 @@ function isRepairDue(state: Assessment, node: NodeDescription): boolean {
   const plan = planOf(state, node, null)
   if (plan.kind !== 'repair') return plan.kind === 'refused' && plan.next[0]?.do === 'manual'
   if (plan.losses.length === 0 || state.cluster?.majority === 'present') return true
-  return plan.change.kind === 'empty' && state.unknown.length === 0
+  return plan.change.kind === 'empty' && node.disk.kind !== 'empty' && state.unknown.length === 0
 }
 
 function defective(
