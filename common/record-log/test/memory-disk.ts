@@ -67,7 +67,7 @@ class CachedFile {
       if (!evicts()) continue
       this.#lost.delete(at)
       this.current.fill(0, at, at + SECTOR)
-      this.durable.copy(this.current, at, at, at + SECTOR)
+      this.current.set(this.durable.subarray(at, at + SECTOR), at)
     }
   }
 

@@ -313,7 +313,12 @@ export class NodeProcess extends Machine implements DiskOwner {
 
   dieAtStep(torn: boolean): void {
     this.world.count('crashes at a step')
-    this.crash(torn ? 'power' : 'process')
+    try {
+      this.crash(torn ? 'power' : 'process')
+    } catch (error) {
+      // The caller is the process that has just died, and its errors count for nothing.
+      this.world.fail(`The simulation could not crash n${this.id}: ${String(error)}`)
+    }
   }
 
   /** A client's call. */
