@@ -41,12 +41,16 @@ export function troublesOf(node: string): readonly Trouble[] {
     .filter(({ disk, process }) => disk !== 'sound' || process !== 'runs')
 }
 
-/** All situations in which exactly `count` of these nodes are troubled. */
-export function* situations(nodes: readonly string[], count: number): Generator<Situation> {
+/** All situations in which exactly `count` of these nodes are troubled, each in a way that `isWanted`. */
+export function* situations(
+  nodes: readonly string[],
+  count: number,
+  isWanted: (trouble: Trouble) => boolean = () => true,
+): Generator<Situation> {
   if (count === 0) return yield {}
   for (const [index, node] of nodes.entries()) {
-    const troubles = troublesOf(node)
-    for (const rest of situations(nodes.slice(index + 1), count - 1)) {
+    const troubles = troublesOf(node).filter(isWanted)
+    for (const rest of situations(nodes.slice(index + 1), count - 1, isWanted)) {
       for (const trouble of troubles) yield { [node]: trouble, ...rest }
     }
   }

@@ -118,6 +118,14 @@ export function mayRun({ hasProcess, contact }: NodeDescription): boolean {
   return hasProcess ?? contact !== 'closed'
 }
 
+/**
+ * Whether a majority holds every acknowledged write that this node may have in memory. A cluster that has never heard
+ * from the node may have begun on empty disks, while that memory holds the cluster before it.
+ */
+export function isMemoryCovered({ cluster }: Assessment, { id }: NodeDescription): boolean {
+  return cluster?.majority === 'present' && cluster.holders.some(({ facts }) => id in facts.heard)
+}
+
 /** It answers, and holds its state only in memory. */
 export function hasLostFiles({ status, disk }: NodeDescription): boolean {
   return status !== null && disk.kind !== 'data'

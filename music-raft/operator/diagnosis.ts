@@ -8,6 +8,7 @@ import {
   hasLostFiles,
   hasWrites,
   isExpected,
+  isMemoryCovered,
   isWithoutData,
   MAX_SILENCE_MS,
   mayRun,
@@ -88,7 +89,7 @@ function needOf(state: Assessment, node: NodeDescription): Need {
     if (takesPart(state, node) || (contact === 'rejected' && mayRun(node))) return 'reach'
     if (!isLocal) return contact === 'closed' ? 'start-elsewhere' : 'reach'
     if (contact === 'closed' && node.hasProcess === true) return 'reach'
-    if (unknown.includes(name) && cluster?.majority !== 'present') return 'resume'
+    if (unknown.includes(name) && !isMemoryCovered(state, node)) return 'resume'
   }
   const starts = node.exitCode === 2 || node.exitCode === 74 ? 'start-again' : 'start'
   const asItIs = node.hasProcess === true ? 'restart' : starts

@@ -10,6 +10,7 @@ import {
   isBehind,
   isCovered,
   isExpected,
+  isMemoryCovered,
   isWithoutData,
   mayRun,
   rivalsOf,
@@ -213,7 +214,7 @@ function saving({ unsaved, nodes }: Assessment): Plan {
 function refilling(state: Assessment, node: NodeDescription, cluster: ClusterState): Repair {
   const { name, facts } = node
   const defect = defectOf(state, node)
-  const losses = cluster.majority === 'present' ? [] : memoryLoss(state, node)
+  const losses = isMemoryCovered(state, node) ? [] : memoryLoss(state, node)
   if (defect?.code === 'lost-writes') losses.push(`${defect.text}. This repair accepts that.`)
   if (facts?.hasWrites === true && facts.clusterId !== cluster.id) {
     losses.push(
