@@ -3,6 +3,7 @@ import { edit, killedBy, type Mutation, seenBy } from './mutation.ts'
 const tests = 'music-raft/raft/test'
 const oldDisks = 'music-raft/test/simulation/old-disks.test.ts'
 const coordinator = 'picture-2pc/protocol/coordinator.ts'
+const handshakeSafety = 'picture-2pc/protocol/handshake-safety.test.ts'
 
 /** Bugs that this code once had. docs/FAMOUS-BUGS.md explains them. */
 export const ownBugs: readonly Mutation[] = [
@@ -159,5 +160,55 @@ export const ownBugs: readonly Mutation[] = [
       'picture-2pc/protocol/coordinator.test.ts',
       'a commit whose end may not be on the disk',
     ),
+  },
+  {
+    id: 'P20-early-commit-not-remembered',
+    story:
+      'A participant learns a commit before the handshake, and then accepts a copy of the coordinator’s disk that lacks it.',
+    rule: 'A participant stores with each commit a position in the coordinator’s log that includes the commit record.',
+    edits: [
+      edit(
+        'picture-2pc/protocol/fencing.ts',
+        'this.lineage.endOf(origin.incarnation) ?? this.logPosition',
+        '{ ...origin, position: 0 }',
+      ),
+    ],
+    killer: killedBy(handshakeSafety, 'tells a commit before its handshake', /agreement/),
+  },
+  {
+    id: 'P20-accepted-on-an-old-reply',
+    story:
+      'A copy of the coordinator is accepted, although the original has committed more since the copy asked.',
+    rule: 'A participant accepts an incarnation only if that has judged all that the participant knows.',
+    edits: [edit('picture-2pc/protocol/handshake.ts', 'judged === undefined', 'true')],
+    killer: killedBy(handshakeSafety, 'between the two rounds', /agreement/),
+  },
+  {
+    id: 'P20-commit-from-a-superseded-disk',
+    story:
+      'A copy of the coordinator has presumed abort. Then the original disk is started, and tells another participant to commit.',
+    rule: 'A participant takes a decision only from the incarnation that it has accepted.',
+    edits: [
+      edit(
+        'picture-2pc/protocol/participant.ts',
+        "isFenced ? 'unknown' : input.answer",
+        'input.answer',
+      ),
+    ],
+    killer: killedBy(handshakeSafety, 'once a copy has presumed abort', /agreement/),
+  },
+  {
+    id: 'P20-empty-disk-erases-memory',
+    story:
+      'A coordinator on an empty disk makes the participants forget that a copy has superseded the original disk.',
+    rule: 'A participant remembers its position in each log of which it has a transaction.',
+    edits: [
+      edit(
+        'picture-2pc/protocol/handshake.ts',
+        '[accepted, formerly, committed]',
+        '[accepted, committed]',
+      ),
+    ],
+    killer: killedBy(handshakeSafety, 'does not make the participants forget', /agreement/),
   },
 ]

@@ -3,6 +3,7 @@ import { edit, killedBy, type Mutation } from './mutation.ts'
 const coordinator = 'picture-2pc/protocol/coordinator.ts'
 const guard = 'picture-2pc/protocol/fencing.ts'
 const participant = 'picture-2pc/protocol/participant.ts'
+const handshake = 'picture-2pc/protocol/handshake.ts'
 const simulation = 'picture-2pc/test/simulation/simulation.test.ts'
 const seeds = 'clusters by seed'
 const participantTest = 'picture-2pc/protocol/participant.test.ts'
@@ -33,7 +34,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     story:
       'A participant votes yes although If-Match names another version, and an update is lost.',
     rule: 'A participant compares If-Match with its picture before it votes.',
-    edits: [edit(participant, '!ifMatch.includes(picture.sha256)', 'false')],
+    edits: [edit('picture-2pc/protocol/pictures.ts', '!ifMatch.includes(picture.sha256)', 'false')],
     killer: killedBy(
       'picture-2pc/test/simulation/if-match.test.ts',
       'clients use If-Match',
@@ -60,8 +61,8 @@ export const twoPhaseCommit: readonly Mutation[] = [
     edits: [
       edit(
         participant,
-        "this.#record('force', { type: 'commit', transactionId, position, ...by });",
-        "this.#record('write', { type: 'commit', transactionId, position, ...by });",
+        "this.#record('force', { type: 'commit', transactionId, position });",
+        "this.#record('write', { type: 'commit', transactionId, position });",
       ),
     ],
     killer: killedBy(simulation, seeds, /agreement|termination|answer|called finished/),
@@ -136,7 +137,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     id: 'O18-never-asks',
     story: 'A participant in doubt never asks for the decision, and its lock stays for ever.',
     rule: 'A participant in doubt asks the coordinator and the other participants until it gets an answer.',
-    edits: [edit(participant, "this.#emit({ kind: 'ask', to, query });", 'void to;')],
+    edits: [edit(participant, "this.#emit({ kind: 'ask', to, decisionRequest });", 'void to;')],
     killer: killedBy(simulation, seeds, /termination/),
   },
   {
@@ -214,11 +215,11 @@ export const twoPhaseCommit: readonly Mutation[] = [
     id: 'P16-promise-forgotten',
     story:
       'A participant that has not voted tells another one to abort. Then it crashes, and votes yes after its restart.',
-    rule: 'A VoteRequest is meant for one run of a participant. After a restart it is refused.',
+    rule: 'A VoteRequest is meant for one incarnation of a participant. After a restart it is refused.',
     edits: [
       edit(
         participant,
-        "return to === lineage.incarnation ? null : no('NODE_RESTARTED');",
+        "return to === this.state.lineage.incarnation ? null : no('NODE_RESTARTED');",
         'return null;',
       ),
     ],
@@ -235,21 +236,21 @@ export const twoPhaseCommit: readonly Mutation[] = [
     edits: [
       edit(
         participant,
-        'query.origin === null || query.to !== this.state.lineage.incarnation',
+        'request.origin === null || request.to !== this.state.lineage.incarnation',
         'false',
       ),
     ],
     killer: killedBy(
       'picture-2pc/protocol/termination.test.ts',
-      'a later run does not know whether an earlier one voted',
+      'a later incarnation does not know whether an earlier one voted',
     ),
   },
   {
     id: 'P20-older-copy-takes-part',
     story:
       'A participant is started on the copy of its disk of the day before, and nobody notices.',
-    rule: 'If the log ends before a place that the participant had confirmed, it is an older copy, and the participant stops.',
-    edits: [edit(participant, 'known !== null && !this.#isCurrent(known, message)', 'false')],
+    rule: 'If the log ends before a position that the participant had confirmed, it is an older copy, and the participant stops.',
+    edits: [edit(participant, "verdict === 'stop'", 'false')],
     killer: killedBy(
       'picture-2pc/protocol/participant.test.ts',
       'an older copy, or a disk that was replaced, stops',
@@ -259,8 +260,8 @@ export const twoPhaseCommit: readonly Mutation[] = [
     id: 'P20-older-coordinator-takes-over',
     story:
       'A coordinator is started on an older copy of its disk, and answers "aborted" for transactions that committed.',
-    rule: 'A coordinator stops when a participant knows a later place of its log.',
-    edits: [edit(guard, 'return this.lineage.covers(coordinator);', 'return true;')],
+    rule: 'A coordinator stops when a participant knows a later position in its log.',
+    edits: [edit(handshake, 'latest && !lineage.covers(latest)', 'false')],
     killer: killedBy(
       'picture-2pc/protocol/coordinator-recovery.test.ts',
       'an older copy of the disk finds out',
@@ -272,12 +273,8 @@ export const twoPhaseCommit: readonly Mutation[] = [
       'A coordinator on an older copy of its disk answers "aborted" while the participant that knows better is down.',
     rule: 'After a restart the coordinator answers "aborted" for an unknown transaction only when all participants have accepted it.',
     edits: [
-      edit(
-        guard,
-        "allAnswered ? (member.welcome?.coordinator?.run ?? '') : null",
-        "member.welcome === null ? null : (member.welcome.coordinator?.run ?? '')",
-      ),
-      edit(guard, '.every(({ acceptedLog }) => acceptedLog !== null)', '.length > 0'),
+      edit(guard, 'reply === null || !allAnswered', 'reply === null'),
+      edit(guard, '.every(({ acceptedBy }) => acceptedBy !== null)', '.length > 0'),
     ],
     killer: killedBy(
       'picture-2pc/test/simulation/older-coordinator.test.ts',
@@ -340,15 +337,15 @@ export const twoPhaseCommit: readonly Mutation[] = [
   {
     id: 'P12-old-coordinator-not-fenced',
     story: 'Two copies of the coordinator run, and the older one goes on starting transactions.',
-    rule: 'A participant accepts one run of a coordinator, and refuses all others.',
+    rule: 'A participant accepts one incarnation of a coordinator, and refuses all others.',
     edits: [
       edit(
         participant,
-        "if (coordinators.get(coordinatorId)?.run !== origin.run) return no('COORDINATOR_FENCED');",
+        "if (!this.#hasAccepted(coordinatorId, origin)) return no('COORDINATOR_FENCED');",
         '',
       ),
     ],
-    killer: killedBy(participantTest, 'a run that this node does not listen to is refused'),
+    killer: killedBy(participantTest, 'an incarnation that this node has not accepted is refused'),
   },
   {
     id: 'T13-name-with-separator',
@@ -365,7 +362,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     edits: [
       edit(
         guard,
-        'if (this.fenced || origin.log !== log || this.incarnationOf(from.name) !== from.run)',
+        'if (this.fenced || origin.log !== log || this.incarnationOf(from.name) !== from.incarnation)',
         'if (false)',
       ),
     ],

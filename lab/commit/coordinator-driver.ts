@@ -80,7 +80,7 @@ export class CoordinatorDriver {
     this.phase = core.committing > 0 ? 'commit' : 'idle'
     this.#loop = new EffectLoop({ core, log, now, perform })
     if (this.#isReplaying) return
-    this.#submit({ kind: 'start', run: incarnation })
+    this.#submit({ kind: 'start', incarnation })
     this.#tick()
   }
 
@@ -103,8 +103,8 @@ export class CoordinatorDriver {
       case 'begin':
         this.#setup.observer.begins(input.transactionId, input.filename)
         break
-      case 'query': {
-        const { from, transactionId: id } = input.query
+      case 'decisionRequest': {
+        const { from, transactionId: id } = input.decisionRequest
         this.#decisionRequests.set(input.callId, { from: from.name, id })
         break
       }
@@ -174,17 +174,17 @@ export class CoordinatorDriver {
         if (reason === 'COORDINATOR_FENCED') this.#restartHandshake(from)
         break
       }
-      case 'Welcome':
-        this.#submit({ kind: 'welcome', from, welcome: message.welcome })
+      case 'HelloReply':
+        this.#submit({ kind: 'helloReply', from, helloReply: message.helloReply })
         break
       case 'Started':
         this.#restartHandshake(from)
         break
       case 'DecisionRequest': {
-        const { query } = message
+        const { decisionRequest } = message
         this.#calls += 1
-        this.#decisionRequests.set(this.#calls, { from, id: query.transactionId })
-        this.#submit({ kind: 'query', callId: this.#calls, query })
+        this.#decisionRequests.set(this.#calls, { from, id: decisionRequest.transactionId })
+        this.#submit({ kind: 'decisionRequest', callId: this.#calls, decisionRequest })
         break
       }
       default:

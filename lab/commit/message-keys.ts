@@ -8,7 +8,7 @@ import type { CommitMessage } from './types.ts'
 
 export function messageKey({ from, to, message }: Envelope<CommitMessage>): string {
   const { transactionId = '' } =
-    'query' in message ? message.query : { transactionId: '', ...message }
+    'decisionRequest' in message ? message.decisionRequest : { transactionId: '', ...message }
   return nameOf(from, to, message.kind, transactionId)
 }
 
@@ -37,15 +37,19 @@ export function receivedBy(
       return input.vote.vote === 'none' ? [] : received(input.from, 'Vote', input.transactionId)
     case 'ack':
       return received(input.from, 'Ack', input.transactionId)
-    case 'welcome':
-      return received(input.from, 'Welcome')
+    case 'helloReply':
+      return received(input.from, 'HelloReply')
     case 'hello':
       return received(COORDINATOR, 'Hello')
     case 'voteRequest':
     case 'decision':
       return received(COORDINATOR, input.message.kind, input.message.transactionId)
-    case 'query':
-      return received(input.query.from.name, 'DecisionRequest', input.query.transactionId)
+    case 'decisionRequest':
+      return received(
+        input.decisionRequest.from.name,
+        'DecisionRequest',
+        input.decisionRequest.transactionId,
+      )
     case 'answered':
       return input.answer === null ? [] : received(input.from, 'DecisionReply', input.transactionId)
     default:

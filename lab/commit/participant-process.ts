@@ -1,6 +1,6 @@
 import type {
   DecisionAnswer,
-  DecisionQuery,
+  DecisionRequest,
   Refusal,
   TransactionId,
   Vote,
@@ -10,11 +10,12 @@ import type {
   ParticipantInput,
   ParticipantOutput,
 } from '../../picture-2pc/protocol/participant-io.ts'
-import type { ParticipantRecord, Picture } from '../../picture-2pc/protocol/participant-records.ts'
+import type { ParticipantRecord } from '../../picture-2pc/protocol/participant-records.ts'
 import {
   type ParticipantSnapshot,
   ParticipantState,
 } from '../../picture-2pc/protocol/participant-state.ts'
+import type { Picture } from '../../picture-2pc/protocol/pictures.ts'
 import {
   type ParticipantHeld,
   type ParticipantStart,
@@ -103,7 +104,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
       id: name,
       coordinators: [COORDINATOR],
       peers: setup.peers,
-      inquiry: { first: 1_000, most: 4_000 },
+      decisionRequests: { first: 1_000, most: 4_000 },
       maxPrepared: 100,
     }
     const { trace = null } = setup
@@ -130,7 +131,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
     const now = () => host.now() + this.#clockOffset
     this.#loop = new EffectLoop({ core, log: this.#log, now, perform })
     if (this.#trace !== null) return
-    this.#loop.submit({ kind: 'start', run: `${this.#setup.name}.${this.#starts}` })
+    this.#loop.submit({ kind: 'start', incarnation: `${this.#setup.name}.${this.#starts}` })
     this.#tellSpace()
     // At the first start, the coordinator sends a handshake anyway.
     const toNotify = this.#starts > 1 ? this.#setup.coordinators : []
@@ -174,8 +175,8 @@ export class ParticipantProcess implements Process<CommitTypes> {
         this.#open.set(input.callId, { from: COORDINATOR, transactionId })
         break
       }
-      case 'query': {
-        const { from, transactionId } = input.query
+      case 'decisionRequest': {
+        const { from, transactionId } = input.decisionRequest
         this.#open.set(input.callId, { from: from.name, transactionId })
         break
       }
@@ -193,7 +194,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
   goLive(): void {
     this.#trace = null
     if (this.#host === null) return
-    for (const question of this.#asked) this.#startQueryTimer(question)
+    for (const question of this.#asked) this.#startReplyTimer(question)
     this.#loop?.goLive()
     this.#tick()
   }
@@ -242,9 +243,9 @@ export class ParticipantProcess implements Process<CommitTypes> {
         break
       }
       case 'DecisionRequest': {
-        const { query } = message
-        const callId = this.#call(from, query.transactionId)
-        this.#loop?.submit({ kind: 'query', callId, query })
+        const { decisionRequest } = message
+        const callId = this.#call(from, decisionRequest.transactionId)
+        this.#loop?.submit({ kind: 'decisionRequest', callId, decisionRequest })
         break
       }
       case 'DecisionReply':
@@ -298,8 +299,8 @@ export class ParticipantProcess implements Process<CommitTypes> {
         this.#reply(output.callId, (transactionId) => ({ kind: 'Ack', transactionId, position }))
         break
       }
-      case 'welcome':
-        this.#reply(output.callId, () => ({ kind: 'Welcome', welcome: output.welcome }))
+      case 'helloReply':
+        this.#reply(output.callId, () => ({ kind: 'HelloReply', helloReply: output.helloReply }))
         break
       case 'refuse': {
         const { reason } = output
@@ -316,7 +317,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
         break
       }
       case 'ask':
-        this.#ask(output.to, output.query)
+        this.#ask(output.to, output.decisionRequest)
         break
       case 'event':
         this.#host?.emit(output.event)
@@ -342,16 +343,17 @@ export class ParticipantProcess implements Process<CommitTypes> {
     this.#host?.emit({ kind: 'votedNo', transactionId, reason: vote.reason })
   }
 
-  #ask(to: Name, query: DecisionQuery): void {
-    const question = `${to} ${query.transactionId}`
+  #ask(to: Name, decisionRequest: DecisionRequest): void {
+    const question = `${to} ${decisionRequest.transactionId}`
     this.#asked.add(question)
     const processes = to === COORDINATOR ? this.#setup.coordinators : [to]
-    for (const process of processes) this.#host?.send(process, { kind: 'DecisionRequest', query })
-    if (this.#trace === null) this.#startQueryTimer(question)
+    for (const process of processes)
+      this.#host?.send(process, { kind: 'DecisionRequest', decisionRequest })
+    if (this.#trace === null) this.#startReplyTimer(question)
   }
 
   /** Starts the timeout of a decision request. */
-  #startQueryTimer(question: string): void {
+  #startReplyTimer(question: string): void {
     const [to = '', transactionId = ''] = question.split(' ')
     this.#host?.after(ANSWER_TIMEOUT_MS, () => this.#onAnswer(to, transactionId, null))
   }

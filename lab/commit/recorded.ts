@@ -1,4 +1,9 @@
-import { type Part, type Recording, RecordingError } from '../../common/recording/format.ts'
+import {
+  type Part,
+  type Recording,
+  RecordingError,
+  type Turn,
+} from '../../common/recording/format.ts'
 import type { CoordinatorInput } from '../../picture-2pc/protocol/coordinator-io.ts'
 import type { ParticipantInput } from '../../picture-2pc/protocol/participant-io.ts'
 import type {
@@ -7,6 +12,7 @@ import type {
   ParticipantHeld,
   ParticipantStart,
 } from '../../picture-2pc/shell/recorded.ts'
+import { withCoreNames } from '../../picture-2pc/shell/stored-names.ts'
 import { recordedWords } from '../run/recorded-words.ts'
 import { correctClockSkew } from '../world/clocks.ts'
 import type { Name } from '../world/process.ts'
@@ -25,7 +31,8 @@ type ParticipantPart = Part<ParticipantStart, ParticipantHeld, ParticipantInput>
 const MAX_PARTICIPANTS = 3
 
 /** Replays a real cluster. The viewer can branch off at any moment. */
-export function recordedCommit(recording: Recording): CommitLesson {
+export function recordedCommit(stored: Recording): CommitLesson {
+  const recording = { ...stored, parts: stored.parts.map(decoded) }
   const names = namesOf(recording)
   const inStep = correctClockSkew(
     recording.parts.map((part) => renamed(part, names)),
@@ -44,6 +51,17 @@ export function recordedCommit(recording: Recording): CommitLesson {
     begin: 0,
     steps: [],
     learned: '',
+  }
+}
+
+/** One object at a time, because a whole part can be longer than a string may be. */
+function decoded(part: Part): Part {
+  const { start, held, turns } = part
+  return {
+    ...part,
+    start: withCoreNames(start),
+    held: held.map(withCoreNames),
+    turns: turns.map(withCoreNames<Turn>),
   }
 }
 

@@ -3,13 +3,13 @@ import type {
   Decision,
   DecisionAnswer,
   DecisionMessage,
-  DecisionQuery,
+  DecisionRequest,
   Hello,
+  HelloReply,
   Refusal,
   TransactionId,
   Vote,
   VoteRequest,
-  Welcome,
 } from '../../picture-2pc/protocol/messages.ts'
 import type { ParticipantEvent } from '../../picture-2pc/protocol/participant-io.ts'
 import type { Name } from '../world/process.ts'
@@ -21,14 +21,14 @@ export type CommitMessage =
   | { readonly kind: 'Vote'; readonly transactionId: TransactionId; readonly vote: Vote }
   | { readonly kind: 'Ack'; readonly transactionId: TransactionId; readonly position: number }
   | { readonly kind: 'Refused'; readonly transactionId: TransactionId; readonly reason: Refusal }
-  | { readonly kind: 'DecisionRequest'; readonly query: DecisionQuery }
+  | { readonly kind: 'DecisionRequest'; readonly decisionRequest: DecisionRequest }
   | {
       readonly kind: 'DecisionReply'
       readonly transactionId: TransactionId
       readonly answer: DecisionAnswer
     }
   | Hello
-  | { readonly kind: 'Welcome'; readonly welcome: Welcome }
+  | { readonly kind: 'HelloReply'; readonly helloReply: HelloReply }
   /** A participant has restarted, so the coordinator must repeat the handshake. */
   | { readonly kind: 'Started' }
 

@@ -199,11 +199,11 @@ export function pillOf(message: CommitMessage): Pill {
     case 'DecisionReply':
       return ANSWERS[message.answer]
     case 'Hello':
-      return message.follows === null
+      return message.supersedes === null
         ? { text: 'hello', tone: 'quiet', title: 'Whom have you listened to so far? (Hello)' }
         : { text: 'hello', tone: 'quiet', title: 'Listen to me from now on (Hello)' }
-    case 'Welcome':
-      return { text: 'hello', tone: 'quiet', title: 'This is whom I listen to (Welcome)' }
+    case 'HelloReply':
+      return { text: 'hello', tone: 'quiet', title: 'This is whom I listen to (HelloReply)' }
     case 'Started':
       return { text: 'hello', tone: 'quiet', title: 'I am back' }
   }

@@ -183,9 +183,9 @@ function taggedOf({ command, data }: Entry): Tagged | null {
   return command === RECORD ? JSON.parse(new TextDecoder().decode(data)) : null
 }
 
-/** Removes the position in the shared log from a participant's handshake reply (`Welcome`). */
+/** Removes the position in the shared log from a participant's handshake reply (`HelloReply`). */
 function overlooked(message: CommitMessage): CommitMessage {
-  if (message.kind !== 'Welcome' || message.welcome.coordinator === null) return message
-  const coordinator = { ...message.welcome.coordinator, position: 0 }
-  return { kind: 'Welcome', welcome: { ...message.welcome, coordinator } }
+  if (message.kind !== 'HelloReply' || message.helloReply.accepted === null) return message
+  const accepted = { ...message.helloReply.accepted, position: 0 }
+  return { kind: 'HelloReply', helloReply: { ...message.helloReply, accepted } }
 }

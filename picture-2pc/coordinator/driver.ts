@@ -16,8 +16,8 @@ import type {
 import type { Incarnation } from '../protocol/lineage.ts'
 import type {
   DecisionMessage,
-  DecisionQuery,
-  DecisionResponse,
+  DecisionReply,
+  DecisionRequest,
   Hello,
   NodeName,
   Operation,
@@ -69,7 +69,7 @@ export interface DriverDependencies extends DriverTiming {
   fatal(error: unknown): void
 }
 
-type Reply = { readonly outcome: Outcome } | DecisionResponse
+type Reply = { readonly outcome: Outcome } | DecisionReply
 
 /** Runs the core of the coordinator: feeds it requests, votes and ticks, and executes its effects. */
 export class Driver {
@@ -114,7 +114,7 @@ export class Driver {
 
   /** Resolves when the start record of this incarnation is durable. */
   async start(incarnation: Incarnation): Promise<void> {
-    this.#loop.submit({ kind: 'start', run: incarnation })
+    this.#loop.submit({ kind: 'start', incarnation })
     await this.read(() => null)
     this.#deps.participants.open((from, failure) => {
       const reason = failure === null ? '' : reasonOf(failure)
@@ -202,10 +202,10 @@ export class Driver {
   }
 
   /** Answers the DecisionRequest of a participant in doubt. */
-  async decisionOf(query: DecisionQuery): Promise<DecisionResponse> {
+  async decisionOf(decisionRequest: DecisionRequest): Promise<DecisionReply> {
     if (this.#calls.isFull) throw new CodedError('OVERLOADED')
     const reply = await this.#calls.open((callId) =>
-      this.#loop.submit({ kind: 'query', callId, query }),
+      this.#loop.submit({ kind: 'decisionRequest', callId, decisionRequest }),
     )
     if ('answer' in reply) return reply
     throw new CodedError('INTERNAL', 'the core gave an outcome instead of an answer')
@@ -281,7 +281,7 @@ export class Driver {
       .link(to)
       ?.handshake(message, HANDSHAKE_TIMEOUT_MS)
       .then(
-        (welcome) => this.#loop.submit({ kind: 'welcome', from: to, welcome }),
+        (helloReply) => this.#loop.submit({ kind: 'helloReply', from: to, helloReply }),
         () => undefined, // the core retries the handshake
       )
   }

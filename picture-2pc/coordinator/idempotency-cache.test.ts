@@ -16,7 +16,7 @@ function coordinator(records: readonly CoordinatorRecord[] = []) {
       const record: Commit = {
         type: 'commit',
         transactionId,
-        origin: { log: 'c.1', run: 'c.1', number: begun },
+        origin: { log: 'c.1', incarnation: 'c.1', number: begun },
         filename,
         operation: { kind: 'like' },
         participants: ['n1'],

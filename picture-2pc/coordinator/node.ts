@@ -27,7 +27,7 @@ import { migrateDecisionLog } from '../shell/storage/legacy-format.ts'
 import { checkFinished } from '../shell/storage/replacement.ts'
 import { hasSavedState, writeSavedState } from '../shell/storage/saved-state.ts'
 import { type OpenedWal, WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
-import { decisionService, decodeQuery, encodeAnswer } from '../shell/wire.ts'
+import { decisionService, decodeDecisionRequest, encodeDecisionReply } from '../shell/wire.ts'
 import type { CoordinatorEnvironment } from './config.ts'
 import { type CoordinatorSnapshot, Driver } from './driver.ts'
 import { EventStreams } from './event-streams.ts'
@@ -150,8 +150,8 @@ export async function openCoordinator(
       bindService(decisionService, {
         unary: {
           DecisionRequest: async (args) => {
-            const answer = await driver.decisionOf(decodeQuery(args))
-            return encodeAnswer(answer, node)
+            const answer = await driver.decisionOf(decodeDecisionRequest(args))
+            return encodeDecisionReply(answer, node)
           },
         },
       }),

@@ -82,14 +82,14 @@ async function start(t: TestContext) {
   return { fake, server, link, changes, lines, vote }
 }
 
-const origin = { log: 'c.1', run: 'c.1', number: 1 }
+const origin = { log: 'c.1', incarnation: 'c.1', number: 1 }
 const ref = { transactionId: 't1', coordinatorId: 'http-node1', filename: 'demo.png', origin }
 const request: VoteRequest = {
   kind: 'VoteRequest',
   ...ref,
   operation: { kind: 'delete' },
   to: 'n.1',
-  participants: [{ name: 'grpc-node1', run: 'n.1' }],
+  participants: [{ name: 'grpc-node1', incarnation: 'n.1' }],
 }
 const commit = { kind: 'GlobalCommit', ...ref, by: null } as const
 const sent = (rpc: string) =>

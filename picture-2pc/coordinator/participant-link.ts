@@ -5,9 +5,9 @@ import type { CoordinatorMessage } from '../../protos/types/CoordinatorMessage.t
 import type { ParticipantBatch__Output } from '../../protos/types/ParticipantBatch.ts'
 import type { ParticipantMessage__Output } from '../../protos/types/ParticipantMessage.ts'
 import type { VoteReply__Output } from '../../protos/types/VoteReply.ts'
-import type { DecisionMessage, Hello, VoteRequest, Welcome } from '../protocol/messages.ts'
+import type { DecisionMessage, Hello, HelloReply, VoteRequest } from '../protocol/messages.ts'
 import {
-  decodeWelcome,
+  decodeHelloReply,
   encodeDecision,
   encodeHello,
   encodeVoteRequest,
@@ -94,9 +94,9 @@ export class ParticipantLink {
   }
 
   /** Rejects when the participant does not answer within the deadline, or refuses. */
-  async handshake(message: Hello, deadlineMs: number): Promise<Welcome> {
+  async handshake(message: Hello, deadlineMs: number): Promise<HelloReply> {
     const { welcome } = await this.#ask({ hello: encodeHello(message) }, deadlineMs)
-    return decodeWelcome(welcome ?? nothing())
+    return decodeHelloReply(welcome ?? nothing())
   }
 
   close(): void {

@@ -76,7 +76,7 @@ export class History {
   calledFinished({ log, next, unfinished }: Hello): void {
     for (const { transactionId, origin, decisions, participants } of this.facts.values()) {
       if (origin === null || origin.log !== log.log || unfinished.includes(transactionId)) continue
-      if (origin.run === log.run && origin.number >= next) continue
+      if (origin.incarnation === log.incarnation && origin.number >= next) continue
       if (![...decisions.values()].some((made) => made.has('commit'))) continue
       const waiting = participants.find((node) => !decisions.has(node))
       if (waiting !== undefined) {

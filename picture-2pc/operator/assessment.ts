@@ -348,7 +348,7 @@ function whyLogIsUseless(
   // The coordinator would resend such a commit for ever.
   const isUnknownTo = (id: string, { state }: Content) =>
     state.prepared.every(({ transactionId }) => transactionId !== id) &&
-    [...state.committed, ...state.byHand].every(([known]) => known !== id)
+    [...state.committed, ...state.heuristicDecisions].every(([known]) => known !== id)
   const { length } = log.undelivered.filter((id) =>
     participants.some(
       ({ isComplete, content }) => isComplete && content && isUnknownTo(id, content),

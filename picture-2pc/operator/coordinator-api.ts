@@ -6,6 +6,8 @@ import { z } from 'zod'
 import { type Inventory, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
 import { ownCertificates } from '../../common/tls/own.ts'
 import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
+import type { LogPosition } from '../protocol/lineage.ts'
+import { withCoreNames } from '../shell/stored-names.ts'
 import {
   type CoordinatorDescription,
   describeLog,
@@ -42,9 +44,9 @@ const about = z.object({
     .object({
       build: z.string(),
       log: z.string(),
-      last_commits: z.record(z.string(), position),
+      last_commits: z.record(z.string(), position.transform(withCoreNames<LogPosition>)),
       undelivered: z.array(z.string()),
-      state: state.transform((value) => value as unknown as CoordinatorSnapshot).optional(),
+      state: state.transform(withCoreNames<CoordinatorSnapshot>).optional(),
       disk: diskCheck.optional(),
     })
     .optional(),

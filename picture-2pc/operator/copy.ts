@@ -3,9 +3,10 @@ import { CodedError } from '../../common/errors.ts'
 import { escapeControls } from '../../common/escape-controls.ts'
 import type { NewState } from '../participant/new-state.ts'
 import type { BlobStore } from '../participant/pictures/blob-store.ts'
-import type { Staged } from '../protocol/participant-io.ts'
-import type { Picture, Prepared } from '../protocol/participant-records.ts'
+import type { Prepared } from '../protocol/participant-records.ts'
 import type { ParticipantSnapshot } from '../protocol/participant-state.ts'
+import type { Picture } from '../protocol/pictures.ts'
+import type { Staged } from '../protocol/resource.ts'
 import { TRANSFER_MS } from '../shell/limits.ts'
 import { readPicture, type Source } from '../shell/read-picture.ts'
 import { toCodedError } from '../shell/reason.ts'
@@ -82,7 +83,14 @@ export interface Copied {
  * commits that the coordinator may still send, and can acknowledge them.
  */
 export async function copyState(
-  { pictures, prepared, committed, byHand, history, lacksPictures }: ParticipantSnapshot,
+  {
+    pictures,
+    prepared,
+    committed,
+    heuristicDecisions,
+    history,
+    lacksPictures,
+  }: ParticipantSnapshot,
   supply: Supply,
   blobs: BlobStore,
   progress: (text: string) => void,
@@ -114,7 +122,13 @@ export async function copyState(
     if (found === 'damaged') damaged.push(filename)
     inDoubt.push(found === 'damaged' ? transaction : { ...transaction, blob: found.blob })
   }
-  const state = { pictures: copied, prepared: inDoubt, committed, byHand, lacksPictures }
+  const state = {
+    pictures: copied,
+    prepared: inDoubt,
+    committed,
+    heuristicDecisions,
+    lacksPictures,
+  }
   return { state: { ...state, ...(history && { history }) }, damaged }
 }
 

@@ -1,8 +1,8 @@
 import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
 import type { CoordinatorState } from '../protocol/coordinator-io.ts'
 import type { LogPosition } from '../protocol/lineage.ts'
-import type { Picture } from '../protocol/participant-records.ts'
 import type { ParticipantSnapshot } from '../protocol/participant-state.ts'
+import type { Picture } from '../protocol/pictures.ts'
 import type { ContentSummary } from '../shell/completeness.ts'
 import type { Room } from '../shell/storage/disk-check.ts'
 
@@ -142,7 +142,7 @@ export function diskReportedAs({
 export function describeLog({ core, requests }: CoordinatorSnapshot): DecisionLogDescription {
   return {
     id: core.lineage.log,
-    lastCommits: new Map(core.members),
+    lastCommits: new Map(core.lastCommits),
     undelivered: core.unfinished.map(({ transactionId }) => transactionId),
     hasRequests: requests.length > 0,
     state: core,

@@ -19,8 +19,8 @@ export function isOutdated(
 ): boolean {
   const outputs = sendHello(name, state, {
     coordinatorId,
-    log: { log: id, run: TRIAL, position: 0 },
-    follows: TRIAL,
+    log: { log: id, incarnation: TRIAL, position: 0 },
+    supersedes: TRIAL,
     known: lastCommits.get(name) ?? null,
   })
   return outputs.some(({ kind }) => kind === 'outdated')
@@ -37,13 +37,13 @@ export function wouldBeFenced(
   states: ReadonlyMap<string, ParticipantSnapshot | null>,
 ): boolean {
   const core = recover(name, participants, own)
-  core.step({ kind: 'start', run: TRIAL }, 0)
-  const log = { log: own.lineage.log || TRIAL, run: TRIAL, position: 0 }
-  const hello = { coordinatorId: name, log, follows: null, known: null }
+  core.step({ kind: 'start', incarnation: TRIAL }, 0)
+  const log = { log: own.lineage.log || TRIAL, incarnation: TRIAL, position: 0 }
+  const hello = { coordinatorId: name, log, supersedes: null, known: null }
   for (const [from, state] of states) {
     for (const output of sendHello(from, state, hello)) {
-      if (output.kind !== 'welcome') continue
-      core.step({ kind: 'welcome', from, welcome: output.welcome }, 0)
+      if (output.kind !== 'helloReply') continue
+      core.step({ kind: 'helloReply', from, helloReply: output.helloReply }, 0)
     }
   }
   return core.fenced
@@ -64,12 +64,18 @@ export function recover(
 function sendHello(
   id: string,
   state: ParticipantSnapshot | null,
-  hello: Pick<Hello, 'coordinatorId' | 'log' | 'follows' | 'known'>,
+  hello: Pick<Hello, 'coordinatorId' | 'log' | 'supersedes' | 'known'>,
 ) {
-  const inquiry = { first: 1, most: 1 }
-  const config = { id, coordinators: [hello.coordinatorId], peers: [], inquiry, maxPrepared: 1 }
+  const decisionRequests = { first: 1, most: 1 }
+  const config = {
+    id,
+    coordinators: [hello.coordinatorId],
+    peers: [],
+    decisionRequests,
+    maxPrepared: 1,
+  }
   const core = new Participant(config, 0, state && { ...state, pictures: [] })
-  core.step({ kind: 'start', run: TRIAL }, 0)
+  core.step({ kind: 'start', incarnation: TRIAL }, 0)
   const message = { kind: 'Hello', ...hello, unfinished: [], next: 1 } as const
   return core.step({ kind: 'hello', callId: 1, message }, 0)
 }

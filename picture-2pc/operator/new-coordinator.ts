@@ -12,9 +12,9 @@ export async function replaceDecisionLog(
   requests: readonly CoordinatorRecord[],
 ): Promise<string | null> {
   const core = {
-    lineage: { log: '', position: 0, runs: [] },
+    lineage: { log: '', position: 0, incarnations: [] },
     hasCommitted: false,
-    members: [],
+    lastCommits: [],
     unfinished: [],
   }
   await writeNewLog<CoordinatorSnapshot>(await beginReplacement(directory), node, {

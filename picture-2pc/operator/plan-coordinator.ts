@@ -78,7 +78,7 @@ function planSettling(cluster: Assessment): Plan {
     ])
   }
   const decided = new Set(
-    states.flatMap((each) => [...each.committed, ...each.byHand]).map(([id]) => id),
+    states.flatMap((each) => [...each.committed, ...each.heuristicDecisions]).map(([id]) => id),
   )
   const unproven = [...orphans].filter(([id]) => !decided.has(id)).map(([, filename]) => filename)
   const aborted = `The change of ${some(unproven)} is aborted, although its client may have been told that it committed.`

@@ -15,6 +15,7 @@ import {
   requestsName,
 } from '../shell/backup-entry.ts'
 import { pictureName } from '../shell/picture-name.ts'
+import { parseStored } from '../shell/stored-names.ts'
 import { count } from './words.ts'
 
 const BLOCK_BYTES = 512
@@ -99,7 +100,7 @@ export function describeBackup({ pictures, requests: { length } }: BackupContent
 
 function requestsIn(name: string, bytes: Buffer): readonly CoordinatorRecord[] {
   if (requestsName(bytes) !== name) throw damagedAt(name)
-  const parsed = records.safeParse(JSON.parse(bytes.toString('utf8')))
+  const parsed = records.safeParse(parseStored(bytes.toString('utf8')))
   if (!parsed.success) throw damagedAt(name)
   return parsed.data as unknown as readonly CoordinatorRecord[]
 }

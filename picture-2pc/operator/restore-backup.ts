@@ -11,7 +11,7 @@ import {
 import type { ParticipantEnvironment } from '../participant/config.ts'
 import { writeNewState } from '../participant/new-state.ts'
 import { BlobStore } from '../participant/pictures/blob-store.ts'
-import type { Picture } from '../protocol/participant-records.ts'
+import type { Picture } from '../protocol/pictures.ts'
 import { ownerOf } from '../shell/storage/disk.ts'
 import {
   abandonReplacement,
@@ -150,7 +150,7 @@ async function fillParticipants(
     })
     await Promise.all(copying)
     const history = { id: content.id, commits: 0 }
-    const nothing = { prepared: [], committed: [], byHand: [], lacksPictures: false }
+    const nothing = { prepared: [], committed: [], heuristicDecisions: [], lacksPictures: false }
     for (const { folder, node, pictures } of disks) {
       await writeNewState(folder, node, { ...nothing, pictures: [...pictures], history })
     }

@@ -3,7 +3,7 @@ import { type Inventory, type InventoryNode, isLocal } from '../../common/operat
 import type { StatusResponse__Output } from '../../protos/types/StatusResponse.ts'
 import type { Participants } from '../coordinator/participants.ts'
 import { MIN_FREE_BYTES } from '../participant/status.ts'
-import type { Picture } from '../protocol/participant-records.ts'
+import type { Picture } from '../protocol/pictures.ts'
 import { summaryOf } from '../shell/completeness.ts'
 import { reasonOf } from '../shell/reason.ts'
 import { checkPictures } from './check-pictures.ts'

@@ -4,9 +4,9 @@ import { createClient, type RpcClient } from '../../common/rpc/client.ts'
 import type { LogFormatter } from '../../common/rpc/logging.ts'
 import { callIds } from '../../common/rpc/multiplex-client.ts'
 import type { DecisionServiceDefinition } from '../../protos/types/coordinator/DecisionService.ts'
-import type { DecisionQuery, DecisionResponse, NodeName } from '../protocol/messages.ts'
+import type { DecisionReply, DecisionRequest, NodeName } from '../protocol/messages.ts'
 import type { Reply } from '../shell/event-stream/events.ts'
-import { decisionService, decodeAnswer, encodeQuery } from '../shell/wire.ts'
+import { decisionService, decodeDecisionReply, encodeDecisionRequest } from '../shell/wire.ts'
 
 const DEADLINE_MS = 2000
 
@@ -43,16 +43,16 @@ export class DecisionClients {
   }
 
   /** Asks for a decision. Rejects when the node cannot be reached or does not answer. */
-  async ask(to: NodeName, query: DecisionQuery): Promise<DecisionResponse> {
+  async ask(to: NodeName, decisionRequest: DecisionRequest): Promise<DecisionReply> {
     const client = this.#clients.get(to)
     if (client === undefined) throw new Error(`no address of ${to} is configured`)
     const callId = this.#nextCallId()
-    const request = { ...encodeQuery(query), callId }
+    const request = { ...encodeDecisionRequest(decisionRequest), callId }
     const reply = await client.unary('DecisionRequest', request, { deadlineMs: DEADLINE_MS })
-    const { transactionId } = query
+    const { transactionId } = decisionRequest
     const type = `DecisionReply ${reply.decision}`
     this.#answered({ type, from: to, transactionId, number: callId })
-    return decodeAnswer(reply)
+    return decodeDecisionReply(reply)
   }
 
   close(): void {

@@ -3,7 +3,7 @@ import { OlderCopy } from '../../common/disk/storage-errors.ts'
 import { CodedError } from '../../common/errors.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import type { Incarnation } from '../protocol/lineage.ts'
-import type { DecisionResponse, Space, Vote, Welcome } from '../protocol/messages.ts'
+import type { DecisionReply, HelloReply, Space, Vote } from '../protocol/messages.ts'
 import type { Participant } from '../protocol/participant.ts'
 import type {
   ParticipantEvent,
@@ -26,9 +26,9 @@ const TICK_MS = 50
 /** The core's answer to a call. */
 export type Reply =
   | { readonly kind: 'vote'; readonly vote: Vote }
-  | { readonly kind: 'welcome'; readonly welcome: Welcome }
+  | { readonly kind: 'helloReply'; readonly helloReply: HelloReply }
   | { readonly kind: 'ack'; readonly position: number }
-  | ({ readonly kind: 'answer' } & DecisionResponse)
+  | ({ readonly kind: 'answer' } & DecisionReply)
   | { readonly kind: 'knows'; readonly knowledge: TransactionStatus }
   | {
       readonly kind: 'done'
@@ -91,7 +91,7 @@ export class Driver {
 
   /** Resolves when the start record of this incarnation is durable. */
   async start(incarnation: Incarnation): Promise<void> {
-    this.#loop.submit({ kind: 'start', run: incarnation })
+    this.#loop.submit({ kind: 'start', incarnation })
     await this.read(() => null)
     this.#space.start()
     this.#loop.submit({ kind: 'tick' })
@@ -134,7 +134,7 @@ export class Driver {
 
   #execute(output: ParticipantOutput): void {
     switch (output.kind) {
-      case 'welcome':
+      case 'helloReply':
       case 'vote':
       case 'ack':
       case 'answer':
@@ -172,9 +172,9 @@ export class Driver {
     this.#space.reportChange()
   }
 
-  #ask({ to, query }: Extract<ParticipantOutput, { kind: 'ask' }>): void {
-    const { transactionId } = query
-    this.#deps.decisions.ask(to, query).then(
+  #ask({ to, decisionRequest }: Extract<ParticipantOutput, { kind: 'ask' }>): void {
+    const { transactionId } = decisionRequest
+    this.#deps.decisions.ask(to, decisionRequest).then(
       (response) => this.#loop.submit({ kind: 'answered', transactionId, from: to, ...response }),
       () =>
         this.#loop.submit({ kind: 'answered', transactionId, from: to, answer: null, by: null }),

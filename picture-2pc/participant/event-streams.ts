@@ -75,7 +75,7 @@ function transactionOf(record: ParticipantRecord): string {
       return record.transaction.transactionId
     case 'commit':
     case 'abort':
-    case 'byHand':
+    case 'heuristicDecision':
       return record.transactionId
     default:
       return '' // an operation on this node alone

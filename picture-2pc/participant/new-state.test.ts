@@ -12,7 +12,7 @@ test('a disk with lost+found counts as empty, and its old content is moved away 
     for (const folder of ['lost+found', 'pictures']) await mkdir(join(directory, folder))
     assert.deepEqual(await contentOf(directory), ['pictures'])
     await writeFile(join(directory, `${'1'.padStart(20, '0')}.log`), 'old')
-    const nothing = { pictures: [], prepared: [], committed: [], byHand: [] }
+    const nothing = { pictures: [], prepared: [], committed: [], heuristicDecisions: [] }
     const { kept } = await replaceContent(directory, 'node1', async () => nothing as never)
     assert.equal(kept, join(directory, 'before-refill-1'))
     assert.deepEqual((await readdir(kept)).sort(), ['00000000000000000001.log', 'pictures'])

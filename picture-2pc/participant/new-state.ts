@@ -36,7 +36,7 @@ export async function replaceContent(
 export function writeNewState(directory: string, node: string, state: NewState): Promise<void> {
   return writeNewLog<ParticipantSnapshot>(directory, node, {
     ...state,
-    lineage: { log: '', position: 0, runs: [] },
+    lineage: { log: '', position: 0, incarnations: [] },
     coordinators: [],
   })
 }

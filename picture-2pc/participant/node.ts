@@ -8,12 +8,9 @@ import type { Logger } from '../../common/process/logger.ts'
 import { bindRecordingService } from '../../common/recording/download.ts'
 import { Recorder } from '../../common/recording/recorder.ts'
 import { startServer } from '../../common/rpc/server.ts'
-import {
-  PARTICIPANT_RECORDS,
-  type ParticipantRecord,
-  type Picture,
-} from '../protocol/participant-records.ts'
+import { PARTICIPANT_RECORDS, type ParticipantRecord } from '../protocol/participant-records.ts'
 import type { ParticipantSnapshot, ParticipantState } from '../protocol/participant-state.ts'
+import type { Picture } from '../protocol/pictures.ts'
 import { messageTap } from '../shell/event-stream/events.ts'
 import { participantLogFormatter } from '../shell/log-formatter.ts'
 import { participantCore } from '../shell/recorded-core.ts'
@@ -35,7 +32,7 @@ import { ProtocolCalls } from './protocol-calls.ts'
 import { participantServices } from './service.ts'
 
 /** A participant in doubt first asks after 2 s, and then with exponential backoff of up to 10 s. */
-const INQUIRY = { first: 2000, most: 10_000 }
+const DECISION_REQUESTS = { first: 2000, most: 10_000 }
 /** The write-ahead log always has space for the decisions of this many transactions, even on a full disk. */
 const MAX_PREPARED = 512
 const GRACE_MS = 3000
@@ -83,7 +80,7 @@ export async function openParticipant(
       id: node,
       coordinators,
       peers: peers.map(({ name }) => name),
-      inquiry: INQUIRY,
+      decisionRequests: DECISION_REQUESTS,
       maxPrepared: MAX_PREPARED,
     },
     performance.now(),

@@ -5,7 +5,7 @@ import type { HelloReply } from '../../protos/types/HelloReply.ts'
 import type { VoteArgs__Output } from '../../protos/types/VoteArgs.ts'
 import type { VoteReply } from '../../protos/types/VoteReply.ts'
 import type { DecisionMessage, NodeName } from '../protocol/messages.ts'
-import { decodeDecision, decodeHello, decodeVoteRequest, encodeWelcome } from '../shell/wire.ts'
+import { decodeDecision, decodeHello, decodeVoteRequest, encodeHelloReply } from '../shell/wire.ts'
 import { type Driver, expectReply } from './driver.ts'
 import type { Staging } from './pictures/staging.ts'
 
@@ -53,6 +53,6 @@ export class ProtocolCalls {
   async handshake(args: HelloArgs__Output): Promise<HelloReply> {
     const message = decodeHello(args)
     const reply = await this.#deps.driver.call((callId) => ({ kind: 'hello', callId, message }))
-    return encodeWelcome(expectReply(reply, 'welcome').welcome)
+    return encodeHelloReply(expectReply(reply, 'helloReply').helloReply)
   }
 }

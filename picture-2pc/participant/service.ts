@@ -17,17 +17,18 @@ import type { StageResponse } from '../../protos/types/StageResponse.ts'
 import type { WatchReply } from '../../protos/types/WatchReply.ts'
 import type { WatchRequest__Output } from '../../protos/types/WatchRequest.ts'
 import type { Conditional, Decision, NodeName } from '../protocol/messages.ts'
-import type { Picture } from '../protocol/participant-records.ts'
+import type { Picture } from '../protocol/pictures.ts'
 import { transferService } from '../shell/chunk-encoding.ts'
 import { CHUNK_BYTES, LARGE_CHUNK_BYTES, TRANSFER_WINDOW_BYTES } from '../shell/limits.ts'
 import { pictureName } from '../shell/picture-name.ts'
 import { linesOf } from '../shell/storage/checkpoint.ts'
 import type { DiskChecker } from '../shell/storage/disk-check.ts'
+import { stringifyStored } from '../shell/stored-names.ts'
 import {
   decisionService,
-  decodeQuery,
+  decodeDecisionRequest,
   decodeTarget,
-  encodeAnswer,
+  encodeDecisionReply,
   transactionId,
 } from '../shell/wire.ts'
 import { type Driver, expectReply } from './driver.ts'
@@ -82,9 +83,13 @@ export function participantServices(deps: ServiceDependencies): readonly BoundSe
     bindService(decisionService, {
       unary: {
         DecisionRequest: async (args) => {
-          const query = decodeQuery(args)
-          const reply = await deps.driver.call((callId) => ({ kind: 'query', callId, query }))
-          return encodeAnswer(expectReply(reply, 'answer'), deps.node)
+          const decisionRequest = decodeDecisionRequest(args)
+          const reply = await deps.driver.call((callId) => ({
+            kind: 'decisionRequest',
+            callId,
+            decisionRequest,
+          }))
+          return encodeDecisionReply(expectReply(reply, 'answer'), deps.node)
         },
       },
     }),
@@ -178,7 +183,7 @@ function reads(deps: ServiceDependencies) {
       const { knowledge } = expectReply(reply, 'knows')
       if (knowledge.state !== 'prepared') return { node, state: knowledge.state }
       const { state, transaction, isAwaited } = knowledge
-      return { node, state, record: JSON.stringify(transaction), awaited: isAwaited }
+      return { node, state, record: stringifyStored(transaction), awaited: isAwaited }
     },
     Status: async ({ checkDisk, verifyLog }) => {
       const disk = checkDisk ? await deps.checkDisk(verifyLog) : null

@@ -3,16 +3,17 @@ import type {
   CallId,
   Decision,
   DecisionMessage,
-  DecisionQuery,
-  DecisionResponse,
+  DecisionReply,
+  DecisionRequest,
   Hello,
+  HelloReply,
   NodeName,
   Operation,
   Origin,
   Space,
   TransactionId,
+  VoteReport,
   VoteRequest,
-  Welcome,
 } from './messages.ts'
 
 /** The Idempotency-Key of a client. A retry with the same key gets the response to the first request. */
@@ -24,10 +25,10 @@ export interface IdempotencyKey {
 
 /** A record of the decision log. A transaction that has no `commit` record is aborted (presumed abort). */
 export type CoordinatorRecord =
-  /** The process has started. `run` is the incarnation that writes the records that follow. */
-  | { readonly type: 'start'; readonly run: Incarnation }
-  /** `place`: a participant's log position at its last commit. Written if it has restarted since. */
-  | { readonly type: 'member'; readonly node: NodeName; readonly place: LogPosition }
+  /** The process has started. This incarnation writes the records that follow. */
+  | { readonly type: 'start'; readonly incarnation: Incarnation }
+  /** A participant's log position at its last commit. Written if it has restarted since. */
+  | { readonly type: 'participant'; readonly node: NodeName; readonly logPosition: LogPosition }
   | {
       readonly type: 'commit'
       readonly transactionId: TransactionId
@@ -52,7 +53,7 @@ export type CoordinatorRecord =
 /** All kinds of records that this build knows. */
 export const COORDINATOR_RECORDS = {
   start: true,
-  member: true,
+  participant: true,
   commit: true,
   end: true,
 } as const satisfies Readonly<Record<CoordinatorRecord['type'], true>>
@@ -64,14 +65,15 @@ export interface CoordinatorState {
   readonly lineage: LineageSnapshot
   /** Whether this log has ever held a commit. Only commit d9225b2 reads this. */
   readonly hasCommitted: boolean
-  readonly members: readonly (readonly [NodeName, LogPosition])[]
+  /** The log position of each participant at its last commit. */
+  readonly lastCommits: readonly (readonly [NodeName, LogPosition])[]
   /** Commits that some participant has not acknowledged yet. */
   readonly unfinished: readonly CommitRecord[]
 }
 
 /** A participant's vote in phase 1. */
 export type CountedVote =
-  | { readonly vote: 'commit'; readonly likes: number; readonly replaces?: true }
+  | ({ readonly vote: 'commit' } & VoteReport)
   | { readonly vote: 'abort'; readonly reason: string }
   /** The participant did not vote in time, or could not be asked. */
   | { readonly vote: 'none'; readonly reason: string }
@@ -92,11 +94,11 @@ export interface Outcome {
 
 /** Everything that can happen to a coordinator. */
 export type CoordinatorInput =
-  /** The process has started. This is the first input. `run` is its incarnation, which the shell chooses at random. */
-  | { readonly kind: 'start'; readonly run: Incarnation }
+  /** The process has started. This is the first input. The shell chooses the incarnation at random. */
+  | { readonly kind: 'start'; readonly incarnation: Incarnation }
   /** There is a new connection to a participant. With `trouble` (a connection error), it is lost. */
   | { readonly kind: 'connection'; readonly from: NodeName; readonly trouble: string }
-  | { readonly kind: 'welcome'; readonly from: NodeName; readonly welcome: Welcome }
+  | { readonly kind: 'helloReply'; readonly from: NodeName; readonly helloReply: HelloReply }
   | {
       readonly kind: 'begin'
       readonly callId: CallId
@@ -127,7 +129,11 @@ export type CoordinatorInput =
       readonly from: NodeName
       readonly reason: string
     }
-  | { readonly kind: 'query'; readonly callId: CallId; readonly query: DecisionQuery }
+  | {
+      readonly kind: 'decisionRequest'
+      readonly callId: CallId
+      readonly decisionRequest: DecisionRequest
+    }
   | { readonly kind: 'space'; readonly space: Space }
   | { readonly kind: 'tick' }
 
@@ -143,7 +149,7 @@ export type CoordinatorOutput =
       readonly message: Hello | VoteRequest | DecisionMessage
     }
   | { readonly kind: 'reply'; readonly callId: CallId; readonly outcome: Outcome }
-  | ({ readonly kind: 'answer'; readonly callId: CallId } & DecisionResponse)
+  | ({ readonly kind: 'answer'; readonly callId: CallId } & DecisionReply)
   | {
       readonly kind: 'refuse'
       readonly callId: CallId

@@ -9,20 +9,22 @@ import {
   commitRecord,
   coordinator,
   decision,
+  decisionRequest,
   effects,
+  helloReply,
   logPosition,
   nodes,
   origin,
-  query,
-  welcome,
   yes,
 } from './test/build.ts'
 
-const start = { type: 'start', run: 'c.1' } as const
+const start = { type: 'start', incarnation: 'c.1' } as const
 const end = { type: 'end', transactionId: 'T1', positions: [12, 12, 12] } as const
 
 function answerOf(node: Coordinator) {
-  return node.step({ kind: 'query', callId: 7, query: query() }, 0).at(-1)
+  return node
+    .step({ kind: 'decisionRequest', callId: 7, decisionRequest: decisionRequest() }, 0)
+    .at(-1)
 }
 
 describe('coordinator: on disk at restart', () => {
@@ -42,8 +44,8 @@ describe('coordinator: on disk at restart', () => {
     assert.equal(node.committing, 1)
     const message = decision('GlobalCommit', { by: logPosition(3, 'c.2') })
     const send = (to: string) => ({ kind: 'send', to, message })
-    const first = effects(welcome(node, 'n3', logPosition(3, 'c.2')))
-    assert.deepEqual(first.at(-1), send('n3'), 'as soon as it listens')
+    const first = effects(helloReply(node, 'n3', logPosition(3, 'c.2')))
+    assert.deepEqual(first.at(-1), send('n3'), 'as soon as it has accepted')
     assert.deepEqual(answerOf(node), {
       kind: 'answer',
       callId: 7,
@@ -85,11 +87,11 @@ describe('coordinator: on disk at restart', () => {
   })
 })
 
-describe('coordinator: whom the participants listen to', () => {
-  const greetings = (outputs: readonly CoordinatorOutput[]) =>
-    outputs.flatMap((output): (readonly [string, Hello['follows']])[] =>
+describe('coordinator: whom the participants accept', () => {
+  const hellos = (outputs: readonly CoordinatorOutput[]) =>
+    outputs.flatMap((output): (readonly [string, Hello['supersedes']])[] =>
       output.kind === 'send' && output.message.kind === 'Hello'
-        ? [[output.to, output.message.follows]]
+        ? [[output.to, output.message.supersedes]]
         : [],
     )
   const presumes = (node: Coordinator) => {
@@ -99,81 +101,90 @@ describe('coordinator: whom the participants listen to', () => {
 
   test('all are asked first, and asked to follow when the last one has answered', () => {
     const node = coordinator([start], {}, [])
-    assert.deepEqual(greetings(welcome(node, 'n1', logPosition(1))), [])
-    assert.deepEqual(greetings(welcome(node, 'n2', null)), [])
-    assert.deepEqual(greetings(welcome(node, 'n3', logPosition(1))), [
+    assert.deepEqual(hellos(helloReply(node, 'n1', logPosition(1))), [])
+    assert.deepEqual(hellos(helloReply(node, 'n2', null)), [])
+    assert.deepEqual(hellos(helloReply(node, 'n3', logPosition(1))), [
       ['n1', 'c.1'],
       ['n2', ''],
       ['n3', 'c.1'],
     ])
     for (const from of nodes) {
-      assert.equal(presumes(node), false, 'of an earlier run, not before all follow')
-      welcome(node, from, logPosition(2, 'c.2'))
+      assert.equal(presumes(node), false, 'of an earlier incarnation, not before all have accepted')
+      helloReply(node, from, logPosition(2, 'c.2'))
     }
     assert.equal(presumes(node), true)
   })
 
-  test('questions from a participant that has yet to answer a greeting bring no more greetings', () => {
+  test('questions from a participant that has yet to answer Hello bring no more of them', () => {
     const node = coordinator([start], {}, [])
     for (const from of nodes) node.step({ kind: 'connection', from, trouble: '' }, 0)
-    // As many as a participant asks at a time. Every Hello lists all unfinished commits, so one for each inquiry kept
+    // As many as a participant asks at a time. Every Hello lists all unfinished commits, so one for each DecisionRequest kept
     // the participants too busy to answer in time.
     for (let number = 1; number <= 64; number += 1) {
-      const asked = query({ transactionId: `T${number}`, origin: origin(number) })
-      const outputs = node.step({ kind: 'query', callId: number, query: asked }, 1)
-      assert.deepEqual(greetings(outputs), [])
+      const asked = decisionRequest({ transactionId: `T${number}`, origin: origin(number) })
+      const outputs = node.step(
+        { kind: 'decisionRequest', callId: number, decisionRequest: asked },
+        1,
+      )
+      assert.deepEqual(hellos(outputs), [])
     }
   })
 
-  test('a participant that asks under the name of another run is greeted, once', () => {
+  test('a participant that asks under the name of another incarnation gets one Hello', () => {
     const node = coordinator()
-    const from = { name: 'n2', run: 'n2.2' }
-    const ask = () => node.step({ kind: 'query', callId: 7, query: query({ from }) }, 0)
-    assert.deepEqual(greetings(ask()), [['n2', 'c.1']])
-    assert.deepEqual(greetings(ask()), [])
+    const from = { name: 'n2', incarnation: 'n2.2' }
+    const ask = () =>
+      node.step(
+        { kind: 'decisionRequest', callId: 7, decisionRequest: decisionRequest({ from }) },
+        0,
+      )
+    assert.deepEqual(hellos(ask()), [['n2', 'c.1']])
+    assert.deepEqual(hellos(ask()), [])
   })
 
   test('an older copy of the disk finds out, and begins and presumes nothing', () => {
     const node = coordinator([start], {}, [])
-    welcome(node, 'n1', logPosition(1))
+    helloReply(node, 'n1', logPosition(1))
     // The log had a fifth record when n2 last received its position; this copy ends after the first.
-    const outputs = welcome(node, 'n2', logPosition(5))
+    const outputs = helloReply(node, 'n2', logPosition(5))
     assert.deepEqual(outputs, [{ kind: 'fenced', from: 'n2' }])
     assert.equal(node.fenced, true)
     assert.deepEqual(begin(node), [{ kind: 'refuse', callId: 1, reason: 'COORDINATOR_FENCED' }])
-    welcome(node, 'n3', logPosition(1))
+    helloReply(node, 'n3', logPosition(1))
     assert.deepEqual(node.step({ kind: 'tick' }, 10_000), [])
     assert.equal(presumes(node), false)
   })
 
   test('a new disk takes over from the lost one, whatever the clocks say, until it has committed', () => {
-    const lost = { log: 'lost', run: 'lost.9', position: 900 }
+    const lost = { log: 'lost', incarnation: 'lost.9', position: 900 }
     const node = coordinator([], {}, [])
-    for (const from of ['n1', 'n2']) welcome(node, from, lost)
-    assert.deepEqual(greetings(welcome(node, 'n3', lost)), [
+    for (const from of ['n1', 'n2']) helloReply(node, from, lost)
+    assert.deepEqual(hellos(helloReply(node, 'n3', lost)), [
       ['n1', 'lost.9'],
       ['n2', 'lost.9'],
       ['n3', 'lost.9'],
     ])
-    for (const from of nodes) welcome(node, from, logPosition(1))
-    const old = query({ origin: { log: 'lost', run: 'lost.9', number: 4 } })
-    const [answer] = node.step({ kind: 'query', callId: 7, query: old }, 0)
+    for (const from of nodes) helloReply(node, from, logPosition(1))
+    const old = decisionRequest({ origin: { log: 'lost', incarnation: 'lost.9', number: 4 } })
+    const [answer] = node.step({ kind: 'decisionRequest', callId: 7, decisionRequest: old }, 0)
     assert.deepEqual(answer, { kind: 'answer', callId: 7, answer: 'unknown', by: logPosition(1) })
     begin(node)
     allYes(node)
     const told = { kind: 'refuse', callId: 1, reason: 'COORDINATOR_FENCED' }
-    assert.deepEqual(welcome(node, 'n1', lost), [{ kind: 'fenced', from: 'n1' }, told])
+    assert.deepEqual(helloReply(node, 'n1', lost), [{ kind: 'fenced', from: 'n1' }, told])
   })
 
-  test('a participant that comes back in time is asked for its vote, once it listens', () => {
+  test('a participant that comes back in time is asked for its vote, once it has accepted', () => {
     const node = coordinator([], {}, ['n1', 'n2'])
     assert.equal(effects(begin(node)).length, 2)
-    const asked = effects(welcome(node, 'n3', logPosition(1))).filter(({ kind }) => kind === 'send')
+    const asked = effects(helloReply(node, 'n3', logPosition(1))).filter(
+      ({ kind }) => kind === 'send',
+    )
     const [request] = asked
     assert.ok(request?.kind === 'send' && request.message.kind === 'VoteRequest')
     assert.deepEqual([request.to, request.message.to], ['n3', 'n3.1'])
     assert.deepEqual(
-      request.message.participants.map(({ run }) => run),
+      request.message.participants.map(({ incarnation }) => incarnation),
       ['n1.1', 'n2.1', ''],
       'what the others were told',
     )
@@ -183,19 +194,19 @@ describe('coordinator: whom the participants listen to', () => {
     const node = coordinator()
     begin(node)
     node.step({ kind: 'connection', from: 'n3', trouble: '' }, 0)
-    assert.deepEqual(effects(welcome(node, 'n3', logPosition(1), 'n3.2')), [])
+    assert.deepEqual(effects(helloReply(node, 'n3', logPosition(1), 'n3.2')), [])
     node.step({ kind: 'vote', transactionId: 'T1', from: 'n1', vote: yes, position: 11 }, 0)
     node.step({ kind: 'connection', from: 'n1', trouble: '' }, 0)
-    welcome(node, 'n1', logPosition(1), 'n1.2')
+    helloReply(node, 'n1', logPosition(1), 'n1.2')
     node.step({ kind: 'vote', transactionId: 'T1', from: 'n2', vote: yes, position: 11 }, 0)
     assert.equal(node.outcome('T1')?.decision, 'abort')
   })
 
-  test('abort is presumed without all participants for a transaction that this same run began', () => {
+  test('abort is presumed without all participants for a transaction that this same incarnation began', () => {
     const node = coordinator([], {}, ['n1', 'n2'])
     assert.equal(presumes(node), true)
-    const earlier = query({ origin: origin(1, 'c.0') })
-    const [answer] = node.step({ kind: 'query', callId: 7, query: earlier }, 0)
+    const earlier = decisionRequest({ origin: origin(1, 'c.0') })
+    const [answer] = node.step({ kind: 'decisionRequest', callId: 7, decisionRequest: earlier }, 0)
     assert.deepEqual(answer, { kind: 'answer', callId: 7, answer: 'unknown', by: logPosition(1) })
   })
 })

@@ -9,15 +9,15 @@ import {
   commitRecord,
   coordinator,
   decision,
+  decisionRequest,
   effects,
+  firstIncarnations,
+  helloReply,
   logPosition,
-  members,
   nodes,
   noFound,
   origin,
-  query,
   voteRequest,
-  welcome,
   yes,
 } from './test/build.ts'
 
@@ -33,8 +33,11 @@ function fail(of: Coordinator, from: string, now = 0) {
   return of.step({ kind: 'deliveryFailed', transactionId: 'T1', from, reason: 'gone' }, now)
 }
 
-function asked(of: Coordinator, change: Parameters<typeof query>[0] = {}) {
-  const [output] = of.step({ kind: 'query', callId: 3, query: query(change) }, 0)
+function asked(of: Coordinator, change: Parameters<typeof decisionRequest>[0] = {}) {
+  const [output] = of.step(
+    { kind: 'decisionRequest', callId: 3, decisionRequest: decisionRequest(change) },
+    0,
+  )
   assert.ok(output?.kind === 'answer')
   return output.answer
 }
@@ -54,19 +57,23 @@ const counted = (votes: readonly CountedVote[]) =>
 const outcome = { transactionId: 'T1', filename: 'a.png' }
 
 /** With its first commit, the coordinator notes the disks of the participants. */
-const firstCommit = members.map(({ name, run }) => ({
+const firstCommit = firstIncarnations.map(({ name, incarnation }) => ({
   kind: 'write',
-  record: { type: 'member', node: name, place: { log: run, run, position: 11 } },
+  record: {
+    type: 'participant',
+    node: name,
+    logPosition: { log: incarnation, incarnation, position: 11 },
+  },
 }))
 
 describe('coordinator: preparing', () => {
   test('a transaction begins by asking all, and writes nothing', () => {
     assert.deepEqual(begin(coordinator()), [
       event({ kind: 'began', transactionId: 'T1', filename: 'a.png', operation: 'delete' }),
-      ...members.map(({ name, run }) => ({
+      ...firstIncarnations.map(({ name, incarnation }) => ({
         kind: 'send',
         to: name,
-        message: voteRequest({ to: run }),
+        message: voteRequest({ to: incarnation }),
       })),
     ])
   })
@@ -231,9 +238,9 @@ describe('coordinator: committing', () => {
       commitRecord({ transactionId: `T${index}`, origin: origin(index + 1) }),
     )
     const node = coordinator(records, {}, [])
-    const run = logPosition(201, 'c.2')
+    const incarnation = logPosition(201, 'c.2')
     const steps = [
-      ...nodes.map((name) => welcome(node, name, run)),
+      ...nodes.map((name) => helloReply(node, name, incarnation)),
       ...[1, 2, 3, 4].map((now) => node.step({ kind: 'tick' }, now)),
     ]
     const told = steps.map((outputs) => outputs.filter(({ kind }) => kind === 'send').length)
@@ -316,27 +323,31 @@ describe('coordinator: DecisionRequest', () => {
     const node = coordinator()
     assert.equal(asked(node, { coordinatorId: 'd' }), 'unknown')
     assert.equal(asked(node, { origin: { ...origin(1), log: 'a disk before' } }), 'unknown')
-    assert.equal(asked(node, { origin: null, from: { name: 'n2', run: '' } }), 'abort')
+    assert.equal(asked(node, { origin: null, from: { name: 'n2', incarnation: '' } }), 'abort')
   })
 
-  test('what a new run of a participant says before it is greeted is not taken for the earlier run', () => {
+  test('what a new incarnation of a participant says before the handshake is not taken for the earlier one', () => {
     const node = coordinator()
     begin(node)
     allYes(node)
     node.step({ kind: 'connection', from: 'n2', trouble: '' }, 100)
     node.step({ kind: 'ack', transactionId: 'T1', from: 'n2', position: 99 }, 100)
-    const [greeting] = node.step({ kind: 'connection', from: 'n2', trouble: '' }, 100)
-    assert.ok(greeting?.kind === 'send' && greeting.message.kind === 'Hello')
-    assert.ok((greeting.message.known?.position ?? 99) < 99)
+    const [sentHello] = node.step({ kind: 'connection', from: 'n2', trouble: '' }, 100)
+    assert.ok(sentHello?.kind === 'send' && sentHello.message.kind === 'Hello')
+    assert.ok((sentHello.message.known?.position ?? 99) < 99)
   })
 
-  test('a participant that has restarted is greeted first: its disk may be an older copy', () => {
+  test('a participant that has restarted gets Hello first: its disk may be an older copy', () => {
     const node = coordinator()
-    const [greeting, answer] = node.step(
-      { kind: 'query', callId: 3, query: query({ from: { name: 'n2', run: 'n2.2' } }) },
+    const [sentHello, answer] = node.step(
+      {
+        kind: 'decisionRequest',
+        callId: 3,
+        decisionRequest: decisionRequest({ from: { name: 'n2', incarnation: 'n2.2' } }),
+      },
       100,
     )
-    assert.ok(greeting?.kind === 'send' && greeting.message.kind === 'Hello')
+    assert.ok(sentHello?.kind === 'send' && sentHello.message.kind === 'Hello')
     assert.deepEqual(answer, { kind: 'answer', callId: 3, answer: 'unknown', by: logPosition(1) })
   })
 })
@@ -365,8 +376,8 @@ describe('coordinator: what is finished', () => {
     begin(node)
     allYes(node)
     allAck(node)
-    const greeted = node.step({ kind: 'connection', from: 'n1', trouble: '' }, 100)
-    assert.deepEqual(unfinished(greeted), [['T1']])
+    const connected = node.step({ kind: 'connection', from: 'n1', trouble: '' }, 100)
+    assert.deepEqual(unfinished(connected), [['T1']])
     begin(node, 'T2')
     allYes(node, 'T2') // forces the end of the first
     assert.deepEqual(unfinished(node.step({ kind: 'connection', from: 'n1', trouble: '' }, 200)), [

@@ -10,24 +10,23 @@ import type {
   Outcome,
 } from './coordinator-io.ts'
 import { Delivery, type DeliveryTiming } from './delivery.ts'
-import { Fencing } from './fencing.ts'
+import { Fencing, type HelloAbout } from './fencing.ts'
 import type { Incarnation } from './lineage.ts'
 import type {
   CallId,
   Decision,
   DecisionAnswer,
   DecisionMessage,
-  DecisionQuery,
-  Hello,
+  DecisionRequest,
+  HelloReply,
   NodeName,
   Operation,
   Origin,
   Space,
   TransactionId,
   VoteRequest,
-  Welcome,
 } from './messages.ts'
-import { MAX_ON_FULL_DISK, withoutCondition } from './messages.ts'
+import { hasSpaceFor, MAX_ON_FULL_DISK, withoutCondition } from './messages.ts'
 
 export interface CoordinatorConfig {
   readonly id: NodeName
@@ -96,12 +95,12 @@ const REDELIVERIES_PER_TICK = 256
  *
  * | on disk at restart | what happens                                                 |
  * |--------------------|--------------------------------------------------------------|
- * | nothing            | any inquiry about it is answered with abort                  |
+ * | nothing            | a DecisionRequest about it is answered with abort            |
  * | `commit`           | GlobalCommit is resent to all until all have acknowledged it |
  * | `commit`, `end`    | nothing: it is forgotten                                     |
  *
  * This is only safe if the log has every commit, and if no other coordinator decides about the same transactions.
- * fencing.ts ensures both: it does the handshake with the participants, and says which of them may be asked.
+ * The handshake ensures both (handshake.ts).
  */
 export class Coordinator {
   readonly #config: CoordinatorConfig
@@ -209,15 +208,15 @@ export class Coordinator {
     this.#outputs = []
     switch (input.kind) {
       case 'start':
-        this.#record('force', { type: 'start', run: input.run })
+        this.#record('force', { type: 'start', incarnation: input.incarnation })
         this.#sendHandshakes(now)
         break
       case 'connection':
         this.#fencing.restartHandshake(input.from, now, input.trouble)
         this.#sendHandshakes(now)
         break
-      case 'welcome':
-        this.#onWelcome(input.from, input.welcome, now)
+      case 'helloReply':
+        this.#onHelloReply(input.from, input.helloReply, now)
         break
       case 'begin':
         this.#onBegin(input, now)
@@ -237,8 +236,8 @@ export class Coordinator {
       case 'deliveryFailed':
         this.#onDeliveryFailed(input.transactionId, input.from, input.reason, now)
         break
-      case 'query':
-        this.#onQuery(input.callId, input.query, now)
+      case 'decisionRequest':
+        this.#onDecisionRequest(input.callId, input.decisionRequest, now)
         break
       case 'space':
         this.#space = input.space
@@ -255,7 +254,7 @@ export class Coordinator {
     for (const [to, about] of this.#fencing.dueHandshakes(now)) this.#sendHello(to, about)
   }
 
-  #sendHello(to: NodeName, about: Pick<Hello, 'follows' | 'known'>): void {
+  #sendHello(to: NodeName, about: HelloAbout): void {
     const open = [...this.#transactions.values()].filter(({ state }) => state !== 'aborting')
     this.#emit({
       kind: 'send',
@@ -272,9 +271,9 @@ export class Coordinator {
     })
   }
 
-  #onWelcome(from: NodeName, welcome: Welcome, now: number): void {
+  #onHelloReply(from: NodeName, helloReply: HelloReply, now: number): void {
     const wasFenced = this.fenced
-    const hasAccepted = this.#fencing.onWelcome(from, welcome, now)
+    const hasAccepted = this.#fencing.onHelloReply(from, helloReply, now)
     if (this.fenced && !wasFenced) this.#onFenced(from)
     if (!hasAccepted) return this.#sendHandshakes(now)
     for (const transaction of [...this.#transactions.values()]) {
@@ -300,7 +299,7 @@ export class Coordinator {
   #onBegin(input: Extract<CoordinatorInput, { kind: 'begin' }>, now: number): void {
     const { callId, transactionId, filename, operation, requestKey } = input
     if (this.fenced) return this.#emit({ kind: 'refuse', callId, reason: 'COORDINATOR_FENCED' })
-    if (!this.#hasSpaceFor(operation)) {
+    if (!hasSpaceFor(operation, this.#space)) {
       return this.#emit({ kind: 'refuse', callId, reason: 'DISK_FULL' })
     }
     const limit = this.#space === 'plenty' ? this.#config.maxOpen : MAX_ON_FULL_DISK
@@ -311,8 +310,8 @@ export class Coordinator {
     this.#number += 1
     this.#open += 1
     const { participants, voteTimeout } = this.#config
-    const { log, incarnation: run } = this.#fencing.lineage
-    const origin = { log, run, number: this.#number }
+    const { log, incarnation } = this.#fencing.lineage
+    const origin = { log, incarnation, number: this.#number }
     const transaction = {
       state: 'preparing',
       transactionId,
@@ -332,7 +331,7 @@ export class Coordinator {
         to: '',
         participants: participants.map((name) => ({
           name,
-          run: this.#fencing.incarnationOf(name) ?? '',
+          incarnation: this.#fencing.incarnationOf(name) ?? '',
         })),
       },
       asked: new Map<NodeName, Incarnation>(),
@@ -343,10 +342,6 @@ export class Coordinator {
     const event = { kind: 'began', transactionId, filename, operation: operation.kind } as const
     this.#emit({ kind: 'event', event })
     for (const to of participants) this.#requestVote(transaction, to, now)
-  }
-
-  #hasSpaceFor({ kind }: Operation): boolean {
-    return this.#space === 'plenty' || (kind === 'delete' && this.#space === 'deletesOnly')
   }
 
   /**
@@ -362,7 +357,8 @@ export class Coordinator {
     const { transactionId, request, asked, votes } = transaction
     const incarnation = this.#fencing.incarnationOf(to)
     if (incarnation === null) return
-    const before = asked.get(to) ?? request.participants.find(({ name }) => name === to)?.run
+    const before =
+      asked.get(to) ?? request.participants.find(({ name }) => name === to)?.incarnation
     if (before !== undefined && before !== '' && before !== incarnation) {
       votes.delete(to)
       return this.#onVote(transactionId, to, { vote: 'none', reason: 'it has restarted' }, now)
@@ -387,7 +383,7 @@ export class Coordinator {
       transaction
     const votes = participants.map((node) => transaction.votes.get(node))
     // A commit needs space on the disk, an abort does not. So it is an abort if the space has run out.
-    const canCommit = !this.fenced && this.#hasSpaceFor(operation)
+    const canCommit = !this.fenced && hasSpaceFor(operation, this.#space)
     const allYes = canCommit && votes.every((vote) => vote?.vote === 'commit')
     const decided: Decided = {
       transactionId,
@@ -543,28 +539,26 @@ export class Coordinator {
     }
   }
 
-  #onQuery(callId: CallId, query: DecisionQuery, now: number): void {
-    const { name, run } = query.from
+  #onDecisionRequest(callId: CallId, request: DecisionRequest, now: number): void {
+    const { name, incarnation } = request.from
     const known = this.#fencing.incarnationOf(name)
-    if (query.origin !== null && known !== null && known !== run) {
+    if (request.origin !== null && known !== null && known !== incarnation) {
       // This participant has restarted, perhaps on a stale copy of its disk. So it needs a handshake first.
       this.#fencing.restartHandshake(name, now)
       this.#sendHandshakes(now)
     }
-    this.#emit({
-      kind: 'answer',
-      callId,
-      answer: this.#answer(query),
-      by: this.#fencing.logPosition,
-    })
+    const answer = this.#answer(request)
+    const by =
+      answer === 'commit' ? this.#fencing.commitPosition(request) : this.#fencing.logPosition
+    this.#emit({ kind: 'answer', callId, answer, by })
   }
 
-  #answer(query: DecisionQuery): DecisionAnswer {
-    if (query.coordinatorId !== this.#config.id) return 'unknown'
-    const transaction = this.#transactions.get(query.transactionId)
+  #answer(request: DecisionRequest): DecisionAnswer {
+    if (request.coordinatorId !== this.#config.id) return 'unknown'
+    const transaction = this.#transactions.get(request.transactionId)
     if (transaction?.state === 'preparing') return 'pending'
     if (transaction !== undefined) return decisionOf(transaction)
-    return this.#fencing.hasAllRecords(query) ? 'abort' : 'unknown'
+    return this.#fencing.hasAllRecords(request) ? 'abort' : 'unknown'
   }
 
   #commitRecord(
@@ -588,7 +582,7 @@ export class Coordinator {
 
   #record(kind: 'force' | 'write', record: CoordinatorRecord): void {
     if (record.type !== 'start')
-      for (const memberRecord of this.#fencing.unrecorded()) this.#write('write', memberRecord)
+      for (const earlier of this.#fencing.unrecorded()) this.#write('write', earlier)
     this.#write(kind, record)
     if (kind === 'force') this.#ending = []
   }

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { describe, test } from 'node:test'
-import { hasPicture, query } from './test/build.ts'
+import { decisionRequest, hasPicture } from './test/build.ts'
 import { stores, TestCoordinator, TestParticipant } from './test/harness.ts'
 
 describe('disks of the coordinator', () => {
@@ -51,10 +51,20 @@ describe('disks of the coordinator', () => {
     left.begin('T2')
     const copy = new TestCoordinator(participants, [...left.disk])
     for (const store of participants.values()) assert.equal(store.core.state.prepared.size, 1)
-    const from = { name: 'n1', run: participants.get('n1')?.core.state.lineage.incarnation ?? '' }
+    const from = {
+      name: 'n1',
+      incarnation: participants.get('n1')?.core.state.lineage.incarnation ?? '',
+    }
     const { log } = left.core.snapshot().lineage
-    const asked = query({ transactionId: 'T2', origin: { run: log, log, number: 2 }, from })
-    const [answer] = copy.core.step({ kind: 'query', callId: 1, query: asked }, 0)
+    const asked = decisionRequest({
+      transactionId: 'T2',
+      origin: { incarnation: log, log, number: 2 },
+      from,
+    })
+    const [answer] = copy.core.step(
+      { kind: 'decisionRequest', callId: 1, decisionRequest: asked },
+      0,
+    )
     assert.ok(answer?.kind === 'answer' && answer.answer === 'abort')
     for (const vote of left.late) left.step(vote)
     left.wait(200)
@@ -83,8 +93,14 @@ describe('disks of the coordinator', () => {
 
 /** A disk that was filled from a backup without pictures. */
 function restored(name: string): TestParticipant {
-  const lineage = { log: '', position: 0, runs: [] }
-  const nothing = { pictures: [], prepared: [], committed: [], coordinators: [], byHand: [] }
+  const lineage = { log: '', position: 0, incarnations: [] }
+  const nothing = {
+    pictures: [],
+    prepared: [],
+    committed: [],
+    coordinators: [],
+    heuristicDecisions: [],
+  }
   const history = { id: 'backup', commits: 0 }
   return new TestParticipant(name, [], { ...nothing, lineage, history, lacksPictures: false })
 }
@@ -171,7 +187,7 @@ describe('disks of a participant', () => {
     )
   })
 
-  test('an Ack that comes before the greeting is not credited to the empty disk that was there before', () => {
+  test('an Ack that comes before the handshake is not credited to the empty disk that was there before', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.late = []

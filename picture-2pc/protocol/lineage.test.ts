@@ -2,26 +2,26 @@ import { strict as assert } from 'node:assert'
 import { test } from 'node:test'
 import { Lineage } from './lineage.ts'
 
-function written(...runs: readonly (readonly [string, number])[]): Lineage {
+function written(...incarnations: readonly (readonly [string, number])[]): Lineage {
   const lineage = new Lineage(null)
-  for (const [run, records] of runs) {
-    lineage.begin(run)
+  for (const [incarnation, records] of incarnations) {
+    lineage.begin(incarnation)
     for (let record = 0; record < records; record += 1) lineage.count()
   }
   return lineage
 }
 
-test('a log covers every place that it has reached, and no other', () => {
+test('a log covers every position that it has reached, and no other', () => {
   const lineage = written(['A', 50], ['B', 10])
-  assert.deepEqual(lineage.end, { log: 'A', run: 'B', position: 60 })
-  for (const [run, position, covered] of [
+  assert.deepEqual(lineage.end, { log: 'A', incarnation: 'B', position: 60 })
+  for (const [incarnation, position, covered] of [
     ['A', 50, true],
     ['A', 51, false],
     ['B', 60, true],
     ['B', 61, false],
     ['C', 1, false],
   ] as const) {
-    assert.equal(lineage.covers({ run, position }), covered, `${run} ${position}`)
+    assert.equal(lineage.covers({ incarnation, position }), covered, `${incarnation} ${position}`)
   }
 })
 

@@ -1,9 +1,9 @@
-/** Identifies a process from its start to its end. Random, and never reused. Stored and sent under the key `run`. */
+/** Identifies a process from its start to its end. Random, and never reused. */
 export type Incarnation = string
 
-/** A position in a log: after its first `position` records. `run` is the incarnation that wrote the last of them. */
+/** A position in a log: after its first `position` records. `incarnation` wrote the last of them. */
 export interface LocalLogPosition {
-  readonly run: Incarnation
+  readonly incarnation: Incarnation
   readonly position: number
 }
 
@@ -16,7 +16,7 @@ export interface LineageSnapshot {
   readonly log: Incarnation
   readonly position: number
   /** Each incarnation, and the position at which it began. */
-  readonly runs: readonly (readonly [Incarnation, number])[]
+  readonly incarnations: readonly (readonly [Incarnation, number])[]
 }
 
 /**
@@ -39,17 +39,17 @@ export class Lineage {
   #log: Incarnation = ''
   #position = 0
   /** Each incarnation, and how many records the log had when it began. */
-  #incarnations: (readonly [run: Incarnation, from: number])[] = []
+  #incarnations: (readonly [incarnation: Incarnation, from: number])[] = []
 
   constructor(snapshot: LineageSnapshot | null) {
     if (snapshot === null) return
     this.#log = snapshot.log
     this.#position = snapshot.position
-    this.#incarnations = [...snapshot.runs]
+    this.#incarnations = [...snapshot.incarnations]
   }
 
   snapshot(): LineageSnapshot {
-    return { log: this.#log, position: this.#position, runs: this.#incarnations }
+    return { log: this.#log, position: this.#position, incarnations: this.#incarnations }
   }
 
   /** The first incarnation that wrote to this log; '' before the first. */
@@ -64,7 +64,7 @@ export class Lineage {
 
   /** The position of the end of the log. */
   get end(): LogPosition {
-    return { log: this.#log, run: this.incarnation, position: this.#position }
+    return { log: this.#log, incarnation: this.incarnation, position: this.#position }
   }
 
   /** From here on, another incarnation writes. */
@@ -81,11 +81,16 @@ export class Lineage {
     this.#position += 1
   }
 
+  /** Where the records of an incarnation end. Null: it has not written to this log. */
+  endOf(incarnation: Incarnation): LogPosition | null {
+    const index = this.#incarnations.findLastIndex(([each]) => each === incarnation)
+    if (index === -1) return null
+    const position = this.#incarnations[index + 1]?.[1] ?? this.#position
+    return { log: this.#log, incarnation, position }
+  }
+
   /** Whether this log has the record before this position. In a stale copy it may be missing. */
-  covers(logPosition: LocalLogPosition): boolean {
-    const index = this.#incarnations.findIndex(([incarnation]) => incarnation === logPosition.run)
-    if (index === -1) return false
-    const end = this.#incarnations[index + 1]?.[1] ?? this.#position
-    return logPosition.position <= end
+  covers({ incarnation, position }: LocalLogPosition): boolean {
+    return position <= (this.endOf(incarnation)?.position ?? -1)
   }
 }

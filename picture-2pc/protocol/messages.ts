@@ -14,7 +14,7 @@ export interface Origin {
   /** The id of the coordinator's log: a commit of the transaction would be recorded there. */
   readonly log: Incarnation
   /** The incarnation of the coordinator that began it. */
-  readonly run: Incarnation
+  readonly incarnation: Incarnation
   /** Sequence number within that incarnation, from 1. */
   readonly number: number
 }
@@ -32,9 +32,9 @@ export interface Conditional {
 }
 
 /** What a transaction does to its picture. Until it is decided, it locks the name of that picture, and no other name. */
-export type Operation = Change & Conditional
+export type Operation = Action & Conditional
 
-type Change =
+type Action =
   | { readonly kind: 'delete' }
   | { readonly kind: 'like' }
   | {
@@ -59,6 +59,10 @@ export function withoutCondition(operation: Operation): Operation {
   return change
 }
 
+export function isSameOperation(a: Operation, b: Operation): boolean {
+  return a.kind === 'upload' && b.kind === 'upload' ? a.sha256 === b.sha256 : a.kind === b.kind
+}
+
 /** Which transaction a message is about. */
 export interface TransactionRef {
   readonly transactionId: TransactionId
@@ -69,13 +73,13 @@ export interface TransactionRef {
 }
 
 /** A participant of a transaction. */
-export interface Member {
+export interface NodeIncarnation {
   readonly name: NodeName
   /**
    * Its incarnation when the transaction began; '' where the coordinator did not know it yet. Only this incarnation
    * can know that it never voted. A later incarnation may have a disk from which the vote is missing.
    */
-  readonly run: Incarnation
+  readonly incarnation: Incarnation
 }
 
 /** Phase 1 request. */
@@ -85,7 +89,7 @@ export interface VoteRequest extends TransactionRef {
   /** The incarnation of the participant that is asked; '' for a coordinator of the original system. */
   readonly to: Incarnation
   /** All that are asked for their vote. A participant in doubt may ask them for the decision. */
-  readonly participants: readonly Member[]
+  readonly participants: readonly NodeIncarnation[]
 }
 
 /** Phase 2 request. */
@@ -95,17 +99,19 @@ export interface DecisionMessage extends TransactionRef {
   readonly by: LogPosition | null
 }
 
-/** The handshake request. A coordinator sends one to each participant when it starts, and some later. */
+/** The request of the handshake (handshake.ts). It is also sent later, to say which transactions are finished. */
 export interface Hello {
   readonly kind: 'Hello'
   readonly coordinatorId: NodeName
-  /** The coordinator's log position. `log.run` is its incarnation. */
+  /** The coordinator's log position. `log.incarnation` is its incarnation. */
   readonly log: LogPosition
   /**
    * Null: the coordinator only asks which incarnation the participant has accepted. Otherwise this is that
    * incarnation ('' for none), and the participant shall accept the sender's instead, and no other.
    */
-  readonly follows: Incarnation | null
+  readonly supersedes: Incarnation | null
+  /** With `supersedes`: the participant's log position in the reply that the sender has judged. */
+  readonly judged?: LogPosition
   /** The participant's own log position at the last commit of both. Null: there was none. */
   readonly known: LogPosition | null
   /** The cluster is not new: it has committed something, or began with a backup. So an empty disk lacks pictures. */
@@ -119,14 +125,13 @@ export interface Hello {
   readonly next: number
 }
 
-/** The handshake reply: a participant's answer to Hello. */
-export interface Welcome {
+/** What a participant remembers of the coordinator. */
+export interface HelloReply {
   /** The accepted incarnation, and the last known position in that coordinator's log. Null: none was ever accepted. */
-  readonly coordinator: LogPosition | null
-  /**
-   * The last position in the coordinator's log that is known from a commit. Null: they never committed anything
-   * together.
-   */
+  readonly accepted: LogPosition | null
+  /** The last known position in the sender's log, if the participant has since accepted another one. */
+  readonly formerly?: LogPosition
+  /** The coordinator's log position at the last commit of both. Null: there was none. */
   readonly committed: LogPosition | null
   /** The participant's own log position. */
   readonly log: LogPosition
@@ -153,27 +158,26 @@ export type Refusal =
   | 'UNKNOWN_COORDINATOR'
   | 'UNKNOWN_TRANSACTION'
 
-/** A participant's answer to a VoteRequest. */
+/** What a yes tells about the picture. */
+export interface VoteReport {
+  /** How many it will have here once the transaction commits. */
+  readonly likes: number
+  /** The upload replaces a picture here. */
+  readonly replaces?: true
+}
+
+/** A participant's answer to a VoteRequest. `position` is its log position. */
 export type Vote =
-  /**
-   * `likes`: how many the picture will have here once the transaction commits. `position`: this participant's log
-   * position. `replaces`: the upload replaces a picture here.
-   */
-  | {
-      readonly granted: true
-      readonly likes: number
-      readonly position: number
-      readonly replaces?: true
-    }
+  | ({ readonly granted: true; readonly position: number } & VoteReport)
   | { readonly granted: false; readonly reason: Refusal }
 
 /** How a transaction ends. */
 export type Decision = 'commit' | 'abort'
 
-/** An inquiry: asks how a transaction was decided. */
-export interface DecisionQuery extends Omit<TransactionRef, 'filename'> {
+/** A participant in doubt asks how a transaction was decided. */
+export interface DecisionRequest extends Omit<TransactionRef, 'filename'> {
   /** Who asks. */
-  readonly from: Member
+  readonly from: NodeIncarnation
   /** The incarnation that the asked node had when the transaction began; '' where that is not known. */
   readonly to: Incarnation
 }
@@ -184,15 +188,18 @@ export interface DecisionQuery extends Omit<TransactionRef, 'filename'> {
  */
 export type DecisionAnswer = Decision | 'pending' | 'inDoubt' | 'unknown'
 
-/** The response to an inquiry. */
-export interface DecisionResponse {
+export interface DecisionReply {
   readonly answer: DecisionAnswer
-  /** The coordinator incarnation that the answering node is or has accepted, and its log position. Null: unknown. */
+  /** A position in the coordinator's log, of the incarnation for which the answer is given. Null: unknown. */
   readonly by: LogPosition | null
 }
 
 /** The free disk space of a node. Deletes free space, so a reserve is kept for them. */
 export type Space = 'plenty' | 'deletesOnly' | 'none'
+
+export function hasSpaceFor({ kind }: Pick<Operation, 'kind'>, space: Space): boolean {
+  return space === 'plenty' || (kind === 'delete' && space === 'deletesOnly')
+}
 
 /** At most this many transactions are open while the disk is full. The reserve has space for their decisions. */
 export const MAX_ON_FULL_DISK = 64

@@ -1,34 +1,39 @@
 import type { Incarnation, LogPosition } from './lineage.ts'
 import type {
   CallId,
+  Conditional,
   Decision,
   DecisionAnswer,
   DecisionMessage,
-  DecisionQuery,
-  DecisionResponse,
+  DecisionReply,
+  DecisionRequest,
   Hello,
-  IfMatch,
+  HelloReply,
   NodeName,
   Refusal,
   Space,
   TransactionId,
   Vote,
   VoteRequest,
-  Welcome,
 } from './messages.ts'
-import type { ParticipantRecord, Picture, Prepared } from './participant-records.ts'
+import type { ParticipantRecord, Prepared } from './participant-records.ts'
+import type { Picture } from './pictures.ts'
+import type { Staged } from './resource.ts'
 
-/** The bytes of an upload. They are durable on this node before the vote. */
-export interface Staged {
-  readonly blob: string
-  readonly size: number
-  readonly sha256: string
-}
+/** An operation on this node alone, without a transaction. */
+export type LocalOperation = Conditional & {
+  readonly callId: CallId
+  readonly filename: string
+} & (
+    | { readonly kind: 'delete' | 'like' }
+    /** `onlyNew`: refuse it if there is a picture of this name. */
+    | { readonly kind: 'upload'; readonly picture: Picture; readonly onlyNew?: boolean }
+  )
 
 /** Everything that can happen to a participant. */
 export type ParticipantInput =
-  /** The process has started. This is the first input. `run` is its incarnation, which the shell chooses at random. */
-  | { readonly kind: 'start'; readonly run: Incarnation }
+  /** The process has started. This is the first input. The shell chooses the incarnation at random. */
+  | { readonly kind: 'start'; readonly incarnation: Incarnation }
   | { readonly kind: 'hello'; readonly callId: CallId; readonly message: Hello }
   | {
       readonly kind: 'voteRequest'
@@ -42,8 +47,12 @@ export type ParticipantInput =
     }
   | { readonly kind: 'decision'; readonly callId: CallId; readonly message: DecisionMessage }
   /** Another participant is in doubt, and asks for the decision. */
-  | { readonly kind: 'query'; readonly callId: CallId; readonly query: DecisionQuery }
-  /** The coordinator or another participant has answered an inquiry of this one. Null: it did not answer. */
+  | {
+      readonly kind: 'decisionRequest'
+      readonly callId: CallId
+      readonly decisionRequest: DecisionRequest
+    }
+  /** The coordinator or another participant has answered a DecisionRequest of this one. Null: it did not answer. */
   | {
       readonly kind: 'answered'
       readonly transactionId: TransactionId
@@ -51,22 +60,7 @@ export type ParticipantInput =
       readonly answer: DecisionAnswer | null
       readonly by: LogPosition | null
     }
-  /** Local operations, without a transaction. */
-  | {
-      readonly kind: 'upload'
-      readonly callId: CallId
-      readonly filename: string
-      readonly picture: Picture
-      /** Refuse it if there is a picture of this name. */
-      readonly onlyNew?: boolean
-      readonly ifMatch?: IfMatch
-    }
-  | {
-      readonly kind: 'delete' | 'like'
-      readonly callId: CallId
-      readonly filename: string
-      readonly ifMatch?: IfMatch
-    }
+  | LocalOperation
   /** The operator asks what this node knows about a transaction. With `decision`, it is a heuristic decision. */
   | {
       readonly kind: 'settle'
@@ -84,10 +78,10 @@ export type ParticipantInput =
 export type ParticipantOutput =
   | { readonly kind: 'force' | 'write'; readonly record: ParticipantRecord }
   | { readonly kind: 'vote'; readonly callId: CallId; readonly vote: Vote }
-  | { readonly kind: 'welcome'; readonly callId: CallId; readonly welcome: Welcome }
+  | { readonly kind: 'helloReply'; readonly callId: CallId; readonly helloReply: HelloReply }
   /** `position`: this node's log position. */
   | { readonly kind: 'ack'; readonly callId: CallId; readonly position: number }
-  | ({ readonly kind: 'answer'; readonly callId: CallId } & DecisionResponse)
+  | ({ readonly kind: 'answer'; readonly callId: CallId } & DecisionReply)
   | {
       readonly kind: 'done'
       readonly callId: CallId
@@ -98,7 +92,7 @@ export type ParticipantOutput =
     }
   | { readonly kind: 'knows'; readonly callId: CallId; readonly knowledge: TransactionStatus }
   | { readonly kind: 'refuse'; readonly callId: CallId; readonly reason: Refusal }
-  | { readonly kind: 'ask'; readonly to: NodeName; readonly query: DecisionQuery }
+  | { readonly kind: 'ask'; readonly to: NodeName; readonly decisionRequest: DecisionRequest }
   /**
    * Remove a file that is no longer needed. If the process ends before that, the next start removes the file.
    */

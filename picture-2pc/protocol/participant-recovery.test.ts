@@ -7,6 +7,7 @@ import {
   commit,
   decide,
   decision,
+  decisionRequest,
   effects,
   handshake,
   hasPicture,
@@ -17,7 +18,6 @@ import {
   picture,
   prepare,
   prepared,
-  query,
   restarted,
   staged,
   upload,
@@ -40,9 +40,9 @@ describe('participant: on disk at restart', () => {
   test('`prepare`: in doubt; the lock stays, it asks at once', () => {
     const node = restarted([hasPicture, prepare])
     assert.deepEqual([...node.state.locks], [['a.png', 'T1']])
-    const from = { name: 'n1', run: 'n1.2' }
+    const from = { name: 'n1', incarnation: 'n1.2' }
     assert.deepEqual(node.step({ kind: 'tick' }, 0), [
-      { kind: 'ask', to: 'c', query: query({ from, to: '' }) },
+      { kind: 'ask', to: 'c', decisionRequest: decisionRequest({ from, to: '' }) },
     ])
     const second = voteRequest({ transactionId: 'T2', origin: origin(2), to: 'n1.2' })
     assert.deepEqual(vote(node, second).at(-1), {
@@ -81,7 +81,7 @@ describe('participant: on disk at restart', () => {
     assert.equal(node.state.locks.size, 0)
     assert.deepEqual(node.step({ kind: 'tick' }, 10_000), [])
     assert.deepEqual(decide(node, decision('GlobalCommit')), [acked(6)])
-    assert.deepEqual(ask(node, query()), [
+    assert.deepEqual(ask(node, decisionRequest()), [
       { kind: 'answer', callId: 3, answer: 'commit', by: logPosition(5) },
     ])
   })

@@ -8,9 +8,9 @@ import type { ParticipantRecord } from './participant-records.ts'
 import type { ParticipantSnapshot } from './participant-state.ts'
 import {
   bytes,
+  firstIncarnations,
   hello,
   logPosition,
-  members,
   origin,
   participant,
   picture,
@@ -42,7 +42,7 @@ const voteRequest = fc.tuple(number, fc.boolean()).map(
       kind: 'VoteRequest',
       ...refOf(transaction),
       to: 'n1.1',
-      participants: members,
+      participants: firstIncarnations,
       operation: operations[transaction % 3] ?? upload,
     },
   }),
@@ -56,16 +56,16 @@ const decision = fc
       message: { kind, ...refOf(transaction), by: logPosition(transaction) },
     }),
   )
-const query = number.map((transaction): ParticipantInput => {
+const decisionRequest = number.map((transaction): ParticipantInput => {
   const { filename: _, ...ref } = refOf(transaction)
-  const from = { name: 'n2', run: 'n2.1' }
-  return { kind: 'query', callId: 3, query: { ...ref, from, to: 'n1.1' } }
+  const from = { name: 'n2', incarnation: 'n2.1' }
+  return { kind: 'decisionRequest', callId: 3, decisionRequest: { ...ref, from, to: 'n1.1' } }
 })
-const greeting = fc.tuple(number, fc.subarray(['T1', 'T2', 'T3', 'T4'])).map(
+const sentHello = fc.tuple(number, fc.subarray(['T1', 'T2', 'T3', 'T4'])).map(
   ([next, unfinished]): ParticipantInput => ({
     kind: 'hello',
     callId: 5,
-    message: hello({ log: logPosition(9), follows: 'c.1', next, unfinished }),
+    message: hello({ log: logPosition(9), supersedes: 'c.1', next, unfinished }),
   }),
 )
 const plain = fc.constantFrom<ParticipantInput>(
@@ -80,8 +80,8 @@ const space = fc.constantFrom<ParticipantInput>(
   { kind: 'space', space: 'plenty' },
   { kind: 'space', space: 'deletesOnly' },
 )
-const run = fc.array(
-  fc.oneof(voteRequest, voteRequest, decision, decision, query, greeting, plain, space),
+const incarnation = fc.array(
+  fc.oneof(voteRequest, voteRequest, decision, decision, decisionRequest, sentHello, plain, space),
   {
     maxLength: 40,
   },
@@ -100,7 +100,7 @@ function checkpoint(node: Participant): ParticipantSnapshot {
 describe('participant: a restart in the middle of any run', () => {
   test('from a checkpoint and the records behind it, or from all records: the same state', () => {
     fc.assert(
-      fc.property(run, fc.nat(), (inputs, cut) => {
+      fc.property(incarnation, fc.nat(), (inputs, cut) => {
         const node = participant([])
         const at = cut % (inputs.length + 1)
         const records = inputs.slice(0, at).flatMap((input) => step(node, input))

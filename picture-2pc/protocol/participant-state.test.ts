@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { describe, test } from 'node:test'
 import type { ParticipantRecord } from './participant-records.ts'
-import { nextLikes, ParticipantState } from './participant-state.ts'
+import { ParticipantState } from './participant-state.ts'
 import {
   abort,
   commit,
@@ -97,12 +97,22 @@ describe('participant state', () => {
   })
 
   test('likes never exceed what the int32 in the messages can hold', () => {
-    assert.equal(nextLikes(picture({ likes: 2 ** 31 - 2 })), 2 ** 31 - 1)
-    assert.equal(nextLikes(picture({ likes: 2 ** 31 - 1 })), 2 ** 31 - 1)
+    const state = fold({
+      type: 'upload',
+      filename: 'a.png',
+      picture: picture({ likes: 2 ** 31 - 2 }),
+    })
+    for (const _ of [1, 2]) {
+      state.apply({ type: 'like', filename: 'a.png' })
+      assert.equal(state.pictures.get('a.png')?.likes, 2 ** 31 - 1)
+    }
   })
 
-  test('the last known place in the log of a coordinator comes from its commits, and never goes back', () => {
-    const state = fold({ type: 'follow', coordinatorId: 'c', place: logPosition(1) }, hasPicture)
+  test('the last known position in the log of a coordinator comes from its commits, and never goes back', () => {
+    const state = fold(
+      { type: 'accept', coordinatorId: 'c', logPosition: logPosition(1) },
+      hasPicture,
+    )
     for (const [index, position] of [7, 3, 0].entries()) {
       const transactionId = `T${index}`
       const transaction = prepared({ transactionId, operation: { kind: 'like' } })
@@ -113,7 +123,11 @@ describe('participant state', () => {
       [...state.coordinators],
       [['c', { ...logPosition(7), committed: logPosition(7) }]],
     )
-    state.apply({ type: 'follow', coordinatorId: 'c', place: { ...logPosition(1), log: 'new' } })
+    state.apply({
+      type: 'accept',
+      coordinatorId: 'c',
+      logPosition: { ...logPosition(1), log: 'new' },
+    })
     assert.deepEqual(
       state.coordinators.get('c')?.committed,
       logPosition(7),
@@ -137,8 +151,8 @@ describe('participant state', () => {
 
   test('a checkpoint gives back what it took', () => {
     const state = fold(
-      { type: 'start', run: 'n1.1' },
-      { type: 'follow', coordinatorId: 'c', place: logPosition(1) },
+      { type: 'start', incarnation: 'n1.1' },
+      { type: 'accept', coordinatorId: 'c', logPosition: logPosition(1) },
       ...[hasPicture, prepare, commit],
       { type: 'upload', filename: 'b.png', picture: picture() },
     )
@@ -146,6 +160,6 @@ describe('participant state', () => {
     state.apply({ type: 'prepare', transaction: prepared(second) })
     assert.deepEqual(copy(state).snapshot(), state.snapshot())
     assert.deepEqual(copy(state).locks, state.locks)
-    assert.deepEqual(copy(state).lineage.end, { log: 'n1.1', run: 'n1.1', position: 7 })
+    assert.deepEqual(copy(state).lineage.end, { log: 'n1.1', incarnation: 'n1.1', position: 7 })
   })
 })

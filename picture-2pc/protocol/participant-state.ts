@@ -1,7 +1,11 @@
 import { strict as assert } from 'node:assert'
-import { Lineage, type LineageSnapshot, type LogPosition } from './lineage.ts'
-import type { Decision, Hello, NodeName, Origin, TransactionId } from './messages.ts'
-import type { ParticipantRecord, Picture, Prepared } from './participant-records.ts'
+import type { AcceptedCoordinator } from './handshake.ts'
+import { type Incarnation, Lineage, type LineageSnapshot, type LogPosition } from './lineage.ts'
+import type { Decision, Hello, HelloReply, NodeName, Origin, TransactionId } from './messages.ts'
+import type { ParticipantRecord, Prepared } from './participant-records.ts'
+import { type Picture, Pictures } from './pictures.ts'
+
+type RecordOf<Type> = Extract<ParticipantRecord, { type: Type }>
 
 /** Everything that a participant must know after a restart. This is what a checkpoint holds. */
 export interface ParticipantSnapshot {
@@ -14,8 +18,7 @@ export interface ParticipantSnapshot {
     NodeName,
     LogPosition & Partial<AcceptedCoordinator>,
   ])[]
-  /** The heuristic decisions. */
-  readonly byHand: readonly (readonly [TransactionId, Decision])[]
+  readonly heuristicDecisions: readonly (readonly [TransactionId, Decision])[]
   readonly lacksPictures: boolean
   /** Missing if a release wrote this that did not count commits. */
   readonly history?: CommitHistory
@@ -31,20 +34,6 @@ export interface CommitHistory {
   readonly commits: number
 }
 
-/** What a participant knows of a coordinator: the accepted incarnation, and the last known position in its log. */
-export interface AcceptedCoordinator extends LogPosition {
-  /**
-   * The last position in the coordinator's log that is known from a commit. Null: they never committed anything
-   * together.
-   */
-  readonly committed: LogPosition | null
-  /** Until their first commit: the log position of the disk that this one replaces. */
-  readonly replaces?: LogPosition
-}
-
-/** At least this many of the latest changes to the list of names are remembered. */
-const MIN_NAMES_CHANGED = 10_000
-
 /**
  * At most this many commits of coordinators of the original system are remembered. Those coordinators never
  * say which transactions are finished.
@@ -57,7 +46,7 @@ const MAX_UNFINISHED = 10_000
  */
 export class ParticipantState {
   readonly lineage: Lineage
-  readonly pictures: Map<string, Picture>
+  readonly resource: Pictures
   readonly prepared = new Map<TransactionId, Prepared>()
   /**
    * Transactions that have committed here. Their commit may be resent, and other participants may ask about them,
@@ -74,25 +63,27 @@ export class ParticipantState {
   history: CommitHistory | null = { id: '', commits: 0 }
   /** The pictures of the prepared transactions. Each is locked by its transaction. */
   readonly locks = new Map<string, TransactionId>()
-  #namesVersion = 0
-  /** The names that were added or removed last. A name can be there several times. */
-  #namesChanged: string[] = []
 
   /** `pictures`: those that were read already, and are not in the snapshot. */
   constructor(snapshot: ParticipantSnapshot | null, pictures = new Map<string, Picture>()) {
-    this.pictures = pictures
+    this.resource = new Pictures(pictures)
     this.lineage = new Lineage(snapshot?.lineage ?? null)
     if (snapshot === null) return
-    for (const [filename, picture] of snapshot.pictures) this.pictures.set(filename, picture)
+    for (const [filename, picture] of snapshot.pictures) pictures.set(filename, picture)
     for (const [id, origin] of snapshot.committed) this.committed.set(id, origin)
     for (const [coordinator, logPosition] of snapshot.coordinators) {
       const { committed = logPosition } = logPosition
       this.coordinators.set(coordinator, { ...logPosition, committed })
     }
-    for (const [id, decision] of snapshot.byHand) this.heuristicDecisions.set(id, decision)
+    for (const [id, decision] of snapshot.heuristicDecisions)
+      this.heuristicDecisions.set(id, decision)
     this.lacksPictures = snapshot.lacksPictures ?? false
     this.history = snapshot.history ?? null
     for (const transaction of snapshot.prepared) this.#prepare(transaction)
+  }
+
+  get pictures(): ReadonlyMap<string, Picture> {
+    return this.resource.byName
   }
 
   snapshot(): ParticipantSnapshot {
@@ -102,7 +93,7 @@ export class ParticipantState {
       prepared: [...this.prepared.values()],
       committed: [...this.committed],
       coordinators: [...this.coordinators],
-      byHand: [...this.heuristicDecisions],
+      heuristicDecisions: [...this.heuristicDecisions],
       lacksPictures: this.lacksPictures,
       ...(this.history !== null && { history: this.history }),
     }
@@ -110,12 +101,12 @@ export class ParticipantState {
 
   /** Changes the state as the record says. Returns the files that nothing needs any more after that. */
   apply(record: ParticipantRecord): readonly string[] {
-    if (record.type === 'start') this.lineage.begin(record.run)
+    if (record.type === 'start') this.lineage.begin(record.incarnation)
     this.lineage.count()
     switch (record.type) {
       case 'start':
         return []
-      case 'follow':
+      case 'accept':
         this.#accept(record)
         this.lacksPictures ||= record.lacksPictures === true
         return []
@@ -125,36 +116,45 @@ export class ParticipantState {
       case 'commit':
         return this.#commit(record)
       case 'abort':
-        return this.#abort(record.transactionId)
-      case 'byHand':
+        return this.resource.abort(this.#release(record))
+      case 'heuristicDecision':
         this.heuristicDecisions.set(record.transactionId, record.decision)
         return []
-      case 'upload':
-        return this.#store(record.filename, record.picture)
-      case 'delete':
-        return this.#remove(record.filename)
-      case 'like':
-        this.#like(record.filename)
-        return []
+      default:
+        return this.resource.apply(record)
     }
   }
 
   /** The accepted incarnation of a coordinator, and the last known position in its log. */
   logPositionOf(coordinatorId: NodeName): LogPosition | null {
     const known = this.coordinators.get(coordinatorId)
-    return known === undefined ? null : { log: known.log, run: known.run, position: known.position }
+    return known === undefined
+      ? null
+      : { log: known.log, incarnation: known.incarnation, position: known.position }
   }
 
-  /** How often a name was added or removed. A sorted list of names is up to date while this is unchanged. */
-  get namesVersion(): number {
-    return this.#namesVersion
+  /** The record with which this participant accepts the sender. */
+  acceptanceOf({ coordinatorId, log, known, hasHistory }: Hello): RecordOf<'accept'> {
+    const replaces = known !== null && known.log !== this.lineage.log && { replaces: known }
+    // An older coordinator does not send `hasHistory`. The first commit of the cluster may still be in doubt here.
+    const lacksPictures = hasHistory
+      ? this.history?.id === '' && this.prepared.size === 0
+      : replaces && this.pictures.size === 0
+    const lacks = lacksPictures && { lacksPictures }
+    return { type: 'accept', coordinatorId, logPosition: log, ...replaces, ...lacks }
   }
 
-  /** The names that were added or removed since that version. Null: too many to remember. */
-  namesChangedSince(version: number): readonly string[] | null {
-    const changes = this.#namesVersion - version
-    if (changes === 0) return []
-    return changes <= this.#namesChanged.length ? this.#namesChanged.slice(-changes) : null
+  /** What this participant remembers of the sender. `position`: how much of its own log is durable. */
+  replyTo({ coordinatorId, log }: Hello, position: number): HelloReply {
+    const { committed = null, formerly: all = [] } = this.coordinators.get(coordinatorId) ?? {}
+    const formerly = all.find((each) => each.log === log.log)
+    return {
+      accepted: this.logPositionOf(coordinatorId),
+      ...(formerly && { formerly }),
+      committed,
+      log: { ...this.lineage.end, position },
+      ...(committed === null && Boolean(this.history?.id) && { isFilled: true }),
+    }
   }
 
   /** Forgets the commits that are finished everywhere, as the coordinator's Hello says. */
@@ -163,7 +163,7 @@ export class ParticipantState {
     for (const [id, origin] of this.committed) {
       if (origin === null || origin.log !== log.log || kept.has(id)) continue
       // Hello says nothing about transactions that began after it was sent.
-      if (origin.run !== log.run || origin.number < next) this.committed.delete(id)
+      if (origin.incarnation !== log.incarnation || origin.number < next) this.committed.delete(id)
     }
   }
 
@@ -175,65 +175,58 @@ export class ParticipantState {
     this.locks.set(filename, transactionId)
   }
 
-  #accept({
-    coordinatorId,
-    place,
-    replaces,
-  }: Extract<ParticipantRecord, { type: 'follow' }>): void {
-    const committed = this.coordinators.get(coordinatorId)?.committed ?? null
-    this.coordinators.set(coordinatorId, { ...place, committed, ...(replaces && { replaces }) })
+  #accept({ coordinatorId, logPosition, replaces }: RecordOf<'accept'>): void {
+    const { committed = null, formerly: before = [] } = this.coordinators.get(coordinatorId) ?? {}
+    const formerly = [...before, this.logPositionOf(coordinatorId) ?? logPosition].filter(
+      ({ log }) => log !== logPosition.log && this.#hasTransactionOf(log),
+    )
+    this.coordinators.set(coordinatorId, {
+      ...logPosition,
+      committed,
+      ...(replaces && { replaces }),
+      ...(formerly.length > 0 && { formerly }),
+    })
   }
 
-  #commit({
-    transactionId,
-    position,
-    by,
-  }: Extract<ParticipantRecord, { type: 'commit' }>): readonly string[] {
-    const transaction = this.prepared.get(transactionId)
-    assert(transaction !== undefined, `${transactionId} commits without being prepared`)
-    const { coordinatorId, operation, filename, blob, origin } = transaction
-    this.#release(transaction)
+  /** Whether a transaction of this log of a coordinator is in doubt here, or may still be in doubt elsewhere. */
+  #hasTransactionOf(log: Incarnation): boolean {
+    const inDoubt = [...this.prepared.values()].map(({ origin }) => origin)
+    return [...inDoubt, ...this.committed.values()].some((origin) => origin?.log === log)
+  }
+
+  #commit(record: RecordOf<'commit'>): readonly string[] {
+    const transaction = this.#release(record)
+    const { transactionId, coordinatorId, origin } = transaction
     this.#remember(transactionId, origin)
     // A coordinator of the original system may leave participants out, so its commits do not count.
     if (this.history !== null && origin !== null) {
       this.history = { id: this.history.id || origin.log, commits: this.history.commits + 1 }
     }
-    const logPosition = this.coordinators.get(coordinatorId)
-    if (logPosition !== undefined && origin?.log === logPosition.log) {
-      const { log, run } = logPosition
-      const known = { log, run, position: Math.max(position, logPosition.position) }
-      // A participant that told the decision may have accepted a coordinator on an empty disk, which has committed
-      // nothing.
-      this.coordinators.set(coordinatorId, { ...known, committed: by?.log === log ? by : known })
+    const accepted = this.coordinators.get(coordinatorId)
+    if (accepted !== undefined && origin?.log === accepted.log) {
+      const { log, incarnation, formerly } = accepted
+      const committed = { log, incarnation, position: Math.max(record.position, accepted.position) }
+      this.coordinators.set(coordinatorId, {
+        ...committed,
+        committed,
+        ...(formerly && { formerly }),
+      })
     }
-    switch (operation.kind) {
-      case 'delete':
-        return this.#remove(filename)
-      case 'like':
-        this.#like(filename)
-        return []
-      case 'upload': {
-        assert(blob !== null, `${transactionId} is an upload without bytes`)
-        const { size, sha256, uploadTime } = operation
-        return this.#store(filename, { size, sha256, blob, likes: 0, uploadTime })
-      }
-    }
+    return this.resource.commit(transaction)
   }
 
-  #abort(transactionId: TransactionId): readonly string[] {
+  /** The transaction is no longer in doubt. */
+  #release({ type, transactionId }: RecordOf<'commit' | 'abort'>): Prepared {
     const transaction = this.prepared.get(transactionId)
-    assert(transaction !== undefined, `${transactionId} aborts without being prepared`)
-    this.#release(transaction)
-    return transaction.blob === null ? [] : [transaction.blob]
-  }
-
-  #release({ transactionId, filename }: Prepared): void {
+    assert(transaction !== undefined, `${transactionId} ${type}s without being prepared`)
+    const { filename } = transaction
     assert(
       this.locks.get(filename) === transactionId,
       'only its own transaction may release a lock',
     )
     this.locks.delete(filename)
     this.prepared.delete(transactionId)
+    return transaction
   }
 
   #remember(transactionId: TransactionId, origin: Origin | null): void {
@@ -245,37 +238,4 @@ export class ParticipantState {
       return
     }
   }
-
-  #store(filename: string, picture: Picture): readonly string[] {
-    const replaced = this.pictures.get(filename)
-    this.pictures.set(filename, picture)
-    if (replaced === undefined) this.#noteName(filename)
-    return replaced === undefined ? [] : [replaced.blob]
-  }
-
-  #remove(filename: string): readonly string[] {
-    const picture = this.pictures.get(filename)
-    assert(picture !== undefined, `${filename} is to be deleted, but there is no such picture`)
-    this.pictures.delete(filename)
-    this.#noteName(filename)
-    return [picture.blob]
-  }
-
-  #noteName(filename: string): void {
-    this.#namesVersion += 1
-    this.#namesChanged.push(filename)
-    if (this.#namesChanged.length < 2 * MIN_NAMES_CHANGED) return
-    this.#namesChanged = this.#namesChanged.slice(-MIN_NAMES_CHANGED)
-  }
-
-  #like(filename: string): void {
-    const picture = this.pictures.get(filename)
-    assert(picture !== undefined, `${filename} is to get a like, but there is no such picture`)
-    this.pictures.set(filename, { ...picture, likes: nextLikes(picture) })
-  }
-}
-
-/** One like more, but never more than the int32 in the messages can hold. */
-export function nextLikes(picture: Picture): number {
-  return Math.min(picture.likes + 1, 2 ** 31 - 1)
 }

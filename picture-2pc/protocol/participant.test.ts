@@ -2,14 +2,15 @@ import { strict as assert } from 'node:assert'
 import { describe, test } from 'node:test'
 import type { DecisionMessage, Refusal, Space, VoteRequest } from './messages.ts'
 import type { Participant } from './participant.ts'
-import type { Staged } from './participant-io.ts'
 import type { ParticipantRecord } from './participant-records.ts'
+import type { Staged } from './resource.ts'
 import {
   abort,
   ask,
   commit,
   decide,
   decision,
+  decisionRequest,
   effects,
   handshake,
   hasPicture,
@@ -20,7 +21,6 @@ import {
   picture,
   prepare,
   prepared,
-  query,
   restarted,
   staged,
   upload,
@@ -176,20 +176,20 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(vote(node, voteRequest({ coordinatorId: 'x' })), refuse(1))
     assert.deepEqual(decide(node, decision('GlobalAbort', { coordinatorId: 'x' })), refuse(2))
     const answer = { kind: 'answer', callId: 3, answer: 'unknown', by: null }
-    assert.deepEqual(ask(node, query({ coordinatorId: 'x' })), [answer])
+    assert.deepEqual(ask(node, decisionRequest({ coordinatorId: 'x' })), [answer])
   })
 
-  test('a run that this node does not listen to is refused, and proves nothing', () => {
+  test('an incarnation that this node has not accepted is refused, and proves nothing', () => {
     const node = participant()
     const copy = voteRequest({ origin: origin(1, 'copy') })
     assert.deepEqual(vote(node, copy), [refused('COORDINATOR_FENCED')])
-    assert.deepEqual(ask(node, query({ origin: origin(1, 'copy'), to: '' })), [
+    assert.deepEqual(ask(node, decisionRequest({ origin: origin(1, 'copy'), to: '' })), [
       { kind: 'answer', callId: 3, answer: 'unknown', by: logPosition(1) },
     ])
     assert.deepEqual(vote(node, voteRequest({ origin: null, to: '' })).at(-1), granted(4))
   })
 
-  test('a request for the run before a restart is refused', () => {
+  test('a request for the incarnation before a restart is refused', () => {
     const node = restarted()
     assert.deepEqual(vote(node, voteRequest()), [refused('NODE_RESTARTED')])
     assert.deepEqual(vote(node, voteRequest({ to: 'n1.2' })).at(-1), granted(4, 5))
@@ -265,39 +265,39 @@ describe('participant: GlobalCommit and GlobalAbort', () => {
   })
 })
 
-describe('participant: greeted by a run of a coordinator', () => {
-  const log = { log: 'n1.1', run: 'n1.1', position: 3 }
-  const welcome = (coordinator: unknown, position: number, committed: unknown = null) => ({
-    kind: 'welcome',
+describe('participant: the handshake', () => {
+  const log = { log: 'n1.1', incarnation: 'n1.1', position: 3 }
+  const helloReply = (accepted: unknown, position: number, committed: unknown = null) => ({
+    kind: 'helloReply',
     callId: 4,
-    welcome: { coordinator, committed, log: { ...log, position } },
+    helloReply: { accepted, committed, log: { ...log, position } },
   })
 
-  test('it listens to a run that names the one before, as soon as that is on the disk', () => {
+  test('it accepts an incarnation that names the one before, as soon as that is on the disk', () => {
     const node = participant()
     const second = logPosition(6, 'c.2')
     assert.deepEqual(handshake(node, hello()), [
-      { kind: 'force', record: { type: 'follow', coordinatorId: 'c', place: second } },
-      welcome(second, 4),
+      { kind: 'force', record: { type: 'accept', coordinatorId: 'c', logPosition: second } },
+      helloReply(second, 4),
     ])
-    assert.deepEqual(handshake(node, hello()), [welcome(second, 4)], 'again: nothing is written')
+    assert.deepEqual(handshake(node, hello()), [helloReply(second, 4)], 'again: nothing is written')
     assert.deepEqual(vote(node, voteRequest()), [refused('COORDINATOR_FENCED')])
     const late = decide(node, decision('GlobalCommit'))
     assert.deepEqual(late, [{ kind: 'refuse', callId: 2, reason: 'COORDINATOR_FENCED' }])
   })
 
-  test('a greeting that only asks, or names another run, is told which run it listens to', () => {
+  test('a Hello that only asks, or names another incarnation, is told which one is accepted', () => {
     const node = participant([hasPicture, prepare, commit])
-    for (const follows of [null, '', 'copy']) {
-      assert.deepEqual(handshake(node, hello({ follows })), [
-        welcome(logPosition(5), 5, logPosition(5)),
+    for (const supersedes of [null, '', 'copy']) {
+      assert.deepEqual(handshake(node, hello({ supersedes })), [
+        helloReply(logPosition(5), 5, logPosition(5)),
       ])
     }
     assert.equal(vote(node, voteRequest({ ...second, filename: 'b.png' })).length, 2)
   })
 
-  test('a commit that a peer tells is not credited to the empty coordinator to which that peer listens', () => {
-    const by = { log: 'empty', run: 'empty', position: 1 }
+  test('a commit that a peer tells is not credited to the empty coordinator that this peer has accepted', () => {
+    const by = { log: 'empty', incarnation: 'empty', position: 1 }
     const told = { type: 'commit', transactionId: 'T1', position: 0, by } as const
     const { state } = participant([hasPicture, prepare, told])
     assert.equal(state.coordinators.get('c')?.committed?.log, logPosition(1).log)
@@ -307,21 +307,21 @@ describe('participant: greeted by a run of a coordinator', () => {
     const reach = (
       known: Partial<typeof log>,
       records = [hasPicture],
-      follows: string | null = 'c.1',
+      supersedes: string | null = 'c.1',
     ) =>
-      handshake(participant(records), hello({ known: { ...log, ...known }, follows })).map(
+      handshake(participant(records), hello({ known: { ...log, ...known }, supersedes })).map(
         ({ kind }) => kind,
       )
-    assert.deepEqual(reach({}), ['force', 'welcome'])
+    assert.deepEqual(reach({}), ['force', 'helloReply'])
     assert.deepEqual(reach({ position: 4 }), ['refuse', 'outdated'])
-    assert.deepEqual(reach({ run: 'n1.2', position: 1 }), ['refuse', 'outdated'])
+    assert.deepEqual(reach({ incarnation: 'n1.2', position: 1 }), ['refuse', 'outdated'])
     const other = { log: 'another disk', position: 9 }
     assert.deepEqual(reach(other), ['refuse', 'outdated'], 'another one came after this one')
     const used = [hasPicture, prepare, commit]
     assert.deepEqual(reach(other, used), ['refuse', 'outdated'], 'this one was replaced')
     assert.deepEqual(
       reach(other, used, null),
-      ['welcome'],
+      ['helloReply'],
       'perhaps the coordinator is the old one',
     )
   })
@@ -341,9 +341,9 @@ describe('participant: greeted by a run of a coordinator', () => {
       return [...node.state.committed.keys()]
     }
     assert.deepEqual(left({ unfinished: ['T2'] }), ['T2'])
-    assert.deepEqual(left({ follows: null }), ['T1', 'T2', 'T3'], 'not by one that it ignores')
+    assert.deepEqual(left({ supersedes: null }), ['T1', 'T2', 'T3'], 'not by one that it ignores')
     assert.deepEqual(left({ log: { ...logPosition(9), log: 'other' } }), ['T1', 'T2', 'T3'])
-    const same = { log: logPosition(9), follows: 'c.1' }
+    const same = { log: logPosition(9), supersedes: 'c.1' }
     assert.deepEqual(left({ ...same, next: 3 }), ['T3'], 'not what began since')
   })
 
@@ -386,11 +386,11 @@ describe('participant: what it tells its operator', () => {
 
   /** Its coordinator has a new disk. */
   const orphaned = (node: Participant) => {
-    handshake(node, hello({ log: { log: 'new', run: 'new', position: 1 } }))
+    handshake(node, hello({ log: { log: 'new', incarnation: 'new', position: 1 } }))
     return node
   }
 
-  test('it takes no decision by hand while its coordinator has the log of the transaction', () => {
+  test('it takes no heuristic decision while its coordinator has the log of the transaction', () => {
     const node = participant([hasPicture, prepare])
     const order = { kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' } as const
     const [refused, ...more] = node.step(order, 0)
@@ -400,18 +400,18 @@ describe('participant: what it tells its operator', () => {
     assert.equal(state(node), 'aborted')
   })
 
-  test('what it calls aborted by hand never gets its yes', () => {
+  test('what it calls aborted heuristically never gets its yes', () => {
     const node = participant()
     node.step({ kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' }, 0)
     assert.deepEqual(vote(node, voteRequest()), [refused('TRANSACTION_ABORTED')])
   })
 
-  test('the opposite of what was decided by hand is reported and acknowledged, so that it is not repeated for ever', () => {
-    const byHand = { kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' } as const
+  test('the opposite of a heuristic decision is reported and acknowledged, so that it is not repeated for ever', () => {
+    const settle = { kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' } as const
     const heard = participant([hasPicture, prepare, abort]) // from another participant
     for (const node of [participant([hasPicture, prepare]), heard, participant()]) {
-      orphaned(node).step(byHand, 0)
-      handshake(node, hello({ follows: 'new' })) // the old disk is found
+      orphaned(node).step(settle, 0)
+      handshake(node, hello({ supersedes: 'new' })) // the old disk is found
       const outputs = decide(node, decision('GlobalCommit', { by: logPosition(6, 'c.2') }))
       assert.deepEqual(
         outputs.map((output) => (output.kind === 'event' ? output.event.kind : output.kind)),
@@ -424,8 +424,8 @@ describe('participant: what it tells its operator', () => {
   test('the opposite is also reported when the old disk is found after a new one was used', () => {
     const node = orphaned(participant([hasPicture, prepare]))
     node.step({ kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' }, 0)
-    const log = { log: 'old', run: 'old', position: 9 }
-    const [output] = handshake(node, hello({ log, follows: null, unfinished: ['T0', 'T1'] }))
+    const log = { log: 'old', incarnation: 'old', position: 9 }
+    const [output] = handshake(node, hello({ log, supersedes: null, unfinished: ['T0', 'T1'] }))
     const contradicted = { transactionId: 'T1', filename: '', decision: 'commit' }
     assert.deepEqual(output, { kind: 'event', event: { kind: 'contradicted', ...contradicted } })
   })

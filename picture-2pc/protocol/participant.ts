@@ -1,14 +1,16 @@
-import { Inquiry, type InquiryTiming } from './inquiry.ts'
+import { DecisionRequests, type DecisionRequestTiming } from './decision-requests.ts'
+import { judgeHello } from './handshake.ts'
 import type { LogPosition } from './lineage.ts'
+import { localOperation } from './local-operations.ts'
 import type {
   CallId,
-  Conditional,
   Decision,
   DecisionAnswer,
   DecisionMessage,
-  DecisionQuery,
+  DecisionRequest,
   Hello,
   NodeName,
+  Origin,
   Refusal,
   Space,
   TransactionId,
@@ -16,18 +18,15 @@ import type {
   Vote,
   VoteRequest,
 } from './messages.ts'
-import { MAX_ON_FULL_DISK, withoutCondition } from './messages.ts'
-import type {
-  ParticipantInput,
-  ParticipantOutput,
-  Staged,
-  TransactionStatus,
-} from './participant-io.ts'
-import type { ParticipantRecord, Picture, Prepared } from './participant-records.ts'
-import { nextLikes, type ParticipantSnapshot, ParticipantState } from './participant-state.ts'
+import { hasSpaceFor, isSameOperation, MAX_ON_FULL_DISK, withoutCondition } from './messages.ts'
+import type { ParticipantInput, ParticipantOutput, TransactionStatus } from './participant-io.ts'
+import type { ParticipantRecord, Prepared } from './participant-records.ts'
+import { type ParticipantSnapshot, ParticipantState } from './participant-state.ts'
+import type { Picture } from './pictures.ts'
+import type { Resource } from './resource.ts'
 import { VoteCache } from './vote-cache.ts'
 
-type LocalInput = Extract<ParticipantInput, { kind: 'upload' | 'delete' | 'like' }>
+type Input<Kind> = Extract<ParticipantInput, { kind: Kind }>
 
 export interface ParticipantConfig {
   readonly id: NodeName
@@ -35,7 +34,7 @@ export interface ParticipantConfig {
   readonly coordinators: readonly NodeName[]
   /** The other participants. */
   readonly peers: readonly NodeName[]
-  readonly inquiry: InquiryTiming
+  readonly decisionRequests: DecisionRequestTiming
   /** Transactions that can be prepared at a time. More are refused. */
   readonly maxPrepared: number
 }
@@ -43,15 +42,16 @@ export interface ParticipantConfig {
 /**
  * A participant of two-phase commit. When the coordinator asks for its vote, it votes yes only if it can commit. A
  * yes is a promise: the participant forces it to its log before it answers. From then on it is in doubt: it does not
- * know the decision, and must neither commit nor abort alone. The picture stays locked, and the participant asks for
- * the decision until it gets one. A commit is durable before it is acknowledged.
+ * know the decision, and must neither commit nor abort alone. The lock stays, and the participant asks for
+ * the decision until it gets one. A commit is durable before it is acknowledged. What the transactions change is
+ * behind resource.ts.
  *
  * | on disk at restart  | what happens                                               |
  * |---------------------|------------------------------------------------------------|
  * | nothing             | nothing is locked; others that ask are told "unknown"      |
  * | `prepare`           | in doubt: it keeps lock and bytes, and asks for a decision |
- * | `prepare`, `commit` | the picture is changed; GlobalCommit is acknowledged       |
- * | `prepare`, `abort`  | the picture is as before; GlobalAbort is acknowledged      |
+ * | `prepare`, `commit` | the change is made; GlobalCommit is acknowledged           |
+ * | `prepare`, `abort`  | nothing is changed; GlobalAbort is acknowledged            |
  *
  * If the coordinator cannot tell the decision, the participants ask each other (cooperative termination). One that
  * has not voted can say "abort", because it will never vote yes from then on. But after a restart it cannot know that
@@ -62,12 +62,15 @@ export interface ParticipantConfig {
  */
 export class Participant {
   readonly state: ParticipantState
+  readonly #resource: Resource
   readonly #config: ParticipantConfig
-  readonly #inquiry: Inquiry
+  readonly #decisionRequests: DecisionRequests
   readonly #voteCache = new VoteCache()
   #space: Space = 'plenty'
   /** At least this many records are durable when the shell executes the next output. */
   #durablePosition: number
+  /** The log position at which this incarnation last learned something about the log of each coordinator. */
+  readonly #changedAt = new Map<NodeName, number>()
   #outputs: ParticipantOutput[] = []
 
   /**
@@ -83,15 +86,16 @@ export class Participant {
   ) {
     this.#config = config
     this.state = new ParticipantState(snapshot, pictures)
+    this.#resource = this.state.resource
     for (const record of records) this.state.apply(record)
     this.#durablePosition = this.state.lineage.end.position
-    this.#inquiry = new Inquiry(config.inquiry)
-    for (const id of this.state.prepared.keys()) this.#inquiry.begin(id, now, 0)
+    this.#decisionRequests = new DecisionRequests(config.decisionRequests)
+    for (const id of this.state.prepared.keys()) this.#decisionRequests.begin(id, now, 0)
   }
 
   /** Whether a timer is pending. Otherwise this needs no ticks. */
   get needsTicks(): boolean {
-    return !this.#inquiry.isEmpty
+    return !this.#decisionRequests.isEmpty
   }
 
   /** `now`: milliseconds of a monotonic clock. */
@@ -99,7 +103,7 @@ export class Participant {
     this.#outputs = []
     switch (input.kind) {
       case 'start':
-        this.#record('force', { type: 'start', run: input.run })
+        this.#record('force', { type: 'start', incarnation: input.incarnation })
         break
       case 'hello':
         this.#onHello(input.callId, input.message, now)
@@ -110,16 +114,11 @@ export class Participant {
       case 'decision':
         this.#onDecision(input.callId, input.message)
         break
-      case 'query':
-        this.#onQuery(input.callId, input.query)
+      case 'decisionRequest':
+        this.#onDecisionRequest(input.callId, input.decisionRequest)
         break
       case 'answered':
         this.#onAnswer(input, now)
-        break
-      case 'upload':
-      case 'delete':
-      case 'like':
-        this.#onLocalOperation(input)
         break
       case 'settle':
         this.#onSettle(input)
@@ -130,124 +129,47 @@ export class Participant {
       case 'tick':
         this.#ask(now, true)
         break
+      default: {
+        const { record, outputs } = localOperation(input, this.state, this.#space)
+        if (record !== null) this.#record('force', record)
+        this.#outputs.push(...outputs)
+      }
     }
     return this.#outputs
   }
 
-  /** The handshake of a coordinator. */
-  #onHello(callId: CallId, message: Hello, now: number): void {
-    const { coordinatorId, follows, known, log: theirs } = message
-    const { lineage, coordinators } = this.state
+  /** Phase 1. */
+  #onVoteRequest(input: Input<'voteRequest'>, now: number): void {
+    const { callId, message, staged, stagingFailure = 'NOT_STAGED', wallTime } = input
+    const { transactionId, coordinatorId, origin, filename, participants } = message
     if (!this.#config.coordinators.includes(coordinatorId)) {
-      return this.#emit({ kind: 'refuse', callId, reason: 'UNKNOWN_COORDINATOR' })
-    }
-    if (known !== null && !this.#isCurrent(known, message)) {
-      this.#emit({ kind: 'refuse', callId, reason: 'OLDER_COPY' })
-      return this.#emit({ kind: 'outdated' })
-    }
-    const current = coordinators.get(coordinatorId)
-    if (current?.run !== theirs.run && follows === (current?.run ?? '')) {
-      const other = known !== null && known.log !== lineage.log ? { replaces: known } : null
-      const isNew = this.#lacksPictures(message, other !== null)
-      const lacks = isNew ? ({ lacksPictures: true } as const) : {}
-      this.#record('force', { type: 'follow', coordinatorId, place: theirs, ...other, ...lacks })
-      if (isNew) this.#emit({ kind: 'event', event: { kind: 'lacksPictures' } })
-    }
-    const coordinator = coordinators.get(coordinatorId) ?? null
-    const committed = coordinator?.committed ?? null
-    if (coordinator?.run === theirs.run) {
-      this.state.forget(message)
-      for (const [id, prepared] of this.state.prepared) {
-        // The sender of Hello sends the decisions on its own transactions without being asked.
-        const isEarlier = prepared.origin?.run !== theirs.run
-        if (prepared.coordinatorId === coordinatorId && isEarlier) this.#inquiry.retryNow(id, now)
-      }
-    } else if (coordinator !== null && coordinator.log !== theirs.log) {
-      this.#reportHeuristicDamage(message)
-    }
-    const log = { ...lineage.end, position: this.#durablePosition }
-    const welcome = { coordinator: this.state.logPositionOf(coordinatorId), committed, log }
-    const isFilled = committed === null && Boolean(this.state.history?.id)
-    this.#emit({ kind: 'welcome', callId, welcome: isFilled ? { ...welcome, isFilled } : welcome })
-  }
-
-  /** Whether this disk began empty in a cluster that is not new. An older coordinator does not send `hasHistory`. */
-  #lacksPictures({ hasHistory }: Hello, replacesAnother: boolean): boolean {
-    const { history, prepared, pictures } = this.state
-    // The first commit of the cluster may still be in doubt here.
-    if (hasHistory) return history?.id === '' && prepared.size === 0
-    return replacesAnother && pictures.size === 0
-  }
-
-  /**
-   * Whether this disk is still the one that counts. `known`: this node's log position at its last commit with the
-   * coordinator. If that was another log, this disk must be new: it has committed nothing, and no other disk has
-   * since it came. But as long as the coordinator only asks, its own disk may be the old one.
-   */
-  #isCurrent(known: LogPosition, { coordinatorId, follows, log }: Hello): boolean {
-    const { lineage, coordinators } = this.state
-    if (known.log === lineage.log) return lineage.covers(known)
-    const accepted = coordinators.get(coordinatorId)
-    if (follows === null || accepted === undefined) return true
-    const { committed, replaces } = accepted
-    if (committed !== null) return false
-    if (accepted.log !== log.log) return true
-    return replaces?.log === known.log && known.position <= replaces.position
-  }
-
-  /**
-   * The coordinator runs on a disk that was replaced by another one. This node accepts nothing from such a
-   * coordinator. But its Hello lists the commits of the old disk. If the operator has aborted one of them here, that
-   * is heuristic damage.
-   */
-  #reportHeuristicDamage({ unfinished }: Hello): void {
-    for (const transactionId of unfinished) {
-      if (this.state.heuristicDecisions.get(transactionId) !== 'abort') continue
-      const event = {
-        kind: 'contradicted',
-        transactionId,
-        filename: '',
-        decision: 'commit',
-      } as const
-      this.#emit({ kind: 'event', event })
-    }
-  }
-
-  #onVoteRequest(input: Extract<ParticipantInput, { kind: 'voteRequest' }>, now: number): void {
-    const { callId, message, staged, wallTime } = input
-    if (!this.#config.coordinators.includes(message.coordinatorId)) {
       return this.#emit({ kind: 'refuse', callId, reason: 'UNKNOWN_COORDINATOR' })
     }
     const earlier = this.#earlierVote(message) ?? this.#checkIncarnations(message)
     if (earlier !== null) return this.#emit({ kind: 'vote', callId, vote: earlier })
-    const refusal = this.#refusal(input)
-    if (refusal !== null) {
+    const promise =
+      this.#refusal(message) ?? this.#resource.promise(message, staged ?? stagingFailure)
+    if (typeof promise === 'string') {
       // A no is final: when the request is retried, the answer must be no again.
-      this.#voteCache.record(message, refusal)
-      this.#emit({ kind: 'unstage', transactionId: message.transactionId })
-      this.#emit({ kind: 'vote', callId, vote: no(refusal) })
-      return
+      this.#voteCache.record(message, promise)
+      this.#emit({ kind: 'unstage', transactionId })
+      return this.#emit({ kind: 'vote', callId, vote: no(promise) })
     }
-    this.#voteCache.record(message, 'yes')
-    this.#prepare(message, staged, wallTime)
-    this.#inquiry.begin(message.transactionId, now)
-    this.#emit({ kind: 'vote', callId, vote: this.#yes(message) })
-  }
-
-  #prepare(message: VoteRequest, staged: Staged | null, preparedAt: number): void {
-    const { transactionId, operation, filename } = message
     const transaction: Prepared = {
       transactionId,
-      coordinatorId: message.coordinatorId,
-      origin: message.origin,
+      coordinatorId,
+      origin,
       filename,
-      operation: withoutCondition(operation),
-      participants: message.participants,
-      blob: operation.kind === 'upload' && staged !== null ? staged.blob : null,
-      preparedAt,
+      operation: withoutCondition(message.operation),
+      participants,
+      blob: promise.blob,
+      preparedAt: wallTime,
     }
+    this.#voteCache.record(message, 'yes')
     this.#record('force', { type: 'prepare', transaction })
     this.#emit({ kind: 'event', event: { kind: 'prepared', transactionId, filename } })
+    this.#decisionRequests.begin(transactionId, now)
+    this.#emit({ kind: 'vote', callId, vote: this.#yes(message) })
   }
 
   /** The vote that this node gave on the transaction before. A duplicate request must get the same vote. */
@@ -271,70 +193,32 @@ export class Participant {
    */
   #checkIncarnations({ coordinatorId, origin, to }: VoteRequest): Vote | null {
     if (origin === null) return null
-    const { coordinators, lineage } = this.state
-    if (coordinators.get(coordinatorId)?.run !== origin.run) return no('COORDINATOR_FENCED')
-    return to === lineage.incarnation ? null : no('NODE_RESTARTED')
+    if (!this.#hasAccepted(coordinatorId, origin)) return no('COORDINATOR_FENCED')
+    return to === this.state.lineage.incarnation ? null : no('NODE_RESTARTED')
   }
 
-  /** Why this node cannot promise to commit. Null: it can. */
-  #refusal({
-    message,
-    staged,
-    stagingFailure = 'NOT_STAGED',
-  }: Extract<ParticipantInput, { kind: 'voteRequest' }>): Refusal | null {
+  /** Why this node can prepare no transaction on this name. Null: it can. */
+  #refusal({ filename, operation }: VoteRequest): Refusal | null {
     const { state } = this
-    const { filename, operation } = message
-    if (!this.#hasSpaceFor(operation.kind)) return 'DISK_FULL'
+    if (!hasSpaceFor(operation, this.#space)) return 'DISK_FULL'
     if (this.#space !== 'plenty' && state.prepared.size >= MAX_ON_FULL_DISK) return 'DISK_FULL'
     if (state.prepared.size >= this.#config.maxPrepared) return 'OVERLOADED'
     // This node does not wait for the lock: two transactions could then deadlock.
     if (state.locks.has(filename)) return 'PICTURE_LOCKED'
-    if (this.#failsCondition(filename, operation)) return 'PRECONDITION_FAILED'
-    const exists = state.pictures.has(filename)
-    switch (operation.kind) {
-      case 'delete':
-      case 'like':
-        return exists ? null : 'PICTURE_NOT_FOUND'
-      case 'upload': {
-        if (operation.onlyNew && exists) return 'PICTURE_EXISTS'
-        const arrived = staged?.size === operation.size && staged.sha256 === operation.sha256
-        return arrived ? null : stagingFailure
-      }
-    }
+    return null
   }
 
-  /** A delete or a like of a missing picture fails anyway, and gets the same answer as without a condition (RFC 9110, §13.2.1). */
-  #failsCondition(
-    filename: string,
-    { kind, ifMatch }: Conditional & { readonly kind: string },
-  ): boolean {
-    if (ifMatch === undefined) return false
-    const picture = this.state.pictures.get(filename)
-    if (picture === undefined) return kind === 'upload'
-    return ifMatch !== '*' && !ifMatch.includes(picture.sha256)
+  #yes(message: VoteRequest): Vote {
+    return { granted: true, position: this.#durablePosition, ...this.#resource.report(message) }
   }
 
-  #hasSpaceFor(kind: 'delete' | 'like' | 'upload'): boolean {
-    return this.#space === 'plenty' || (kind === 'delete' && this.#space === 'deletesOnly')
-  }
-
-  #yes({ filename, operation }: VoteRequest): Vote {
-    const picture = this.state.pictures.get(filename)
-    const likes = picture === undefined || operation.kind === 'upload' ? 0 : picture.likes
-    return {
-      granted: true,
-      likes: operation.kind === 'like' && picture !== undefined ? nextLikes(picture) : likes,
-      position: this.#durablePosition,
-      ...(operation.kind === 'upload' && picture !== undefined ? { replaces: true } : {}),
-    }
-  }
-
+  /** Phase 2. */
   #onDecision(callId: CallId, message: DecisionMessage): void {
     if (!this.#config.coordinators.includes(message.coordinatorId)) {
       return this.#emit({ kind: 'refuse', callId, reason: 'UNKNOWN_COORDINATOR' })
     }
     const { by, coordinatorId, transactionId } = message
-    if (by !== null && this.state.coordinators.get(coordinatorId)?.run !== by.run) {
+    if (by !== null && !this.#hasAccepted(coordinatorId, by)) {
       return this.#emit({ kind: 'refuse', callId, reason: 'COORDINATOR_FENCED' })
     }
     const decision = message.kind === 'GlobalCommit' ? 'commit' : 'abort'
@@ -387,15 +271,15 @@ export class Participant {
   ): void {
     const { transactionId, filename, coordinatorId } = prepared
     if (decision === 'commit') {
-      const isAccepted = logPosition?.run === this.state.coordinators.get(coordinatorId)?.run
-      const position = isAccepted ? (logPosition?.position ?? 0) : 0
-      const by = logPosition === null || isAccepted ? {} : { by: logPosition }
-      this.#record('force', { type: 'commit', transactionId, position, ...by })
+      const isAccepted = logPosition !== null && this.#hasAccepted(coordinatorId, logPosition)
+      const position = isAccepted ? logPosition.position : 0
+      this.#record('force', { type: 'commit', transactionId, position })
+      this.#changedAt.set(coordinatorId, this.#durablePosition)
     } else {
       this.#record('write', { type: 'abort', transactionId })
       this.#voteCache.record(prepared, 'TRANSACTION_ABORTED')
     }
-    this.#inquiry.end(transactionId)
+    this.#decisionRequests.end(transactionId)
     const event = { kind: 'decided', transactionId, filename, decision, ...source } as const
     this.#emit({ kind: 'event', event })
   }
@@ -404,7 +288,7 @@ export class Participant {
    * The operator makes a heuristic decision, because the log of the coordinator is lost. The protocol itself never
    * decides alone: it asks the coordinator and the other participants.
    */
-  #onSettle(input: Extract<ParticipantInput, { kind: 'settle' }>): void {
+  #onSettle(input: Input<'settle'>): void {
     const { callId, transactionId, decision } = input
     const prepared = this.state.prepared.get(transactionId)
     if (decision !== null && (prepared === undefined || !this.#isAwaited(prepared))) {
@@ -414,7 +298,7 @@ export class Participant {
       // The heuristic decision is also recorded if the node knew the same decision already, or has no record of it.
       const committed = this.state.committed.has(transactionId)
       if (committed === (decision === 'commit')) {
-        this.#record('force', { type: 'byHand', transactionId, decision })
+        this.#record('force', { type: 'heuristicDecision', transactionId, decision })
       }
     }
     this.#emit({ kind: 'knows', callId, knowledge: this.#statusOf(transactionId) })
@@ -439,73 +323,64 @@ export class Participant {
   }
 
   /** Another participant is in doubt, and asks this one. */
-  #onQuery(callId: CallId, query: DecisionQuery): void {
-    const by = this.state.logPositionOf(query.coordinatorId)
-    this.#emit({ kind: 'answer', callId, answer: this.#answer(query), by })
+  #onDecisionRequest(callId: CallId, request: DecisionRequest): void {
+    const by = this.state.logPositionOf(request.coordinatorId)
+    this.#emit({ kind: 'answer', callId, answer: this.#answer(request), by })
   }
 
-  #answer(query: DecisionQuery): DecisionAnswer {
-    if (!this.#config.coordinators.includes(query.coordinatorId)) return 'unknown'
-    if (this.state.prepared.has(query.transactionId)) return 'inDoubt'
-    if (this.state.committed.has(query.transactionId)) return 'commit'
-    if (this.state.heuristicDecisions.get(query.transactionId) === 'abort') return 'abort'
-    const castVote = this.#voteCache.lookup(query)
+  #answer(request: DecisionRequest): DecisionAnswer {
+    if (!this.#config.coordinators.includes(request.coordinatorId)) return 'unknown'
+    if (this.state.prepared.has(request.transactionId)) return 'inDoubt'
+    if (this.state.committed.has(request.transactionId)) return 'commit'
+    if (this.state.heuristicDecisions.get(request.transactionId) === 'abort') return 'abort'
+    const castVote = this.#voteCache.lookup(request)
     if (castVote !== null) return castVote === 'yes' ? 'unknown' : 'abort'
-    if (query.origin === null || query.to !== this.state.lineage.incarnation) return 'unknown'
+    if (request.origin === null || request.to !== this.state.lineage.incarnation) return 'unknown'
     // This node has not voted, nor restarted since the transaction began. From now on it never votes yes on this
     // transaction, so it cannot commit. A VoteRequest that is still in flight is refused, also after a restart,
     // because it names this incarnation.
-    this.#voteCache.record(query, 'TRANSACTION_ABORTED')
-    this.#emit({ kind: 'unstage', transactionId: query.transactionId })
+    this.#voteCache.record(request, 'TRANSACTION_ABORTED')
+    this.#emit({ kind: 'unstage', transactionId: request.transactionId })
     return 'abort'
   }
 
-  /** Begins the rounds of inquiries that are due. In each round the coordinator is asked first. */
+  /** Begins the rounds of questions that are due. In each round the coordinator is asked first. */
   #ask(now: number, scan: boolean): void {
-    for (const id of this.#inquiry.start(now, scan)) {
+    for (const id of this.#decisionRequests.start(now, scan)) {
       const prepared = this.state.prepared.get(id)
-      if (prepared !== undefined) this.#sendQuery(prepared, [prepared.coordinatorId])
+      if (prepared !== undefined) this.#sendDecisionRequest(prepared, [prepared.coordinatorId])
     }
   }
 
-  #sendQuery(prepared: Prepared, nodes: readonly NodeName[]): void {
+  #sendDecisionRequest(prepared: Prepared, nodes: readonly NodeName[]): void {
     const { transactionId, coordinatorId, origin, participants } = prepared
-    const from = { name: this.#config.id, run: this.state.lineage.incarnation }
-    this.#inquiry.asked(transactionId, nodes)
+    const from = { name: this.#config.id, incarnation: this.state.lineage.incarnation }
+    this.#decisionRequests.asked(transactionId, nodes)
     for (const to of nodes) {
-      const run = participants.find(({ name }) => name === to)?.run ?? ''
-      const query = { transactionId, coordinatorId, origin, from, to: run }
-      this.#emit({ kind: 'ask', to, query })
+      const incarnation = participants.find(({ name }) => name === to)?.incarnation ?? ''
+      const decisionRequest = { transactionId, coordinatorId, origin, from, to: incarnation }
+      this.#emit({ kind: 'ask', to, decisionRequest })
     }
   }
 
-  #onAnswer(input: Extract<ParticipantInput, { kind: 'answered' }>, now: number): void {
+  #onAnswer(input: Input<'answered'>, now: number): void {
     const { transactionId, from, by } = input
-    const last = this.#inquiry.answered(transactionId, from)
+    const last = this.#decisionRequests.answered(transactionId, from)
     const prepared = this.state.prepared.get(transactionId)
     if (last === null || prepared === undefined) return
-    const answer = this.#isFromFencedCoordinator(prepared, input) ? 'unknown' : input.answer
+    // An incarnation that this node has not accepted may run on a disk that another one has superseded.
+    const isFenced =
+      from === prepared.coordinatorId && prepared.origin && by && !this.#hasAccepted(from, by)
+    const answer = isFenced ? 'unknown' : input.answer
     if (answer === 'commit' || answer === 'abort') {
       this.#decide(prepared, answer, { by: from, asked: true }, by)
     } else if (last) {
       const peers = this.#peersOf(prepared)
       const coordinatorIsLost = from === prepared.coordinatorId && answer !== 'pending'
-      if (coordinatorIsLost && peers.length > 0) this.#sendQuery(prepared, peers)
+      if (coordinatorIsLost && peers.length > 0) this.#sendDecisionRequest(prepared, peers)
       else this.#stayInDoubt(prepared, now)
     }
     this.#ask(now, false)
-  }
-
-  /**
-   * Whether the answer is of the incarnation that began the transaction, and this node has fenced that incarnation.
-   * Then there are two copies of the coordinator, and the other one decides.
-   */
-  #isFromFencedCoordinator(
-    { coordinatorId, origin }: Prepared,
-    { from, by }: Extract<ParticipantInput, { kind: 'answered' }>,
-  ): boolean {
-    if (from !== coordinatorId || by === null || by.run !== origin?.run) return false
-    return this.state.coordinators.get(coordinatorId)?.run !== by.run
   }
 
   #peersOf({ participants }: Prepared): readonly NodeName[] {
@@ -513,38 +388,66 @@ export class Participant {
   }
 
   #stayInDoubt({ transactionId, filename }: Prepared, now: number): void {
-    const retryInMs = this.#inquiry.scheduleRetry(transactionId, now)
+    const retryInMs = this.#decisionRequests.scheduleRetry(transactionId, now)
     const event = { kind: 'stillInDoubt', transactionId, filename, retryInMs } as const
     this.#emit({ kind: 'event', event })
   }
 
-  /** A local operation, without a transaction. It is refused while the picture is locked. */
-  #onLocalOperation(input: LocalInput): void {
-    const { callId, filename, kind } = input
+  /** The handshake of a coordinator. handshake.ts explains the verdicts. */
+  #onHello(callId: CallId, hello: Hello, now: number): void {
+    const { coordinatorId, log } = hello
     const { state } = this
-    const exists = state.pictures.has(filename)
-    const reason = this.#localRefusal(input)
-    if (reason !== null) {
-      if (kind === 'upload') this.#emit({ kind: 'discard', blob: input.picture.blob })
-      return this.#emit({ kind: 'refuse', callId, reason })
+    if (!this.#config.coordinators.includes(coordinatorId)) {
+      return this.#emit({ kind: 'refuse', callId, reason: 'UNKNOWN_COORDINATOR' })
     }
-    if (kind !== 'upload' && !exists) {
-      return this.#emit({ kind: 'done', callId, success: false, likes: 0 })
+    const accepted = state.coordinators.get(coordinatorId) ?? null
+    const changedAt = this.#changedAt.get(coordinatorId) ?? 0
+    const verdict = judgeHello({ lineage: state.lineage, accepted, changedAt }, hello)
+    if (verdict === 'stop') {
+      this.#emit({ kind: 'refuse', callId, reason: 'OLDER_COPY' })
+      return this.#emit({ kind: 'outdated' })
     }
-    if (kind === 'upload') this.#record('force', { type: kind, filename, picture: input.picture })
-    else this.#record('force', { type: kind, filename })
-    const likes = state.pictures.get(filename)?.likes ?? 0
-    const replaced = kind === 'upload' && exists ? { replaced: true as const } : {}
-    this.#emit({ kind: 'done', callId, success: true, likes, ...replaced })
+    if (verdict === 'accept') this.#accept(hello)
+    if (this.#hasAccepted(coordinatorId, log)) {
+      state.forget(hello)
+      for (const [id, prepared] of state.prepared) {
+        // The sender of Hello sends the decisions on its own transactions without being asked.
+        const isEarlier = prepared.origin?.incarnation !== log.incarnation
+        if (prepared.coordinatorId === coordinatorId && isEarlier)
+          this.#decisionRequests.retryNow(id, now)
+      }
+    } else if (accepted !== null && accepted.log !== log.log) this.#reportHeuristicDamage(hello)
+    const helloReply = state.replyTo(hello, this.#durablePosition)
+    this.#emit({ kind: 'helloReply', callId, helloReply })
   }
 
-  #localRefusal(input: LocalInput): Refusal | null {
-    const { filename, kind } = input
-    if (this.state.locks.has(filename)) return 'PICTURE_LOCKED'
-    if (!this.#hasSpaceFor(kind)) return 'DISK_FULL'
-    if (this.#failsCondition(filename, input)) return 'PRECONDITION_FAILED'
-    const mayReplace = kind !== 'upload' || !input.onlyNew
-    return mayReplace || !this.state.pictures.has(filename) ? null : 'PICTURE_EXISTS'
+  #accept(hello: Hello): void {
+    const record = this.state.acceptanceOf(hello)
+    this.#record('force', record)
+    this.#changedAt.set(hello.coordinatorId, this.#durablePosition)
+    if (record.lacksPictures) this.#emit({ kind: 'event', event: { kind: 'lacksPictures' } })
+  }
+
+  #hasAccepted(coordinatorId: NodeName, { incarnation }: Pick<Origin, 'incarnation'>): boolean {
+    return this.state.coordinators.get(coordinatorId)?.incarnation === incarnation
+  }
+
+  /**
+   * The coordinator runs on a disk that was replaced by another one. This node accepts nothing from such a
+   * coordinator. But its Hello lists the commits of the old disk. If the operator has aborted one of them here, that
+   * is heuristic damage.
+   */
+  #reportHeuristicDamage({ unfinished }: Hello): void {
+    for (const transactionId of unfinished) {
+      if (this.state.heuristicDecisions.get(transactionId) !== 'abort') continue
+      const event = {
+        kind: 'contradicted',
+        transactionId,
+        filename: '',
+        decision: 'commit',
+      } as const
+      this.#emit({ kind: 'event', event })
+    }
   }
 
   #record(kind: 'force' | 'write', record: ParticipantRecord): void {
@@ -564,12 +467,8 @@ function no(reason: Refusal): Vote {
 }
 
 function sameTransaction(prepared: Prepared, message: VoteRequest): boolean {
-  const { operation } = message
   return (
-    mismatch(prepared, message) === null &&
-    prepared.operation.kind === operation.kind &&
-    (operation.kind !== 'upload' ||
-      (prepared.operation.kind === 'upload' && prepared.operation.sha256 === operation.sha256))
+    mismatch(prepared, message) === null && isSameOperation(prepared.operation, message.operation)
   )
 }
 

@@ -11,19 +11,19 @@ import {
   commit,
   decide,
   decision,
+  decisionRequest,
+  decisionRequestTiming,
   effects,
+  firstIncarnations,
   handshake,
   hasPicture,
   hello,
-  inquiryTiming,
   logPosition,
-  members,
   origin,
   participant,
   picture,
   prepare,
   prepared,
-  query,
   restarted,
   vote,
   voteRequest,
@@ -31,8 +31,15 @@ import {
 
 const asks = (...nodes: readonly string[]) =>
   nodes.map((to): ParticipantOutput => {
-    const run = members.find(({ name }) => name === to)?.run ?? ''
-    return { kind: 'ask', to, query: query({ from: { name: 'n1', run: 'n1.1' }, to: run }) }
+    const incarnation = firstIncarnations.find(({ name }) => name === to)?.incarnation ?? ''
+    return {
+      kind: 'ask',
+      to,
+      decisionRequest: decisionRequest({
+        from: { name: 'n1', incarnation: 'n1.1' },
+        to: incarnation,
+      }),
+    }
   })
 
 describe('participant: in doubt', () => {
@@ -77,26 +84,26 @@ describe('participant: in doubt', () => {
     })
   }
 
-  test('a new run of the coordinator is asked at once about what an earlier run began', () => {
+  test('a new incarnation of the coordinator is asked at once about what an earlier one began', () => {
     const node = participant()
     vote(node, voteRequest())
     handshake(node, hello())
     assert.equal(effects(node.step({ kind: 'tick' }, 0)).length, 1)
   })
 
-  test('what the run that greets began itself is not asked about: its decision is under way', () => {
+  test('what the sender of Hello began itself is not asked about: its decision is under way', () => {
     const node = participant()
     vote(node, voteRequest())
-    handshake(node, hello({ log: logPosition(6), follows: 'c.1' }))
-    assert.deepEqual(node.step({ kind: 'tick' }, inquiryTiming.first - 1), [])
+    handshake(node, hello({ log: logPosition(6), supersedes: 'c.1' }))
+    assert.deepEqual(node.step({ kind: 'tick' }, decisionRequestTiming.first - 1), [])
   })
 
   test('only peers that take part in the transaction are asked; with none, it waits', () => {
-    const transaction = prepared({ participants: [{ name: 'n1', run: 'n1.1' }] })
+    const transaction = prepared({ participants: [{ name: 'n1', incarnation: 'n1.1' }] })
     const node = participant([hasPicture, { type: 'prepare', transaction }])
     node.step({ kind: 'tick' }, 0)
     assert.deepEqual(effects(node.step(answered('c', null), 0)), [])
-    assert.equal(node.step({ kind: 'tick' }, inquiryTiming.first).length, 1)
+    assert.equal(node.step({ kind: 'tick' }, decisionRequestTiming.first).length, 1)
   })
 
   test('what is decided while a question is open is settled', () => {
@@ -128,7 +135,7 @@ describe('participant: in doubt', () => {
     decide(node, message)
     const next = node.step({ kind: 'tick' }, 1)
     assert.deepEqual(
-      next.map((output) => output.kind === 'ask' && output.query.transactionId),
+      next.map((output) => output.kind === 'ask' && output.decisionRequest.transactionId),
       ['T64'],
     )
   })
@@ -143,7 +150,7 @@ describe('participant: in doubt', () => {
       const [first, ...rest] = open
       assert.ok(first?.kind === 'ask')
       total += 1
-      const { transactionId } = first.query
+      const { transactionId } = first.decisionRequest
       const input = {
         kind: 'answered',
         transactionId,
@@ -166,24 +173,26 @@ describe('participant: asked by a peer', () => {
   })
 
   test('prepared: in doubt as well; committed: commit', () => {
-    assert.deepEqual(ask(participant([hasPicture, prepare]), query()), [answer('inDoubt')])
+    assert.deepEqual(ask(participant([hasPicture, prepare]), decisionRequest()), [
+      answer('inDoubt'),
+    ])
     const committed = participant([hasPicture, prepare, commit])
-    assert.deepEqual(ask(committed, query()), [answer('commit', 5)])
+    assert.deepEqual(ask(committed, decisionRequest()), [answer('commit', 5)])
   })
 
   test('it voted no, or was told to abort: abort', () => {
     const refusing = participant([])
     vote(refusing, voteRequest())
-    assert.deepEqual(ask(refusing, query()), [answer('abort')])
+    assert.deepEqual(ask(refusing, decisionRequest()), [answer('abort')])
     const told = participant()
     vote(told, voteRequest())
     decide(told, decision('GlobalAbort'))
-    assert.deepEqual(ask(told, query()), [answer('abort')])
+    assert.deepEqual(ask(told, decisionRequest()), [answer('abort')])
   })
 
   test('never voted: abort, and a late VoteRequest is refused, also after a restart', () => {
     const node = participant()
-    assert.deepEqual(ask(node, query()), [
+    assert.deepEqual(ask(node, decisionRequest()), [
       { kind: 'unstage', transactionId: 'T1' },
       answer('abort'),
     ])
@@ -197,12 +206,12 @@ describe('participant: asked by a peer', () => {
     }
   })
 
-  test('a later run does not know whether an earlier one voted: unknown', () => {
+  test('a later incarnation does not know whether an earlier one voted: unknown', () => {
     // 1. n1 votes yes. 2. Its disk is replaced by a copy of the day before, or by a new one. 3. The
     // coordinator is down, and n2, in doubt, asks n1.
-    assert.deepEqual(ask(restarted(), query()), [answer('unknown')])
-    assert.deepEqual(ask(participant(), query({ to: '' })), [answer('unknown')])
-    assert.deepEqual(ask(participant(), query({ origin: null })), [answer('unknown')])
+    assert.deepEqual(ask(restarted(), decisionRequest()), [answer('unknown')])
+    assert.deepEqual(ask(participant(), decisionRequest({ to: '' })), [answer('unknown')])
+    assert.deepEqual(ask(participant(), decisionRequest({ origin: null })), [answer('unknown')])
   })
 
   test('committed, finished and forgotten: unknown, never abort', () => {
@@ -210,7 +219,7 @@ describe('participant: asked by a peer', () => {
     vote(node, voteRequest())
     decide(node, decision('GlobalCommit'))
     node.state.committed.clear()
-    assert.deepEqual(ask(node, query()), [answer('unknown', 5)])
+    assert.deepEqual(ask(node, decisionRequest()), [answer('unknown', 5)])
   })
 })
 
@@ -260,14 +269,14 @@ describe('cooperative termination: every combination of two peers', () => {
           ['n3', other],
         ] as const) {
           const peer = start(state, id)
-          const output = peer === null ? null : ask(peer, query({ to: `${id}.1` })).at(-1)
+          const output = peer === null ? null : ask(peer, decisionRequest({ to: `${id}.1` })).at(-1)
           const heard = output?.kind === 'answer' ? output.answer : null
           node.step(answered(id, heard), 0)
         }
         assert.equal(node.state.prepared.has('T1'), expected === null)
         assert.equal(node.state.locks.has('a.png'), expected === null)
         assert.equal(node.state.committed.has('T1'), expected === 'commit')
-        const next = node.step({ kind: 'tick' }, inquiryTiming.first)
+        const next = node.step({ kind: 'tick' }, decisionRequestTiming.first)
         assert.deepEqual(next, expected === null ? asks('c') : [])
       })
     }

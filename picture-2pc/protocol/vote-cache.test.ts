@@ -3,10 +3,10 @@ import { test } from 'node:test'
 import { origin } from './test/build.ts'
 import { VoteCache } from './vote-cache.ts'
 
-const ref = (number: number, run?: string) => ({
-  transactionId: `T${run ?? ''}${number}`,
+const ref = (number: number, incarnation?: string) => ({
+  transactionId: `T${incarnation ?? ''}${number}`,
   coordinatorId: 'c',
-  origin: origin(number, run),
+  origin: origin(number, incarnation),
 })
 
 test('the last ten thousand are remembered; an older one counts as a yes, which proves nothing', () => {
@@ -16,7 +16,7 @@ test('the last ten thousand are remembered; an older one counts as a yes, which 
   assert.equal(heard.lookup(ref(3)), 'PICTURE_LOCKED')
   for (const number of [1, 2]) assert.equal(heard.lookup(ref(number)), 'yes')
   assert.equal(heard.lookup(ref(10_003)), null)
-  assert.equal(heard.lookup(ref(1, 'c.2')), null, 'another run of the coordinator')
+  assert.equal(heard.lookup(ref(1, 'c.2')), null, 'another incarnation of the coordinator')
 })
 
 test('what was said last counts', () => {

@@ -24,8 +24,8 @@ export class VoteCache {
     for (const [id, { origin: oldest }] of this.#votes) {
       this.#votes.delete(id)
       if (oldest === null) return
-      const { run, number } = oldest
-      this.#evictedUpTo.set(run, Math.max(number, this.#evictedUpTo.get(run) ?? 0))
+      const { incarnation, number } = oldest
+      this.#evictedUpTo.set(incarnation, Math.max(number, this.#evictedUpTo.get(incarnation) ?? 0))
       return
     }
   }
@@ -37,7 +37,7 @@ export class VoteCache {
   lookup({ transactionId, origin }: Ref): CastVote | null {
     const known = this.#votes.get(transactionId)
     if (known !== undefined) return known.vote
-    const evictedUpTo = origin === null ? 0 : (this.#evictedUpTo.get(origin.run) ?? 0)
+    const evictedUpTo = origin === null ? 0 : (this.#evictedUpTo.get(origin.incarnation) ?? 0)
     return origin !== null && origin.number <= evictedUpTo ? 'yes' : null
   }
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import type { Headers } from 'tar-stream'
 import { z } from 'zod'
 import type { CoordinatorRecord } from '../protocol/coordinator-io.ts'
+import { stringifyStored } from './stored-names.ts'
 
 /**
  * A file in a backup. A backup is a compressed tar file with a file for each picture. The likes and the other facts about a
@@ -44,7 +45,7 @@ export function* requestEntries(
   records: readonly CoordinatorRecord[],
 ): Generator<{ readonly entry: BackupEntry; readonly bytes: Buffer }> {
   for (let at = 0; at < records.length; at += REQUESTS_PER_ENTRY) {
-    const bytes = Buffer.from(JSON.stringify(records.slice(at, at + REQUESTS_PER_ENTRY)))
+    const bytes = Buffer.from(stringifyStored(records.slice(at, at + REQUESTS_PER_ENTRY)))
     // A backup is recognized by the extended header of its first file, which may be this one.
     yield { entry: { name: requestsName(bytes), pax: { comment: '{}' } }, bytes }
   }

@@ -11,6 +11,7 @@ import {
   type ParticipantStart,
   summarizeOutputs,
 } from './recorded.ts'
+import { withStoredNames } from './stored-names.ts'
 
 /** Builds the core of a coordinator. If there is a recorder, it gets everything that the core is given. */
 export function coordinatorCore(
@@ -19,8 +20,9 @@ export function coordinatorCore(
 ): Coordinator {
   const [config, now, snapshot, records] = given
   const start: CoordinatorStart = { config, snapshot }
-  recorder?.begin({ part: 'coordinator', now, start })
-  for (const record of records) recorder?.held((): CoordinatorHeld => ({ record }))
+  recorder?.begin({ part: 'coordinator', now, start: withStoredNames(start) })
+  for (const record of records)
+    recorder?.held(() => withStoredNames({ record } satisfies CoordinatorHeld))
   return recorded(new Coordinator(...given), recorder)
 }
 
@@ -31,22 +33,24 @@ export function participantCore(
 ): Participant {
   const [config, now, snapshot, records, pictures] = given
   const start: ParticipantStart = { config, snapshot }
-  recorder?.begin({ part: 'participant', now, start })
+  recorder?.begin({ part: 'participant', now, start: withStoredNames(start) })
   for (const [filename, picture] of pictures) {
     recorder?.held((): ParticipantHeld => ({ filename, picture }))
   }
-  for (const record of records) recorder?.held((): ParticipantHeld => ({ record }))
+  for (const record of records)
+    recorder?.held(() => withStoredNames({ record } satisfies ParticipantHeld))
   return recorded(new Participant(...given), recorder)
 }
 
-function recorded<I, O extends CoordinatorOutput | ParticipantOutput, C extends Core<I, O>>(
-  core: C & Core<I, O>,
-  recorder: Recorder | null,
-): C {
+function recorded<
+  I extends object,
+  O extends CoordinatorOutput | ParticipantOutput,
+  C extends Core<I, O>,
+>(core: C & Core<I, O>, recorder: Recorder | null): C {
   if (recorder === null) return core
   const step = core.step.bind(core)
   core.step = (input, now) => {
-    const given = () => [input]
+    const given = () => [withStoredNames(input)]
     try {
       const outputs = step(input, now)
       recorder.turn(now, given, () => summarizeOutputs(outputs))

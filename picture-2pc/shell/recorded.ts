@@ -7,10 +7,13 @@ import type {
 } from '../protocol/coordinator-io.ts'
 import type { ParticipantConfig } from '../protocol/participant.ts'
 import type { ParticipantInput, ParticipantOutput } from '../protocol/participant-io.ts'
-import type { ParticipantRecord, Picture } from '../protocol/participant-records.ts'
+import type { ParticipantRecord } from '../protocol/participant-records.ts'
 import type { ParticipantSnapshot } from '../protocol/participant-state.ts'
+import type { Picture } from '../protocol/pictures.ts'
+import { storedKind } from './stored-names.ts'
 
-// What a recording holds about the cores of two-phase commit. This code also runs in browsers.
+// What a recording holds about the cores of two-phase commit. In the file it has the names of stored-names.ts.
+// This code also runs in browsers.
 
 /** What the core of a coordinator was built with. The records of its log follow as objects of their own. */
 export interface CoordinatorStart {
@@ -40,7 +43,7 @@ export function summarizeOutputs(
     switch (output.kind) {
       case 'force':
       case 'write':
-        return `${output.kind} ${output.record.type}`
+        return `${output.kind} ${storedKind(output.record.type)}`
       case 'send': {
         const { message, to } = output
         const id = 'transactionId' in message ? `${message.transactionId} ` : ''
@@ -53,7 +56,7 @@ export function summarizeOutputs(
       case 'refuse':
         return `refuse ${output.reason}`
       default:
-        return output.kind
+        return storedKind(output.kind)
     }
   })
 }

@@ -8,7 +8,7 @@ import type { DeleteRequest__Output } from '../../protos/types/DeleteRequest.ts'
 import type { VoteArgs__Output } from '../../protos/types/VoteArgs.ts'
 import type {
   DecisionAnswer,
-  DecisionQuery,
+  DecisionRequest,
   Hello,
   Operation,
   VoteRequest,
@@ -16,20 +16,20 @@ import type {
 import { voteRequest } from '../protocol/test/build.ts'
 import {
   decisionService,
-  decodeAnswer,
   decodeDecision,
+  decodeDecisionReply,
+  decodeDecisionRequest,
   decodeHello,
-  decodeQuery,
+  decodeHelloReply,
   decodeTarget,
   decodeVoteRequest,
-  decodeWelcome,
-  encodeAnswer,
   encodeDecision,
+  encodeDecisionReply,
+  encodeDecisionRequest,
   encodeHello,
-  encodeQuery,
+  encodeHelloReply,
   encodeTarget,
   encodeVoteRequest,
-  encodeWelcome,
   PROTOCOL_VERSION,
   pictureService,
 } from './wire.ts'
@@ -50,11 +50,11 @@ const record = <T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>
 const visible = (most: number) =>
   fc.string({ unit: fc.constantFrom(...'aZ0-_.~!'), minLength: 1, maxLength: most })
 const safe = fc.nat(Number.MAX_SAFE_INTEGER)
-const run = visible(64)
-const maybeRun = fc.oneof(fc.constant(''), run)
-const origin = fc.option(record({ log: run, run, number: safe }))
-const place = record({ log: run, run, position: safe })
-const member = record({ name: visible(63), run: maybeRun })
+const incarnation = visible(64)
+const maybeRun = fc.oneof(fc.constant(''), incarnation)
+const origin = fc.option(record({ log: incarnation, incarnation, number: safe }))
+const place = record({ log: incarnation, incarnation, position: safe })
+const member = record({ name: visible(63), incarnation: maybeRun })
 const members = fc.array(member, { minLength: 1, maxLength: 64 })
 const reference = { transactionId: visible(128), coordinatorId: visible(63), origin }
 const filename = fc.constantFrom('a.png', '日本', '__proto__', 'x'.repeat(255), ' ', '\u00e9')
@@ -136,10 +136,10 @@ test('a decision arrives as it was sent', () => {
 test('a question arrives as it was asked', () => {
   const message = record({ ...reference, from: member, to: maybeRun })
   fc.assert(
-    fc.property(message, (asked: DecisionQuery) => {
-      const wire = encodeQuery(asked)
+    fc.property(message, (asked: DecisionRequest) => {
+      const wire = encodeDecisionRequest(asked)
       const args = travel<DecisionQuery__Output>(decisionService, 'DecisionRequest', wire)
-      assert.deepEqual(decodeQuery(args), asked)
+      assert.deepEqual(decodeDecisionRequest(args), asked)
       assert.equal(args.version, PROTOCOL_VERSION)
     }),
   )
@@ -152,25 +152,27 @@ test('a greeting and its answer arrive as they were sent', () => {
     kind: fc.constant('Hello' as const),
     coordinatorId: visible(63),
     log: place,
-    follows: fc.option(maybeRun),
+    supersedes: fc.option(maybeRun),
+    judged: place,
     known: fc.option(place),
     unfinished: fc.array(visible(128)),
     next: safe,
   })
   fc.assert(
-    fc.property(message, fc.option(place), place, place, (sent: Hello, coordinator, log, last) => {
+    fc.property(message, fc.option(place), place, place, (sent: Hello, accepted, log, last) => {
       const committed = last.log === '' ? null : last
+      const reply = { accepted, formerly: last, committed, log }
       const out = requestSerialize({ messages: [{ hello: encodeHello(sent) }] })
       const [asked] = requestDeserialize(out).messages
       assert.ok(asked?.hello)
       assert.deepEqual(decodeHello(asked.hello), sent)
       assert.equal(asked.hello.version, PROTOCOL_VERSION)
       const back = responseSerialize({
-        messages: [{ welcome: encodeWelcome({ coordinator, committed, log }) }],
+        messages: [{ welcome: encodeHelloReply(reply) }],
       })
       const [answer] = responseDeserialize(back).messages
       assert.ok(answer?.welcome)
-      assert.deepEqual(decodeWelcome(answer.welcome), { coordinator, committed, log })
+      assert.deepEqual(decodeHelloReply(answer.welcome), reply)
       assert.equal(answer.welcome.version, PROTOCOL_VERSION)
     }),
   )
@@ -181,12 +183,12 @@ test('an answer arrives as it was given; an unknown one counts as "unknown"', ()
   const { responseDeserialize, responseSerialize } = decisionService.definition.DecisionRequest
   const travelled = (reply: DecisionReply) => responseDeserialize(responseSerialize(reply))
   for (const answer of all) {
-    const told = { answer, by: { log: 'l', run: 'r', position: 3 } }
-    const reply = travelled(encodeAnswer(told, 'n1'))
-    assert.deepEqual(decodeAnswer(reply), told)
+    const told = { answer, by: { log: 'l', incarnation: 'r', position: 3 } }
+    const reply = travelled(encodeDecisionReply(told, 'n1'))
+    assert.deepEqual(decodeDecisionReply(reply), told)
     assert.deepEqual([reply.nodeId, reply.version], ['n1', PROTOCOL_VERSION])
   }
-  assert.deepEqual(decodeAnswer(travelled({ decision: 99 as never })), {
+  assert.deepEqual(decodeDecisionReply(travelled({ decision: 99 as never })), {
     answer: 'unknown',
     by: null,
   })

@@ -3,17 +3,20 @@ import type { RpcClient } from '../../common/rpc/client.ts'
 import { loadService } from '../../common/rpc/proto.ts'
 import type { ConditionalName__Output } from '../../protos/types/ConditionalName.ts'
 import type {
+  DecisionQuery,
   DecisionQuery__Output,
-  DecisionQuery as WireQuery,
 } from '../../protos/types/coordinator/DecisionQuery.ts'
 import type {
-  DecisionReply,
   DecisionReply__Output,
+  DecisionReply as WireDecisionReply,
 } from '../../protos/types/coordinator/DecisionReply.ts'
 import type { DecisionServiceDefinition } from '../../protos/types/coordinator/DecisionService.ts'
 import type { DecisionArgs, DecisionArgs__Output } from '../../protos/types/DecisionArgs.ts'
 import type { HelloArgs, HelloArgs__Output } from '../../protos/types/HelloArgs.ts'
-import type { HelloReply, HelloReply__Output } from '../../protos/types/HelloReply.ts'
+import type {
+  HelloReply__Output,
+  HelloReply as WireHelloReply,
+} from '../../protos/types/HelloReply.ts'
 import type { IfMatch__Output } from '../../protos/types/IfMatch.ts'
 import type { LogPlace__Output } from '../../protos/types/LogPlace.ts'
 import type { PictureServiceDefinition } from '../../protos/types/PictureService.ts'
@@ -24,15 +27,15 @@ import type {
   Conditional,
   DecisionAnswer,
   DecisionMessage,
-  DecisionQuery,
-  DecisionResponse,
+  DecisionReply,
+  DecisionRequest,
   Hello,
+  HelloReply,
   IfMatch,
   NodeName,
   Operation,
   Origin,
   VoteRequest,
-  Welcome,
 } from '../protocol/messages.ts'
 import { MAX_IF_MATCH_HASHES } from '../protocol/messages.ts'
 import { pictureName } from './picture-name.ts'
@@ -59,9 +62,9 @@ export function encodeVoteRequest(message: VoteRequest): VoteArgs {
     coordinatorId: message.coordinatorId,
     filename: message.filename,
     ...encodeOperation(operation),
-    origin: message.origin,
+    origin: encodeNames(message.origin),
     to: message.to,
-    participants: [...message.participants],
+    participants: message.participants.map((each) => encodeNames(each)),
     staged:
       operation.kind === 'upload'
         ? {
@@ -89,10 +92,10 @@ export function decodeVoteRequest(args: VoteArgs__Output, all: readonly NodeName
     to: incarnationId('to', args.to),
     participants:
       args.participants.length === 0
-        ? all.map((name) => ({ name, run: '' }))
+        ? all.map((name) => ({ name, incarnation: '' }))
         : args.participants.map(({ name, run }) => ({
             name: text('participants', name, 63),
-            run: incarnationId('run', run),
+            incarnation: incarnationId('run', run),
           })),
   }
 }
@@ -190,7 +193,13 @@ export function decodeTarget({
 /** Makes the message that carries a decision. */
 export function encodeDecision(message: DecisionMessage): DecisionArgs {
   const { transactionId, coordinatorId, filename, origin, by } = message
-  return { transactionId, coordinatorId, filename, origin, by }
+  return {
+    transactionId,
+    coordinatorId,
+    filename,
+    origin: encodeNames(origin),
+    by: encodeNames(by),
+  }
 }
 
 /** Checks a decision that has arrived. Throws CodedError INVALID_ARGUMENT or INVALID_NAME. */
@@ -212,7 +221,8 @@ export function decodeDecision(
 export function encodeHello({
   coordinatorId,
   log,
-  follows,
+  supersedes,
+  judged,
   known,
   hasHistory,
   unfinished,
@@ -220,10 +230,11 @@ export function encodeHello({
 }: Hello): HelloArgs {
   return {
     coordinatorId,
-    log,
-    follow: follows !== null,
-    insteadOf: follows ?? '',
-    known,
+    log: encodeNames(log),
+    follow: supersedes !== null,
+    insteadOf: supersedes ?? '',
+    judged: encodeNames(judged ?? null),
+    known: encodeNames(known),
     hasHistory: hasHistory === true,
     unfinished: [...unfinished],
     next,
@@ -233,11 +244,13 @@ export function encodeHello({
 
 /** Checks a Hello that has arrived. Throws CodedError INVALID_ARGUMENT. */
 export function decodeHello(args: HelloArgs__Output): Hello {
+  const judged = decodeLogPosition(args.judged)
   return {
     kind: 'Hello',
     coordinatorId: coordinatorId(args.coordinatorId),
     log: decodeLogPosition(args.log) ?? invalid('log is missing'),
-    follows: args.follow ? incarnationId('instead_of', args.insteadOf) : null,
+    supersedes: args.follow ? incarnationId('instead_of', args.insteadOf) : null,
+    ...(judged && { judged }),
     known: decodeLogPosition(args.known),
     ...(args.hasHistory && { hasHistory: true }),
     unfinished: args.unfinished.map(transactionId),
@@ -245,58 +258,57 @@ export function decodeHello(args: HelloArgs__Output): Hello {
   }
 }
 
-export function encodeWelcome({ coordinator, log, committed, isFilled }: Welcome): HelloReply {
-  const never = { log: '', run: '', position: 0 }
+export function encodeHelloReply(reply: HelloReply): WireHelloReply {
+  const { accepted, formerly = null, log, committed, isFilled } = reply
   return {
-    coordinator,
-    log,
-    committed: committed ?? never,
+    coordinator: encodeNames(accepted),
+    formerly: encodeNames(formerly),
+    log: encodeNames(log),
+    committed: encodeNames(committed) ?? { log: '', run: '', position: 0 },
     isFilled: isFilled === true,
     version: PROTOCOL_VERSION,
   }
 }
 
 /** Throws CodedError INVALID_ARGUMENT. */
-export function decodeWelcome({
-  coordinator,
-  log,
-  committed,
-  isFilled,
-}: HelloReply__Output): Welcome {
+export function decodeHelloReply(reply: HelloReply__Output): HelloReply {
+  const { coordinator, log, committed, isFilled } = reply
+  const formerly = decodeLogPosition(reply.formerly)
   // A participant of commit d9225b2 does not tell the two log positions apart.
   const last = decodeLogPosition(committed ?? coordinator)
   return {
-    coordinator: decodeLogPosition(coordinator),
+    accepted: decodeLogPosition(coordinator),
+    ...(formerly && { formerly }),
     committed: last?.log === '' ? null : last,
     log: decodeLogPosition(log) ?? invalid('log is missing'),
     ...(isFilled && { isFilled }),
   }
 }
 
-/** Makes the message that carries an inquiry about a decision. */
-export function encodeQuery(query: DecisionQuery): WireQuery {
+/** Makes the message that carries a DecisionRequest. */
+export function encodeDecisionRequest(request: DecisionRequest): DecisionQuery {
   return {
-    transactionId: query.transactionId,
-    coordinatorId: query.coordinatorId,
-    log: query.origin?.log ?? '',
-    run: query.origin?.run ?? '',
-    number: query.origin?.number ?? 0,
-    nodeId: query.from.name,
-    nodeRun: query.from.run,
-    toRun: query.to,
+    transactionId: request.transactionId,
+    coordinatorId: request.coordinatorId,
+    log: request.origin?.log ?? '',
+    run: request.origin?.incarnation ?? '',
+    number: request.origin?.number ?? 0,
+    nodeId: request.from.name,
+    nodeRun: request.from.incarnation,
+    toRun: request.to,
     version: PROTOCOL_VERSION,
   }
 }
 
-/** Checks an inquiry about a decision that has arrived. Throws CodedError INVALID_ARGUMENT. */
-export function decodeQuery(args: DecisionQuery__Output): DecisionQuery {
+/** Checks a DecisionRequest that has arrived. Throws CodedError INVALID_ARGUMENT. */
+export function decodeDecisionRequest(args: DecisionQuery__Output): DecisionRequest {
   const { log, run, number } = args
   const origin = decodeOrigin({ log, run, number })
   return {
     transactionId: transactionId(args.transactionId),
     coordinatorId: coordinatorId(args.coordinatorId),
     origin: log === '' ? null : origin,
-    from: { name: args.nodeId, run: incarnationId('node_run', args.nodeRun) },
+    from: { name: args.nodeId, incarnation: incarnationId('node_run', args.nodeRun) },
     to: incarnationId('to_run', args.toRun),
   }
 }
@@ -309,15 +321,18 @@ const WIRE_ANSWER = {
   unknown: 'UNKNOWN',
 } as const satisfies Record<DecisionAnswer, string>
 
-export function encodeAnswer({ answer, by }: DecisionResponse, nodeId: NodeName): DecisionReply {
-  return { ...by, decision: WIRE_ANSWER[answer], nodeId, version: PROTOCOL_VERSION }
+export function encodeDecisionReply(
+  { answer, by }: DecisionReply,
+  nodeId: NodeName,
+): WireDecisionReply {
+  return { ...encodeNames(by), decision: WIRE_ANSWER[answer], nodeId, version: PROTOCOL_VERSION }
 }
 
 /** An answer that this version does not know counts as "unknown". */
-export function decodeAnswer({
+export function decodeDecisionReply({
   decision,
   ...logPosition
-}: DecisionReply__Output): DecisionResponse {
+}: DecisionReply__Output): DecisionReply {
   const found = Object.entries(WIRE_ANSWER).find(([, wire]) => wire === decision)
   const answer = (found?.[0] ?? 'unknown') as DecisionAnswer
   return { answer, by: logPosition.log === '' ? null : decodeLogPosition(logPosition) }
@@ -337,22 +352,33 @@ function incarnationId(field: string, raw: string): string {
   return raw === '' ? '' : text(field, raw, 64)
 }
 
+/** The protos call an incarnation `run`. */
+function encodeNames<T extends { readonly incarnation: string }>(value: T): Encoded<T>
+function encodeNames<T extends { readonly incarnation: string }>(value: T | null): Encoded<T> | null
+function encodeNames(value: { readonly incarnation: string } | null): object | null {
+  if (value === null) return null
+  const { incarnation, ...rest } = value
+  return { ...rest, run: incarnation }
+}
+
+type Encoded<T> = Omit<T, 'incarnation'> & { readonly run: string }
+
 function decodeOrigin(origin: TransactionOrigin__Output | null | undefined): Origin | null {
   if (origin === null || origin === undefined) return null
   const { log, run, number } = origin
   return {
     log: incarnationId('log', log),
-    run: incarnationId('run', run),
+    incarnation: incarnationId('run', run),
     number: whole('number', number),
   }
 }
 
-function decodeLogPosition(place: LogPlace__Output | null | undefined): LogPosition | null {
-  if (place === null || place === undefined) return null
-  const { log, run, position } = place
+function decodeLogPosition(wire: LogPlace__Output | null | undefined): LogPosition | null {
+  if (wire === null || wire === undefined) return null
+  const { log, run, position } = wire
   return {
     log: incarnationId('log', log),
-    run: incarnationId('run', run),
+    incarnation: incarnationId('run', run),
     position: whole('position', position),
   }
 }

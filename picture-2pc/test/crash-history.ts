@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { RecordLog } from '../../common/record-log/record-log.ts'
 import type { OpenedWal } from '../shell/storage/write-ahead-log.ts'
+import { parseStored } from '../shell/stored-names.ts'
 
 const SEGMENT = /^\d{20}\.log$/
 
@@ -54,7 +55,7 @@ export async function readHistory<R>(
     const log = await RecordLog.open({
       directory: copy,
       onRecord: (_sequence, bytes) =>
-        records.push(JSON.parse(Buffer.from(bytes).toString('utf8')) as R),
+        records.push(parseStored(Buffer.from(bytes).toString('utf8')) as R),
     })
     await log.close()
     return records

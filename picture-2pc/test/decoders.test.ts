@@ -13,16 +13,16 @@ import { MemoryDisk } from '../../common/record-log/test/memory-disk.ts'
 import { environmentOf, readable, testDecoder, textOf } from '../../test/decoder.ts'
 import { readCoordinatorConfig } from '../coordinator/config.ts'
 import { readParticipantConfig } from '../participant/config.ts'
-import type { DecisionQuery, VoteRequest } from '../protocol/messages.ts'
+import type { DecisionRequest, VoteRequest } from '../protocol/messages.ts'
 import { ownerOf } from '../shell/storage/disk.ts'
 import { WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
 import {
   decisionService,
   decodeDecision,
-  decodeQuery,
+  decodeDecisionRequest,
   decodeVoteRequest,
   encodeDecision,
-  encodeQuery,
+  encodeDecisionRequest,
   encodeVoteRequest,
   pictureService,
 } from '../shell/wire.ts'
@@ -30,7 +30,7 @@ import {
 // Everything of two-phase commit that reads bytes from its disk, from other nodes or from people.
 
 const reference = { transactionId: 't1', coordinatorId: 'http-node1' }
-const origin = { log: 'a', run: 'b', number: 7 }
+const origin = { log: 'a', incarnation: 'b', number: 7 }
 const vote: VoteRequest = {
   kind: 'VoteRequest',
   ...reference,
@@ -39,8 +39,8 @@ const vote: VoteRequest = {
   operation: { kind: 'upload', size: 9, sha256: 'ab'.repeat(32), uploadTime: 5 },
   to: 'run',
   participants: [
-    { name: 'grpc-node1', run: 'run' },
-    { name: 'grpc-node2', run: '' },
+    { name: 'grpc-node1', incarnation: 'run' },
+    { name: 'grpc-node2', incarnation: '' },
   ],
 }
 
@@ -64,7 +64,7 @@ const decision = {
   ...reference,
   origin,
   filename: 'é.png',
-  by: { log: 'a', run: 'b', position: 3 },
+  by: { log: 'a', incarnation: 'b', position: 3 },
 }
 
 testDecoder('GlobalCommit', {
@@ -77,16 +77,21 @@ testDecoder('GlobalCommit', {
   refusals: [CodedError],
 })
 
-const query: DecisionQuery = { ...reference, origin, from: { name: 'n', run: 'r' }, to: 'run' }
-const { DecisionRequest: inquiry } = decisionService.definition
+const decisionRequest: DecisionRequest = {
+  ...reference,
+  origin,
+  from: { name: 'n', incarnation: 'r' },
+  to: 'run',
+}
+const { DecisionRequest: method } = decisionService.definition
 
 testDecoder('DecisionRequest', {
-  valid: fc.constant(inquiry.requestSerialize(encodeQuery(query))),
+  valid: fc.constant(method.requestSerialize(encodeDecisionRequest(decisionRequest))),
   decode: (bytes) => {
-    const args = readable(inquiry.requestDeserialize, bytes)
-    return args === null ? null : decodeQuery(args)
+    const args = readable(method.requestDeserialize, bytes)
+    return args === null ? null : decodeDecisionRequest(args)
   },
-  encode: (message) => inquiry.requestSerialize(encodeQuery(message)),
+  encode: (message) => method.requestSerialize(encodeDecisionRequest(message)),
   refusals: [CodedError],
 })
 

@@ -25,9 +25,12 @@ const file = (name: string, bytes: string | Uint8Array = 'bytes', field = 'file'
 })
 
 /** Sends a whole body, with its length or in chunks. Returns the answer. */
-async function post(body: string | Uint8Array, { query = '', type = MULTIPART, chunked = false }) {
+async function post(
+  body: string | Uint8Array,
+  { decisionRequest = '', type = MULTIPART, chunked = false },
+) {
   const length = chunked ? 'transfer-encoding: chunked' : `content-length: ${body.length}`
-  const head = `POST /upload${query} HTTP/1.1\r\n${type}\r\n${length}`
+  const head = `POST /upload${decisionRequest} HTTP/1.1\r\n${type}\r\n${length}`
   const framed = chunked ? inChunks(Buffer.from(body)) : body
   const answer = await rawRequest(cluster.url, head, framed)
   return { status: answer?.status, code: answer?.json['code'], error: answer?.json['error'] }
@@ -134,9 +137,9 @@ const REFUSED: readonly (readonly [string, string | Uint8Array, number, string])
 
 for (const [what, body, status, code] of REFUSED) {
   test(`refused, nothing kept: ${what}`, async () => {
-    for (const query of QUERIES) {
+    for (const decisionRequest of QUERIES) {
       for (const chunked of [false, true]) {
-        const answer = await post(body, { query, chunked })
+        const answer = await post(body, { decisionRequest, chunked })
         assert.deepEqual([answer.status, answer.code], [status, code], JSON.stringify(answer))
       }
     }
@@ -174,9 +177,9 @@ test('a body that is not multipart gets 415; a missing or absurd boundary gets 4
 
 test('exactly MAX_PICTURE_BYTES is stored, by length and in chunks', async () => {
   for (const chunked of [false, true]) {
-    for (const query of QUERIES) {
+    for (const decisionRequest of QUERIES) {
       const body = multipart([named('name="note"'), file('full.png', 'x'.repeat(MAX_BYTES))])
-      assert.equal((await post(body, { chunked, query })).status, 200)
+      assert.equal((await post(body, { chunked, decisionRequest })).status, 200)
     }
   }
   const download = await fetch(`${cluster.url}/download/full.png`)
@@ -198,10 +201,10 @@ const whole = multipart([file('half.png', 'x'.repeat(60_000))])
 const STOPS = [0, 20, 1000, 50_000, whole.length - 4]
 
 test('a body cut off with its connection leaves nothing', async () => {
-  for (const query of QUERIES) {
+  for (const decisionRequest of QUERIES) {
     for (const stop of STOPS) {
       const http = await RawHttp.open(cluster.url)
-      http.write(`POST /upload${query} HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)
+      http.write(`POST /upload${decisionRequest} HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)
       http.write(`content-length: ${whole.length}\r\n\r\n`)
       http.write(whole.subarray(0, stop))
       await new Promise((resolve) => setTimeout(resolve, 30))
@@ -213,12 +216,12 @@ test('a body cut off with its connection leaves nothing', async () => {
 
 test('a body that stops and stays open is answered 408, and its connection is closed', async () => {
   const starts = STOPS.flatMap((stop) =>
-    QUERIES.map((query) => [query, whole.subarray(0, stop)] as const),
+    QUERIES.map((decisionRequest) => [decisionRequest, whole.subarray(0, stop)] as const),
   )
   await Promise.all(
-    starts.map(async ([query, start]) => {
+    starts.map(async ([decisionRequest, start]) => {
       const http = await RawHttp.open(cluster.url)
-      http.write(`POST /upload${query} HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)
+      http.write(`POST /upload${decisionRequest} HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)
       http.write(`content-length: ${whole.length}\r\n\r\n`)
       http.write(start)
       const answer = await http.answer()

@@ -14,10 +14,10 @@ const NODES = ['grpc-node1', 'grpc-node2', 'grpc-node3']
 const GIF = 'GIF89a\x01\0\x01\0\0\0\0;'
 const WRONG = `"${Buffer.alloc(32).toString('base64url')}"`
 
-function upload(name: string, text: string, headers: Headers = {}, query = '') {
+function upload(name: string, text: string, headers: Headers = {}, decisionRequest = '') {
   const body = new FormData()
   body.set('file', new Blob([GIF, text]), name)
-  return cluster.request('POST', `/upload${query}`, { body, headers })
+  return cluster.request('POST', `/upload${decisionRequest}`, { body, headers })
 }
 
 /** Stores a picture on all nodes, and returns its ETag. */
@@ -41,7 +41,8 @@ function copies(name: string): Promise<(string | null)[]> {
 
 const send = (method: string, path: string) => (headers: Headers) =>
   cluster.request(method, path, { headers })
-const replace = (query: string) => (headers: Headers) => upload('a.gif', 'new', headers, query)
+const replace = (decisionRequest: string) => (headers: Headers) =>
+  upload('a.gif', 'new', headers, decisionRequest)
 
 const ROUTES = [
   ['upload', replace(''), ['new', 'new', 'new']],
@@ -73,9 +74,9 @@ for (const [route, change, changed] of ROUTES) {
 
 test('without a picture, an upload gets 412, and a delete the same answer as without If-Match', async () => {
   const any = { 'if-match': '*' }
-  for (const query of ['', '?node=grpc-node1']) {
-    assert.equal((await upload('none.gif', 'new', any, query)).status, 412)
-    const remove = send('DELETE', `/delete/none.gif${query}`)
+  for (const decisionRequest of ['', '?node=grpc-node1']) {
+    assert.equal((await upload('none.gif', 'new', any, decisionRequest)).status, 412)
+    const remove = send('DELETE', `/delete/none.gif${decisionRequest}`)
     assert.equal((await remove(any)).status, (await remove({})).status)
   }
   assert.deepEqual(await copies('none.gif'), [null, null, null])
@@ -83,9 +84,9 @@ test('without a picture, an upload gets 412, and a delete the same answer as wit
 
 test('no upload meets both If-Match and If-None-Match: *', async () => {
   const both = { 'if-match': await stored('both.gif', 'old'), 'if-none-match': '*' }
-  for (const query of ['', '?node=grpc-node1']) {
-    assert.equal((await upload('both.gif', 'new', both, query)).status, 412)
-    assert.equal((await upload('neither.gif', 'new', both, query)).status, 412)
+  for (const decisionRequest of ['', '?node=grpc-node1']) {
+    assert.equal((await upload('both.gif', 'new', both, decisionRequest)).status, 412)
+    assert.equal((await upload('neither.gif', 'new', both, decisionRequest)).status, 412)
   }
 })
 

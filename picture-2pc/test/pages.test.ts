@@ -152,8 +152,8 @@ test('a picture is shown if its bytes are one, can run no script, and is not sen
 })
 
 test('an upload to some nodes is no transaction, and the answer names those that stored it', async () => {
-  const upload = (query: string) =>
-    cluster.request('POST', `/upload?${query}`, { body: form('some.png', PNG) })
+  const upload = (decisionRequest: string) =>
+    cluster.request('POST', `/upload?${decisionRequest}`, { body: form('some.png', PNG) })
   const two = await upload('node=grpc-node1&node=grpc-node3')
   assert.deepEqual(
     [two.status, two.body],

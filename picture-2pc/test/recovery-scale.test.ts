@@ -18,8 +18,8 @@ const DOUBTS = 512
 /** Pictures in the checkpoint. Only a long list is written over several lines. */
 const OLD = 2500
 /** The coordinator's first run, and the participant's. */
-const RUN = { type: 'start', run: 'c.1' } as const
-const LISTENS = { log: 'c.1', run: 'c.1', position: 1 }
+const RUN = { type: 'start', incarnation: 'c.1' } as const
+const LISTENS = { log: 'c.1', incarnation: 'c.1', position: 1 }
 
 /** Makes the disk of a participant that has voted yes on many deletes and then lost its coordinator. */
 async function prepareMany(directory: string): Promise<void> {
@@ -28,14 +28,14 @@ async function prepareMany(directory: string): Promise<void> {
   const picture = { size: 1, sha256: '00', blob: 'same', likes: 0, uploadTime: 1 }
   const pictures = Array.from({ length: OLD }, (_, index) => [`old-${index}.png`, picture] as const)
   await writeNewState(directory, 'grpc-node1', {
-    ...{ pictures, prepared: [], committed: [], byHand: [] },
+    ...{ pictures, prepared: [], committed: [], heuristicDecisions: [] },
     lacksPictures: false,
   })
   const { wal } = await WriteAheadLog.open<ParticipantRecord, ParticipantSnapshot>(directory)
   const indexes = Array.from({ length: DOUBTS }, (_, index) => index)
   await wal.append([
-    { type: 'start', run: 'n.1' },
-    { type: 'follow', coordinatorId: 'http-node1', place: LISTENS },
+    { type: 'start', incarnation: 'n.1' },
+    { type: 'accept', coordinatorId: 'http-node1', logPosition: LISTENS },
   ])
   await wal.append(
     indexes.flatMap((index): ParticipantRecord[] => [
@@ -44,7 +44,7 @@ async function prepareMany(directory: string): Promise<void> {
         type: 'prepare',
         transaction: {
           ...transaction(index),
-          participants: [{ name: 'grpc-node1', run: 'n.1' }],
+          participants: [{ name: 'grpc-node1', incarnation: 'n.1' }],
           coordinatorId: 'http-node1',
           blob: null,
           preparedAt: 1,
@@ -59,7 +59,7 @@ function transaction(index: number) {
   return {
     transactionId: `t-${index}`,
     filename: `p-${index}.png`,
-    origin: { log: 'c.1', run: 'c.1', number: index + 1 },
+    origin: { log: 'c.1', incarnation: 'c.1', number: index + 1 },
     operation: { kind: 'delete' },
   } as const
 }

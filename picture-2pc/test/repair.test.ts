@@ -109,7 +109,13 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
     // The kill came when the new content was complete. It has no pictures, so a second repair must follow.
     await cluster.lose(ONE)
     await mkdir(join(one, 'unfinished'), { recursive: true })
-    const nothing = { pictures: [], prepared: [], committed: [], byHand: [], lacksPictures: true }
+    const nothing = {
+      pictures: [],
+      prepared: [],
+      committed: [],
+      heuristicDecisions: [],
+      lacksPictures: true,
+    }
     await writeNewState(join(one, 'unfinished'), ONE, nothing)
     await writeFile(join(one, 'unfinished/complete'), '')
     assert.deepEqual(await cluster.heal(), [`repair-unfinished ${ONE}`, `node-incomplete ${ONE}`])
@@ -129,9 +135,9 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
     await withParticipants(cluster.inventory(), (peers) =>
       peers.askAll(async (client) => {
         const { coordinators, lineage } = await snapshotOf(client)
-        const { log = '', run = '' } = new Map(coordinators).get(COORDINATOR) ?? {}
+        const { log = '', incarnation: run = '' } = new Map(coordinators).get(COORDINATOR) ?? {}
         const transaction = { transactionId: 'T', coordinatorId: COORDINATOR, filename: 'locked' }
-        const [to = ''] = lineage.runs.at(-1) ?? []
+        const [to = ''] = lineage.incarnations.at(-1) ?? []
         const request = { ...transaction, origin: { log, run, number: 9 }, to }
         return client.unary('VoteRequest', request, { deadlineMs: 30_000 })
       }),

@@ -9,10 +9,15 @@ before(async () => {
 after(() => cluster.stop())
 
 /** Uploads a picture; with `headers`, for example only if there is none of this name. */
-function upload(name: string, text: string, headers: Record<string, string> = {}, query = '') {
+function upload(
+  name: string,
+  text: string,
+  headers: Record<string, string> = {},
+  decisionRequest = '',
+) {
   const body = new FormData()
   body.set('file', new Blob([text]), name)
-  return cluster.request('POST', `/upload${query}`, { body, headers })
+  return cluster.request('POST', `/upload${decisionRequest}`, { body, headers })
 }
 
 const NEW = { 'if-none-match': '*' }
@@ -29,9 +34,12 @@ test('the answer to an upload says whether it has replaced a picture, also when 
   cluster.coordinator.start()
   await cluster.ready()
   assert.equal((await upload('image.jpg', 'two', key)).body['replaced'], true)
-  for (const query of ['?node=grpc-node1', '?node=grpc-node1&node=grpc-node2']) {
-    assert.equal((await upload('image.jpg', 'three', {}, query)).body['replaced'], true)
-    assert.equal((await upload(`${query.length}.jpg`, 'x', {}, query)).body['replaced'], false)
+  for (const decisionRequest of ['?node=grpc-node1', '?node=grpc-node1&node=grpc-node2']) {
+    assert.equal((await upload('image.jpg', 'three', {}, decisionRequest)).body['replaced'], true)
+    assert.equal(
+      (await upload(`${decisionRequest.length}.jpg`, 'x', {}, decisionRequest)).body['replaced'],
+      false,
+    )
   }
 })
 

@@ -2,6 +2,7 @@ import type { Request, Response } from 'express'
 import { CodedError } from '../../../common/errors.ts'
 import { version } from '../../../common/version.ts'
 import type { CoordinatorState } from '../../protocol/coordinator-io.ts'
+import { withStoredNames } from '../../shell/stored-names.ts'
 import { type PictureClient, PROTOCOL_VERSION } from '../../shell/wire.ts'
 import { listLimit, MAX_LISTED, viewBody } from './answers.ts'
 import { CALL_MS, type HttpDependencies } from './context.ts'
@@ -115,11 +116,11 @@ export function drain({ driver, participants }: HttpDependencies) {
 }
 
 /** The field `coordinator` of `GET /participants`. */
-export function aboutCoordinator({ lineage, members, unfinished }: CoordinatorState) {
+export function aboutCoordinator({ lineage, lastCommits, unfinished }: CoordinatorState) {
   return {
     build: BUILD,
     log: lineage.log,
-    last_commits: Object.fromEntries(members),
+    last_commits: Object.fromEntries(lastCommits.map(([node, at]) => [node, withStoredNames(at)])),
     undelivered: unfinished.slice(0, MAX_LISTED).map(({ transactionId }) => transactionId),
   }
 }

@@ -1,4 +1,5 @@
 import type { Request, Response } from 'express'
+import { withStoredNames } from '../../shell/stored-names.ts'
 import type { HttpDependencies } from './context.ts'
 import { aboutCoordinator } from './operations.ts'
 
@@ -14,6 +15,8 @@ export function showOwnState({ driver, keys, checkDisk }: HttpDependencies) {
       requests: query['requests'] === 'true' ? keys.records() : [],
     }))
     const disk = { condition, damage, writable: isWritable, free_bytes: freeBytes }
-    response.json({ coordinator: { ...aboutCoordinator(state.core), state, disk } })
+    response.json({
+      coordinator: { ...aboutCoordinator(state.core), state: withStoredNames(state), disk },
+    })
   }
 }

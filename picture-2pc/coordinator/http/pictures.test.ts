@@ -36,7 +36,10 @@ async function listing(t: TestContext) {
         name,
         ask({
           unary: (_method, request) =>
-            list.page({ pictures, namesVersion: 1 } as never, { ...request, node: name }),
+            list.page({ pictures, resource: { byName: pictures, namesVersion: 1 } } as never, {
+              ...request,
+              node: name,
+            }),
         }),
       ]),
     }),

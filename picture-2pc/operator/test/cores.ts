@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { PICTURE_NODES } from '../../../test/situations.ts'
 import type { Coordinator } from '../../protocol/coordinator.ts'
 import type { CoordinatorInput, CoordinatorState } from '../../protocol/coordinator-io.ts'
-import type { Operation, Welcome } from '../../protocol/messages.ts'
+import type { HelloReply, Operation } from '../../protocol/messages.ts'
 import { Participant } from '../../protocol/participant.ts'
 import type { ParticipantSnapshot } from '../../protocol/participant-state.ts'
 import { recover } from '../handshake.ts'
@@ -15,7 +15,7 @@ export class Cores {
   /** The participants that run, and that the coordinator can reach. */
   readonly participants = new Map<string, Participant>()
   /** The last answer of each participant to this process of the coordinator. */
-  readonly welcomes: Map<string, Welcome>
+  readonly helloReplies: Map<string, HelloReply>
   /** The participants that have stopped, because their disks were refused. */
   readonly refused = new Set<string>()
   #now = 0
@@ -24,21 +24,21 @@ export class Cores {
   constructor(
     coordinator: CoordinatorState | null,
     participants: Iterable<readonly [string, ParticipantSnapshot | null]>,
-    welcomes: Iterable<readonly [string, Welcome]> = [],
+    helloReplies: Iterable<readonly [string, HelloReply]> = [],
   ) {
     this.coordinator = recover(COORDINATOR, PARTICIPANTS, coordinator)
     for (const [name, state] of participants)
       this.participants.set(name, participantCore(name, state))
-    this.welcomes = new Map(welcomes)
-    for (const [from, welcome] of this.welcomes)
-      this.coordinator.step({ kind: 'welcome', from, welcome }, 0)
+    this.helloReplies = new Map(helloReplies)
+    for (const [from, helloReply] of this.helloReplies)
+      this.coordinator.step({ kind: 'helloReply', from, helloReply }, 0)
   }
 
   /** Starts a new incarnation of every node. */
-  start(run: string): void {
+  start(incarnation: string): void {
     for (const [name, core] of this.participants)
-      core.step({ kind: 'start', run: `${name} ${run}` }, 0)
-    this.coordinator.step({ kind: 'start', run: `${COORDINATOR} ${run}` }, 0)
+      core.step({ kind: 'start', incarnation: `${name} ${incarnation}` }, 0)
+    this.coordinator.step({ kind: 'start', incarnation: `${COORDINATOR} ${incarnation}` }, 0)
     this.shakeHands()
   }
 
@@ -88,9 +88,9 @@ export class Cores {
     if (message.kind === 'Hello') {
       for (const output of core.step({ kind: 'hello', callId: 1, message }, 0)) {
         if (output.kind === 'outdated') this.refused.add(from)
-        if (output.kind !== 'welcome') continue
-        this.welcomes.set(from, output.welcome)
-        yield { kind: 'welcome', from, welcome: output.welcome }
+        if (output.kind !== 'helloReply') continue
+        this.helloReplies.set(from, output.helloReply)
+        yield { kind: 'helloReply', from, helloReply: output.helloReply }
       }
       return
     }
@@ -130,9 +130,9 @@ export class Cores {
 }
 
 export function participantCore(id: string, state: ParticipantSnapshot | null): Participant {
-  const inquiry = { first: 1, most: 1 }
+  const decisionRequests = { first: 1, most: 1 }
   return new Participant(
-    { id, coordinators: [COORDINATOR], peers: [], inquiry, maxPrepared: 1 },
+    { id, coordinators: [COORDINATOR], peers: [], decisionRequests, maxPrepared: 1 },
     0,
     state,
   )

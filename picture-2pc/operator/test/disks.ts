@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { CoordinatorSnapshot } from '../../coordinator/driver.ts'
-import type { Operation, Welcome } from '../../protocol/messages.ts'
+import type { HelloReply, Operation } from '../../protocol/messages.ts'
 import type { ParticipantSnapshot } from '../../protocol/participant-state.ts'
 import { Cores, PARTICIPANTS } from './cores.ts'
 
@@ -38,7 +38,7 @@ export function intern<T>(value: T): Interned<T> {
 export interface Moment {
   readonly coordinator: Interned<CoordinatorSnapshot>
   readonly participants: ReadonlyMap<string, Interned<ParticipantSnapshot>>
-  readonly welcomes: readonly (readonly [string, Welcome])[]
+  readonly helloReplies: readonly (readonly [string, HelloReply])[]
 }
 
 let clock = 0
@@ -64,10 +64,10 @@ function run(
   return {
     coordinator: intern({
       core: cores.coordinator.snapshot(),
-      requests: [{ type: 'start', run: name }],
+      requests: [{ type: 'start', incarnation: name }],
     }),
     participants: new Map(PARTICIPANTS.map((each) => [each, intern(cores.stateOf(each))])),
-    welcomes: [...cores.welcomes],
+    helloReplies: [...cores.helloReplies],
   }
 }
 

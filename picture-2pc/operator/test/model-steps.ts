@@ -18,7 +18,7 @@ import {
 } from './model.ts'
 import type { Place } from './model-survey.ts'
 
-const NEW_LOG = { log: '', position: 0, runs: [] }
+const NEW_LOG = { log: '', position: 0, incarnations: [] }
 
 /** What `execute` does to a stopped node. */
 export function carryOut(world: World, place: Place, name: string, work: Work): World {
@@ -50,7 +50,7 @@ export function carryOut(world: World, place: Place, name: string, work: Work): 
       assert(node.isSaved, 'there is no saved state')
       return written({}, NEW_LOG_BYTES)
     case 'new-log': {
-      const core = { lineage: NEW_LOG, hasCommitted: false, members: [], unfinished: [] }
+      const core = { lineage: NEW_LOG, hasCommitted: false, lastCommits: [], unfinished: [] }
       return written({ state: intern({ core, requests: [] }) }, NEW_LOG_BYTES)
     }
     default:

@@ -1,6 +1,6 @@
 import { PICTURE_NODES, type Situation, type Trouble } from '../../../test/situations.ts'
 import type { CoordinatorSnapshot } from '../../coordinator/driver.ts'
-import type { Welcome } from '../../protocol/messages.ts'
+import type { HelloReply } from '../../protocol/messages.ts'
 import type { ParticipantSnapshot } from '../../protocol/participant-state.ts'
 import { recover } from '../handshake.ts'
 import { COORDINATOR, Cores, PARTICIPANTS, participantCore } from './cores.ts'
@@ -44,13 +44,17 @@ export interface ModelNode<State = unknown> {
 }
 
 interface Handshake {
-  readonly welcomes: readonly (readonly [string, Welcome])[]
+  readonly helloReplies: readonly (readonly [string, HelloReply])[]
   readonly isFenced: boolean
   readonly isAccepted: boolean
 }
 
-const NO_HANDSHAKE = intern<Handshake>({ welcomes: [], isFenced: false, isAccepted: false })
-const DONE = intern<Handshake>({ welcomes: CURRENT.welcomes, isFenced: false, isAccepted: true })
+const NO_HANDSHAKE = intern<Handshake>({ helloReplies: [], isFenced: false, isAccepted: false })
+const DONE = intern<Handshake>({
+  helloReplies: CURRENT.helloReplies,
+  isFenced: false,
+  isAccepted: true,
+})
 
 export function nodesOf({ coordinator, participants }: World): readonly ModelNode[] {
   return [coordinator, ...participants]
@@ -211,15 +215,15 @@ function firstStart({ coordinator, participants }: World, name: string): Partial
     ? participant.state?.value.lineage
     : coordinator.state?.value.core.lineage
   if (lineage?.log) return {}
-  const run = `${name} ${logs}`
-  return remembered(firstStarts, `${run} ${state?.id}`, () => {
+  const incarnation = `${name} ${logs}`
+  return remembered(firstStarts, `${incarnation} ${state?.id}`, () => {
     if (participant !== undefined) {
       const core = participantCore(name, participant.state?.value ?? null)
-      core.step({ kind: 'start', run }, 0)
+      core.step({ kind: 'start', incarnation }, 0)
       return { state: intern(core.state.snapshot()), logs: logs + 1 }
     }
     const core = recover(name, PARTICIPANTS, null)
-    core.step({ kind: 'start', run }, 0)
+    core.step({ kind: 'start', incarnation }, 0)
     return { state: intern({ core: core.snapshot(), requests: [] }), logs: logs + 1 }
   })
 }
@@ -244,7 +248,7 @@ export function coresOf(world: World): Cores {
   const cores = new Cores(
     world.coordinator.state?.value.core ?? null,
     states,
-    world.handshake.value.welcomes,
+    world.handshake.value.helloReplies,
   )
   cores.shakeHands()
   return cores
@@ -264,11 +268,11 @@ export function settle(before: World): World {
   const { handshake, changes } = remembered(handshakes, key, () => {
     const cores = coresOf(before)
     const { fenced: isFenced, allAccepted: isAccepted } = cores.coordinator
-    const welcomes = [...cores.welcomes].sort(
+    const helloReplies = [...cores.helloReplies].sort(
       ([a], [b]) => PICTURE_NODES.indexOf(a) - PICTURE_NODES.indexOf(b),
     )
     return {
-      handshake: intern({ welcomes, isFenced, isAccepted }),
+      handshake: intern({ helloReplies, isFenced, isAccepted }),
       changes: nodes.flatMap(({ name, state }): [string, Partial<ModelNode> | null][] => {
         if (cores.refused.has(name)) return [[name, null]]
         const after = intern(cores.stateOf(name))

@@ -4,7 +4,7 @@ import { mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, test } from 'node:test'
-import type { Picture } from '../../protocol/participant-records.ts'
+import type { Picture } from '../../protocol/pictures.ts'
 import { BlobStore } from './blob-store.ts'
 import { readPicture } from './reading.ts'
 

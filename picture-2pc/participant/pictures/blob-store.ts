@@ -11,7 +11,7 @@ import {
   toStorageError,
 } from '../../../common/disk/storage-errors.ts'
 import { CodedError } from '../../../common/errors.ts'
-import type { Staged } from '../../protocol/participant-io.ts'
+import type { Staged } from '../../protocol/resource.ts'
 
 /** At most this many files wait to be removed. The process removes the others itself, and does nothing else meanwhile. */
 const MAX_WAITING = 1000

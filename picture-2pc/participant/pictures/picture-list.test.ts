@@ -92,6 +92,6 @@ test('after more changes than are remembered, the names are sorted again', () =>
     state.apply({ type: 'delete', filename: 'a' })
   }
   state.apply({ type: 'delete', filename: 'z' })
-  assert.equal(state.namesChangedSince(2), null)
+  assert.equal(state.resource.namesChangedSince(2), null)
   assert.deepEqual(Object.keys(list.page(state, all).pictures), ['b'])
 })

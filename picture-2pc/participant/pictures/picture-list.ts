@@ -1,5 +1,5 @@
-import type { Picture } from '../../protocol/participant-records.ts'
 import type { ParticipantState } from '../../protocol/participant-state.ts'
+import type { Picture } from '../../protocol/pictures.ts'
 
 /** This many names fit into a message, even if all have the greatest length. */
 const MAX_PAGE = 10_000
@@ -34,9 +34,9 @@ export class PictureList {
   }
 
   #sorted(state: ParticipantState): readonly string[] {
-    const { pictures, namesVersion } = state
+    const { byName: pictures, namesVersion } = state.resource
     if (namesVersion !== this.#version) {
-      const changed = this.#version === -1 ? null : state.namesChangedSince(this.#version)
+      const changed = this.#version === -1 ? null : state.resource.namesChangedSince(this.#version)
       this.#names =
         changed === null ? [...pictures.keys()].sort() : merged(this.#names, changed, pictures)
       this.#version = namesVersion

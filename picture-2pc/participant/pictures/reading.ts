@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { FileHandle } from 'node:fs/promises'
 import { CodedError } from '../../../common/errors.ts'
-import type { Picture } from '../../protocol/participant-records.ts'
+import type { Picture } from '../../protocol/pictures.ts'
 import { LARGE_CHUNK_BYTES } from '../../shell/limits.ts'
 import type { BlobStore } from './blob-store.ts'
 

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../common/errors.ts'
 import type { TransactionId } from '../../protocol/messages.ts'
-import type { Staged } from '../../protocol/participant-io.ts'
+import type { Staged } from '../../protocol/resource.ts'
 import type { BlobStore } from './blob-store.ts'
 
 /** This many uploads that were refused because the disk was full are remembered, so that the vote can say so. */

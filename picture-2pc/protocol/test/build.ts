@@ -1,25 +1,27 @@
 import { Coordinator, type CoordinatorConfig } from '../coordinator.ts'
 import type { CommitRecord, CoordinatorOutput, CoordinatorRecord } from '../coordinator-io.ts'
 import type { LogPosition } from '../lineage.ts'
-import type { DecisionMessage, DecisionQuery, Hello, Origin, VoteRequest } from '../messages.ts'
+import type { DecisionMessage, DecisionRequest, Hello, Origin, VoteRequest } from '../messages.ts'
 import { Participant, type ParticipantConfig } from '../participant.ts'
-import type { ParticipantInput, ParticipantOutput, Staged } from '../participant-io.ts'
-import type { ParticipantRecord, Picture, Prepared } from '../participant-records.ts'
+import type { ParticipantInput, ParticipantOutput } from '../participant-io.ts'
+import type { ParticipantRecord, Prepared } from '../participant-records.ts'
 import type { ParticipantSnapshot } from '../participant-state.ts'
+import type { Picture } from '../pictures.ts'
+import type { Staged } from '../resource.ts'
 
 export const nodes = ['n1', 'n2', 'n3'] as const
 
 /** Every node is in its first incarnation: `n1.1`, and `c.1` of the coordinator. */
-export const members = nodes.map((name) => ({ name, run: `${name}.1` }))
+export const firstIncarnations = nodes.map((name) => ({ name, incarnation: `${name}.1` }))
 
 /** The transaction of this number, of the coordinator's first incarnation. */
-export function origin(number: number, run = 'c.1'): Origin {
-  return { log: 'c.1', run, number }
+export function origin(number: number, incarnation = 'c.1'): Origin {
+  return { log: 'c.1', incarnation, number }
 }
 
 /** A position in the coordinator's log. */
-export function logPosition(position: number, run = 'c.1'): LogPosition {
-  return { log: 'c.1', run, position }
+export function logPosition(position: number, incarnation = 'c.1'): LogPosition {
+  return { log: 'c.1', incarnation, position }
 }
 
 const ref = { transactionId: 'T1', coordinatorId: 'c', filename: 'a.png', origin: origin(1) }
@@ -31,7 +33,7 @@ export function voteRequest(change: Partial<VoteRequest> = {}): VoteRequest {
     ...ref,
     operation: { kind: 'delete' },
     to: 'n1.1',
-    participants: members,
+    participants: firstIncarnations,
     ...change,
   }
 }
@@ -50,9 +52,9 @@ export function decision(
 }
 
 /** What `n2`, in doubt about the first transaction, asks `n1`. */
-export function query(change: Partial<DecisionQuery> = {}): DecisionQuery {
+export function decisionRequest(change: Partial<DecisionRequest> = {}): DecisionRequest {
   const { filename: _, ...identity } = ref
-  return { ...identity, from: { name: 'n2', run: 'n2.1' }, to: 'n1.1', ...change }
+  return { ...identity, from: { name: 'n2', incarnation: 'n2.1' }, to: 'n1.1', ...change }
 }
 
 /** A Hello of the coordinator's second incarnation. It asks the participant to accept it in place of the first. */
@@ -61,7 +63,7 @@ export function hello(change: Partial<Hello> = {}): Hello {
     kind: 'Hello',
     coordinatorId: 'c',
     log: logPosition(6, 'c.2'),
-    follows: 'c.1',
+    supersedes: 'c.1',
     known: null,
     unfinished: [],
     next: 1,
@@ -88,14 +90,14 @@ export const prepare: ParticipantRecord = { type: 'prepare', transaction: prepar
 export const commit: ParticipantRecord = { type: 'commit', transactionId: 'T1', position: 5 }
 export const abort: ParticipantRecord = { type: 'abort', transactionId: 'T1' }
 
-/** Backoff of the inquiries: the first after 100 ms, at most 400 ms apart. */
-export const inquiryTiming = { first: 100, most: 400 }
+/** Backoff of the DecisionRequests: the first after 100 ms, at most 400 ms apart. */
+export const decisionRequestTiming = { first: 100, most: 400 }
 
 /** Its first incarnation has begun, and has accepted the coordinator's. */
 export function begun(id: string): readonly ParticipantRecord[] {
   return [
-    { type: 'start', run: `${id}.1` },
-    { type: 'follow', coordinatorId: 'c', place: logPosition(1) },
+    { type: 'start', incarnation: `${id}.1` },
+    { type: 'accept', coordinatorId: 'c', logPosition: logPosition(1) },
   ]
 }
 
@@ -110,7 +112,7 @@ export function participant(
     coordinators: ['c'],
     peers: ['n2', 'n3'],
     maxPrepared: 100,
-    inquiry: inquiryTiming,
+    decisionRequests: decisionRequestTiming,
     ...config,
   }
   const first = snapshot === null ? begun(full.id) : []
@@ -119,7 +121,7 @@ export function participant(
 
 /** The same on the same disk, in its second incarnation. */
 export function restarted(records: Iterable<ParticipantRecord> = [hasPicture]): Participant {
-  return participant([...records, { type: 'start', run: 'n1.2' }])
+  return participant([...records, { type: 'start', incarnation: 'n1.2' }])
 }
 
 /** Hands a request to vote to a participant; the call's id is 1. */
@@ -138,8 +140,8 @@ export function decide(to: Participant, message: DecisionMessage): readonly Part
 }
 
 /** Asks a participant; the call's id is 3. */
-export function ask(to: Participant, asked: DecisionQuery): readonly ParticipantOutput[] {
-  return to.step({ kind: 'query', callId: 3, query: asked }, 0)
+export function ask(to: Participant, asked: DecisionRequest): readonly ParticipantOutput[] {
+  return to.step({ kind: 'decisionRequest', callId: 3, decisionRequest: asked }, 0)
 }
 
 /** Sends Hello to a participant; the call's id is 4. */
@@ -161,7 +163,7 @@ export function answered(
 export function coordinator(
   records: readonly CoordinatorRecord[] = [],
   config: Partial<CoordinatorConfig> = {},
-  listening: readonly string[] = nodes,
+  accepting: readonly string[] = nodes,
 ): Coordinator {
   const full = {
     id: 'c',
@@ -173,22 +175,22 @@ export function coordinator(
     ...config,
   }
   const node = new Coordinator(full, 0, null, records)
-  const run = records.length === 0 ? 'c.1' : 'c.2'
-  node.step({ kind: 'start', run }, 0)
-  for (const name of listening) welcome(node, name, logPosition(records.length + 1, run))
+  const incarnation = records.length === 0 ? 'c.1' : 'c.2'
+  node.step({ kind: 'start', incarnation }, 0)
+  for (const name of accepting) helloReply(node, name, logPosition(records.length + 1, incarnation))
   return node
 }
 
 /** A participant in its first incarnation answers Hello. */
-export function welcome(
+export function helloReply(
   of: Coordinator,
   from: string,
-  listensTo: LogPosition | null,
-  run = `${from}.1`,
+  accepted: LogPosition | null,
+  incarnation = `${from}.1`,
 ): readonly CoordinatorOutput[] {
-  const log = { log: `${from}.1`, run, position: 10 }
-  const welcome = { coordinator: listensTo, committed: listensTo, log }
-  return of.step({ kind: 'welcome', from, welcome }, 0)
+  const log = { log: `${from}.1`, incarnation, position: 10 }
+  const helloReply = { accepted: accepted, committed: accepted, log }
+  return of.step({ kind: 'helloReply', from, helloReply }, 0)
 }
 
 /** Begins the deletion of `a.png` as `id`. */

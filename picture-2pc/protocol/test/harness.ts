@@ -11,7 +11,7 @@ let incarnations = 0
 
 function nextIncarnation(): string {
   incarnations += 1
-  return `run ${incarnations}`
+  return `incarnation ${incarnations}`
 }
 
 /** A participant that runs on a disk: the records that it has written. */
@@ -20,6 +20,7 @@ export class TestParticipant {
   /** It has found out that its disk is stale. */
   isOutdated = false
   readonly disk: ParticipantRecord[]
+  #now = 0
 
   constructor(
     name: string,
@@ -29,14 +30,18 @@ export class TestParticipant {
     this.disk = disk
     const peers = nodes.filter((each) => each !== name)
     const config = { id: name, coordinators: ['c'], peers, maxPrepared: 9 }
-    this.core = new Participant({ ...config, inquiry: { first: 1, most: 1 } }, 0, snapshot, [
-      ...disk,
-    ])
-    this.step({ kind: 'start', run: nextIncarnation() })
+    this.core = new Participant(
+      { ...config, decisionRequests: { first: 1, most: 1 } },
+      0,
+      snapshot,
+      [...disk],
+    )
+    this.step({ kind: 'start', incarnation: nextIncarnation() })
   }
 
   step(input: ParticipantInput): readonly ParticipantOutput[] {
-    const outputs = this.core.step(input, 0)
+    if (input.kind === 'tick') this.#now += 10
+    const outputs = this.core.step(input, this.#now)
     for (const output of outputs) {
       if (output.kind === 'force' || output.kind === 'write') this.disk.push(output.record)
       if (output.kind === 'outdated') this.isOutdated = true
@@ -68,7 +73,7 @@ export class TestCoordinator {
     const timing = { ackTimeout: 100, first: 1, most: 1 }
     const config = { id: 'c', participants: nodes, voteTimeout: 1000, maxOpen: 9, forgetEvery: 99 }
     this.core = new Coordinator({ ...config, delivery: timing }, 0, null, [...disk])
-    this.step({ kind: 'start', run: nextIncarnation() })
+    this.step({ kind: 'start', incarnation: nextIncarnation() })
     this.wait(20)
   }
 
@@ -112,26 +117,37 @@ export class TestCoordinator {
   #ask(from: string, message: Hello | VoteRequest | DecisionMessage): CoordinatorInput | null {
     const store = this.#stores.get(from)
     if (store === undefined || store.isOutdated) return null
-    const call = { callId: 1, message }
-    if (message.kind === 'Hello') {
-      const reply = store.step({ kind: 'hello', ...call, message }).at(-1)
-      return reply?.kind === 'welcome' ? { kind: 'welcome', from, welcome: reply.welcome } : null
-    }
-    const { transactionId } = message
-    if (message.kind === 'VoteRequest') {
-      const rest = { staged: null, wallTime: 0 }
-      const reply = store.step({ kind: 'voteRequest', ...call, message, ...rest }).at(-1)
-      if (reply?.kind !== 'vote') return null
-      const { vote } = reply
-      const position = vote.granted ? vote.position : 0
-      const counted = vote.granted
-        ? ({ vote: 'commit', likes: 0 } as const)
-        : ({ vote: 'abort', reason: vote.reason } as const)
-      return { kind: 'vote', transactionId, from, vote: counted, position }
-    }
-    const reply = store.step({ kind: 'decision', ...call, message }).at(-1)
-    if (reply?.kind === 'ack') return { kind: 'ack', transactionId, from, position: reply.position }
-    const fenced = reply?.kind === 'refuse' && reply.reason === 'COORDINATOR_FENCED'
-    return fenced ? { kind: 'connection', from, trouble: 'fenced' } : null
+    return deliver(store, from, message)
   }
+}
+
+/** Hands a message to a participant. Returns what its coordinator then gets. */
+export function deliver(
+  store: TestParticipant,
+  from: string,
+  message: Hello | VoteRequest | DecisionMessage,
+): CoordinatorInput | null {
+  const call = { callId: 1, message }
+  if (message.kind === 'Hello') {
+    const reply = store.step({ kind: 'hello', ...call, message }).at(-1)
+    return reply?.kind === 'helloReply'
+      ? { kind: 'helloReply', from, helloReply: reply.helloReply }
+      : null
+  }
+  const { transactionId } = message
+  if (message.kind === 'VoteRequest') {
+    const rest = { staged: null, wallTime: 0 }
+    const reply = store.step({ kind: 'voteRequest', ...call, message, ...rest }).at(-1)
+    if (reply?.kind !== 'vote') return null
+    const { vote } = reply
+    const position = vote.granted ? vote.position : 0
+    const counted = vote.granted
+      ? ({ vote: 'commit', likes: 0 } as const)
+      : ({ vote: 'abort', reason: vote.reason } as const)
+    return { kind: 'vote', transactionId, from, vote: counted, position }
+  }
+  const reply = store.step({ kind: 'decision', ...call, message }).at(-1)
+  if (reply?.kind === 'ack') return { kind: 'ack', transactionId, from, position: reply.position }
+  const fenced = reply?.kind === 'refuse' && reply.reason === 'COORDINATOR_FENCED'
+  return fenced ? { kind: 'connection', from, trouble: 'fenced' } : null
 }

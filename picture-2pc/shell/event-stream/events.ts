@@ -1,5 +1,6 @@
 import { truncate } from '../../../common/event-stream/event.ts'
 import type { RpcTap } from '../../../common/event-stream/rpc-tap.ts'
+import { storedKind } from '../stored-names.ts'
 import type { ForcedEvent, MessageEvent } from './types.ts'
 
 /** Only the messages of these RPCs are shown. */
@@ -65,6 +66,6 @@ export function forcedEvent<R extends { readonly type: string }>(
     count: records.length,
     records: records
       .slice(0, MAX_RECORDS)
-      .map((record) => ({ type: record.type, transactionId: idOf(record) })),
+      .map((record) => ({ type: storedKind(record.type), transactionId: idOf(record) })),
   }
 }

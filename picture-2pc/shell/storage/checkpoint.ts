@@ -7,6 +7,7 @@ import {
 } from '../../../common/disk/durable-file.ts'
 import { type FileSystem, nodeFileSystem } from '../../../common/disk/file-system.ts'
 import { CorruptLog, toStorageError } from '../../../common/disk/storage-errors.ts'
+import { parseStored, stringifyStored } from '../stored-names.ts'
 
 /** At most this many elements of a list are turned into text at a time. It takes a few milliseconds. */
 const SLICE = 1000
@@ -175,7 +176,7 @@ function listIn(state: unknown, name: string): unknown[] | null {
 /** A checkpoint as lines of JSON. The elements of a long list are spread over several lines. */
 export function* linesOf<S>({ sequence, state }: Checkpoint<S>): Generator<string> {
   if (typeof state !== 'object' || state === null || Array.isArray(state)) {
-    yield JSON.stringify({ sequence, state })
+    yield stringifyStored({ sequence, state })
     return
   }
   const lists = Object.entries(state).filter(
@@ -183,10 +184,10 @@ export function* linesOf<S>({ sequence, state }: Checkpoint<S>): Generator<strin
       Array.isArray(entry[1]) && entry[1].length > SLICE,
   )
   const emptied = Object.fromEntries(lists.map(([list]) => [list, []]))
-  yield JSON.stringify({ sequence, state: { ...state, ...emptied } })
+  yield stringifyStored({ sequence, state: { ...state, ...emptied } })
   for (const [list, all] of lists) {
     for (let at = 0; at < all.length; at += SLICE) {
-      yield JSON.stringify({ list, elements: all.slice(at, at + SLICE) } satisfies Slice)
+      yield stringifyStored({ list, elements: all.slice(at, at + SLICE) } satisfies Slice)
     }
   }
 }
@@ -199,7 +200,7 @@ function headOf(checksum: number): string {
 export function parsed<T>(path: string, what: string, text: string): T {
   let value: unknown
   try {
-    value = JSON.parse(text)
+    value = parseStored(text)
   } catch {
     throw new CorruptLog(path, 0, `${what} is not JSON`)
   }

@@ -12,7 +12,7 @@ const wal = null as unknown as WriteAheadLog<never, never>
 const order = { epoch: 1798077343831, number: 8 }
 const ref = { transactionId: 'T8', coordinatorId: 'c', coordinatorDisk: 'disk', order }
 const like = { filename: 'a.png', operation: { kind: 'like' }, participants: ['n1'] }
-const origin = { log: 'disk', run: '1798077343831', number: 8 }
+const origin = { log: 'disk', incarnation: '1798077343831', number: 8 }
 
 test('a participant knows from a checkpoint of the first format what it holds, doubts and has committed', () => {
   const picture = { size: 1, sha256: 'ab', blob: 'b', likes: 3, uploadTime: 7 }
@@ -26,7 +26,7 @@ test('a participant knows from a checkpoint of the first format what it holds, d
   const records = [{ type: 'commit', transactionId: 'T8' }] as unknown as ParticipantRecord[]
   const opened = migrateVoteLog({ wal, snapshot: snapshot as never, records })
   const config = { id: 'n1', coordinators: ['c'], peers: [], maxPrepared: 9 }
-  const timing = { inquiry: { first: 1, most: 1 } }
+  const timing = { decisionRequests: { first: 1, most: 1 } }
   const { state } = new Participant({ ...config, ...timing }, 0, opened.snapshot, opened.records)
   assert.equal(state.pictures.get('a.png')?.likes, 4)
   assert.deepEqual(

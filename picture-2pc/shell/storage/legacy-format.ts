@@ -23,11 +23,11 @@ interface LegacyTransaction {
 }
 
 function originOf({ order, coordinatorDisk: log }: LegacyTransaction): Origin | null {
-  return order == null ? null : { log, run: String(order.epoch), number: order.number }
+  return order == null ? null : { log, incarnation: String(order.epoch), number: order.number }
 }
 
 function preparedOf(legacy: LegacyTransaction): Prepared {
-  const participants = (legacy.participants ?? []).map((name) => ({ name, run: '' }))
+  const participants = (legacy.participants ?? []).map((name) => ({ name, incarnation: '' }))
   return { ...(legacy as unknown as Prepared), origin: originOf(legacy), participants }
 }
 
@@ -61,11 +61,11 @@ export function migrateVoteLog<W extends WalContent<ParticipantRecord, Participa
   if (snapshot === null || tombstones === null) return migrated
   const committed = tombstones.filter(({ decision }) => decision === 'commit')
   const state = {
-    lineage: { log: '', position: 0, runs: [] },
+    lineage: { log: '', position: 0, incarnations: [] },
     pictures: snapshot.pictures,
     prepared: prepared.map(preparedOf),
     committed: committed.map((each) => [each.transactionId, originOf(each)] as const),
-    ...{ coordinators: [], byHand: [], lacksPictures: false },
+    ...{ coordinators: [], heuristicDecisions: [], lacksPictures: false },
   }
   return { ...migrated, snapshot: state }
 }
@@ -89,11 +89,11 @@ export function migrateDecisionLog<W extends WalContent<CoordinatorRecord, Decis
   const records = opened.records.map(migrate)
   const { snapshot } = opened
   const isLegacy = snapshot === null && records.length > 0 && records[0]?.type !== 'start'
-  if (isLegacy) return { ...opened, records: [{ type: 'start', run: disk }, ...records] }
+  if (isLegacy) return { ...opened, records: [{ type: 'start', incarnation: disk }, ...records] }
   if (snapshot === null || snapshot.core !== undefined) return { ...opened, records }
   const { unfinished, requests } = snapshot as unknown as Decisions & CoordinatorState
-  const lineage = { log: disk, position: 0, runs: [[disk, 0] as const] }
+  const lineage = { log: disk, position: 0, incarnations: [[disk, 0] as const] }
   const commits = unfinished.map(migrate) as CommitRecord[]
-  const core = { lineage, hasCommitted: true, members: [], unfinished: commits }
+  const core = { lineage, hasCommitted: true, lastCommits: [], unfinished: commits }
   return { ...opened, records, snapshot: { core, requests: requests.map(migrate) } }
 }

@@ -5,6 +5,7 @@ import { CorruptLog, DiskFull } from '../../../common/disk/storage-errors.ts'
 import { RecordLog, type RecordLogOptions } from '../../../common/record-log/record-log.ts'
 import { replayLog } from '../../../common/record-log/replay.ts'
 import type { Space } from '../../protocol/messages.ts'
+import { stringifyStored } from '../stored-names.ts'
 import { type ElementConsumers, parsed, readCheckpoint, writeCheckpoint } from './checkpoint.ts'
 
 const CHECKPOINT = 'checkpoint.json'
@@ -112,7 +113,7 @@ export class WriteAheadLog<R, S> {
 
   /** Writes the records in order. Resolves when they are durable. */
   async append(records: readonly R[]): Promise<void> {
-    const encoded = records.map((record) => Buffer.from(JSON.stringify(record), 'utf8'))
+    const encoded = records.map((record) => Buffer.from(stringifyStored(record), 'utf8'))
     let batch: Buffer[] = []
     let bytes = 0
     for (const record of encoded) {

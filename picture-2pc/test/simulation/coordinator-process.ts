@@ -104,7 +104,7 @@ export class CoordinatorProcess extends Process {
     return this.world.participantProcesses.some((participant) => {
       const followed = participant.hasAccepted()
       if (followed === null) return false
-      // While it listens to a coordinator on an empty disk, it knows only the last commit of this log.
+      // While it has accepted a coordinator on an empty disk, it knows only the last commit of this log.
       const place = followed.log === this.#backedUp.log ? followed : followed.committed
       return place !== null && !this.#backedUp.covers(place)
     })
@@ -146,12 +146,12 @@ export class CoordinatorProcess extends Process {
 
   async #answer(
     { driver, environment }: Running,
-    { query, from }: Extract<Request, { kind: 'DecisionRequest' }>,
+    { decisionRequest, from }: Extract<Request, { kind: 'DecisionRequest' }>,
     reply: (reply: Reply) => void,
   ): Promise<void> {
-    const { answer, by } = await driver.decisionOf(query)
+    const { answer, by } = await driver.decisionOf(decisionRequest)
     environment.effect('answer', () => {
-      this.world.history.answered(query.transactionId, this.name, from, answer)
+      this.world.history.answered(decisionRequest.transactionId, this.name, from, answer)
       reply({ kind: 'answer', answer, by })
     })
   }
@@ -181,7 +181,7 @@ export class CoordinatorProcess extends Process {
   }
 
   #onDurable(record: CoordinatorRecord): void {
-    if (record.type === 'start' || record.type === 'member') return
+    if (record.type === 'start' || record.type === 'participant') return
     this.world.trace(`${this.name} has on disk: ${record.type} ${record.transactionId}`)
     if (record.type !== 'commit') return
     this.world.history.decided(record.transactionId, this.name, 'commit')

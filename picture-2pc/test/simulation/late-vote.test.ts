@@ -13,7 +13,11 @@ import { World } from './world.ts'
  */
 async function run(): Promise<World> {
   const delivery = { ackTimeout: 500, first: 50, most: 400 }
-  const patient = { voteTimeout: 5_000, inquiry: { first: 100, most: 200 }, inquiryTimeout: 50 }
+  const patient = {
+    voteTimeout: 5_000,
+    decisionRequests: { first: 100, most: 200 },
+    decisionRequestTimeout: 50,
+  }
   const world = new World({ ...calm, ...patient, participants: 2, pictures: 0, delivery }, true)
   await world.start()
   for (const process of world.participantProcesses) {

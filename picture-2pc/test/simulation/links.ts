@@ -45,17 +45,17 @@ export class SimulatedLinks implements ParticipantLinks {
     const { history, plan } = this.#world
     const { name } = this.#process
     return {
-      // A real stream delivers replies in order, and this network does not. So a Welcome gets only as long as an Ack:
+      // A real stream delivers replies in order, and this network does not. So a HelloReply gets only as long as an Ack:
       // one that later ones have overtaken by seconds would fence the coordinator.
       handshake: (hello, deadlineMs) =>
         this.#call(to, Math.min(deadlineMs, plan.delivery.ackTimeout), 'reply to Hello', {
           send: () => {
-            if (hello.follows !== null) history.calledFinished(hello)
+            if (hello.supersedes !== null) history.calledFinished(hello)
             return { kind: 'Handshake', hello, incarnation: this.#world.process(to).incarnation }
           },
           receive: (reply) =>
-            reply?.kind === 'welcome' && this.#isCurrent(to, reply.welcome.log.run)
-              ? reply.welcome
+            reply?.kind === 'helloReply' && this.#isCurrent(to, reply.helloReply.log.incarnation)
+              ? reply.helloReply
               : null,
         }),
       vote: (message, deadlineMs) =>
@@ -65,7 +65,7 @@ export class SimulatedLinks implements ParticipantLinks {
             return message
           },
           receive: (reply) => {
-            if (reply?.kind !== 'vote' || !this.#isCurrent(to, reply.run)) return null
+            if (reply?.kind !== 'vote' || !this.#isCurrent(to, reply.incarnation)) return null
             const { granted, ...vote } = reply.vote
             const defaults = { nodeId: to, reason: '', likes: 0, position: 0, replaces: false }
             return { callId: 0, reply: { ...defaults, ...vote, voteGranted: granted } }
@@ -79,7 +79,7 @@ export class SimulatedLinks implements ParticipantLinks {
             return message
           },
           receive: (reply) => {
-            if (reply?.kind === 'ack' && this.#isCurrent(to, reply.run)) {
+            if (reply?.kind === 'ack' && this.#isCurrent(to, reply.incarnation)) {
               return { callId: 0, reply: { success: true, nodeId: to, position: reply.position } }
             }
             history.count('redeliveries')

@@ -3,17 +3,17 @@ import type { ProcessIncarnation } from '../../../lab/world/incarnation.ts'
 import type { Outcome } from '../../protocol/coordinator-io.ts'
 import type {
   DecisionMessage,
-  DecisionQuery,
-  DecisionResponse,
+  DecisionReply,
+  DecisionRequest,
   Hello,
+  HelloReply,
   NodeName,
   Operation,
   TransactionId,
   Vote,
   VoteRequest,
-  Welcome,
 } from '../../protocol/messages.ts'
-import type { Staged } from '../../protocol/participant-io.ts'
+import type { Staged } from '../../protocol/resource.ts'
 
 /** What one process asks another. */
 export type Request =
@@ -27,7 +27,11 @@ export type Request =
   | { readonly kind: 'Connected'; readonly from: NodeName }
   | VoteRequest
   | DecisionMessage
-  | { readonly kind: 'DecisionRequest'; readonly from: NodeName; readonly query: DecisionQuery }
+  | {
+      readonly kind: 'DecisionRequest'
+      readonly from: NodeName
+      readonly decisionRequest: DecisionRequest
+    }
   | { readonly kind: 'Stage'; readonly transactionId: TransactionId; readonly staged: Staged }
   /** From a client to the coordinator. */
   | { readonly kind: 'Begin'; readonly filename: string; readonly operation: Operation }
@@ -35,11 +39,11 @@ export type Request =
   | { readonly kind: 'Plain'; readonly filename: string; readonly operation: Operation }
 
 export type Reply =
-  | { readonly kind: 'welcome'; readonly welcome: Welcome }
-  /** `run`: of the participant. */
-  | { readonly kind: 'vote'; readonly vote: Vote; readonly run: string }
-  | { readonly kind: 'ack'; readonly position: number; readonly run: string }
-  | ({ readonly kind: 'answer' } & DecisionResponse)
+  | { readonly kind: 'helloReply'; readonly helloReply: HelloReply }
+  /** `incarnation`: of the participant. */
+  | { readonly kind: 'vote'; readonly vote: Vote; readonly incarnation: string }
+  | { readonly kind: 'ack'; readonly position: number; readonly incarnation: string }
+  | ({ readonly kind: 'answer' } & DecisionReply)
   | { readonly kind: 'staged' | 'connected' }
   | { readonly kind: 'outcome'; readonly outcome: Outcome }
   | { readonly kind: 'done'; readonly success: boolean }
@@ -49,16 +53,16 @@ export type Reply =
 export function describe(message: Request | Reply): string {
   switch (message.kind) {
     case 'DecisionRequest':
-      return `DecisionRequest ${message.query.transactionId}`
+      return `DecisionRequest ${message.decisionRequest.transactionId}`
     case 'VoteRequest':
     case 'GlobalCommit':
     case 'GlobalAbort':
     case 'Stage':
       return `${message.kind} ${message.transactionId}`
     case 'Handshake':
-      return `Hello of ${message.hello.log.run}${message.hello.follows === null ? '' : ', follow me'}`
-    case 'welcome':
-      return `welcome, listens to ${message.welcome.coordinator?.run ?? 'nobody'}`
+      return `Hello of ${message.hello.log.incarnation}${message.hello.supersedes === null ? '' : ', follow me'}`
+    case 'helloReply':
+      return `HelloReply, has accepted ${message.helloReply.accepted?.incarnation ?? 'nobody'}`
     case 'vote':
       return `vote ${message.vote.granted ? 'yes' : message.vote.reason}`
     case 'answer':
@@ -74,6 +78,6 @@ export function describe(message: Request | Reply): string {
 
 /** Which transaction a reply is about. It does not say so itself. */
 export function about(request: Request): string {
-  if (request.kind === 'DecisionRequest') return ` on ${request.query.transactionId}`
+  if (request.kind === 'DecisionRequest') return ` on ${request.decisionRequest.transactionId}`
   return 'transactionId' in request ? ` on ${request.transactionId}` : ''
 }

@@ -1,18 +1,21 @@
 import { OlderCopy } from '../../../common/disk/storage-errors.ts'
 import type { ProcessIncarnation } from '../../../lab/world/incarnation.ts'
 import { Driver, type Reply as DriverReply } from '../../participant/driver.ts'
+import type { AcceptedCoordinator } from '../../protocol/handshake.ts'
 import type {
   CallId,
-  DecisionQuery,
-  DecisionResponse,
+  DecisionReply,
+  DecisionRequest,
   NodeName,
   Operation,
   TransactionId,
 } from '../../protocol/messages.ts'
 import { Participant } from '../../protocol/participant.ts'
-import type { ParticipantInput, Staged } from '../../protocol/participant-io.ts'
-import type { ParticipantRecord, Picture } from '../../protocol/participant-records.ts'
-import type { AcceptedCoordinator, ParticipantSnapshot } from '../../protocol/participant-state.ts'
+import type { ParticipantInput } from '../../protocol/participant-io.ts'
+import type { ParticipantRecord } from '../../protocol/participant-records.ts'
+import type { ParticipantSnapshot } from '../../protocol/participant-state.ts'
+import type { Picture } from '../../protocol/pictures.ts'
+import type { Staged } from '../../protocol/resource.ts'
 import { coordinatorName } from './coordinator-process.ts'
 import { Disk } from './disk.ts'
 import { Environment } from './environment.ts'
@@ -62,7 +65,7 @@ export class ParticipantProcess extends Process {
       coordinators: [coordinatorName],
       peers,
       maxPrepared: plan.maxPrepared,
-      inquiry: plan.inquiry,
+      decisionRequests: plan.decisionRequests,
     }
     const { base, records } = await this.disk.open()
     const core = new Participant(config, this.now(), base, records)
@@ -95,7 +98,7 @@ export class ParticipantProcess extends Process {
             staged.delete(transactionId)
           }),
       },
-      decisions: { ask: (to, query) => this.#ask(environment, to, query) },
+      decisions: { ask: (to, decisionRequest) => this.#ask(environment, to, decisionRequest) },
       observe: (event) => {
         if (incarnation.isOver || event.kind !== 'decided' || !event.asked) return
         history.count(event.by === coordinatorName ? 'told' : 'told by a peer')
@@ -216,7 +219,7 @@ export class ParticipantProcess extends Process {
         }
       }
       case 'DecisionRequest':
-        return { kind: 'query', callId, query: request.query }
+        return { kind: 'decisionRequest', callId, decisionRequest: request.decisionRequest }
       case 'Plain':
         return this.#local(callId, request.filename, request.operation)
       default:
@@ -236,35 +239,40 @@ export class ParticipantProcess extends Process {
   /** The message for the driver's result. The history learns what it promises. */
   #replyOf(request: CoreRequest, result: DriverReply): Reply {
     const { history } = this.world
-    const { incarnation: run } = this.core.state.lineage
+    const { incarnation } = this.core.state.lineage
     if (result.kind === 'vote' && request.kind === 'VoteRequest') {
       const { vote } = result
       if (vote.granted) history.fact(request.transactionId).yes.add(this.name)
       else history.count(vote.reason)
-      return { kind: 'vote', vote, run }
+      return { kind: 'vote', vote, incarnation }
     }
-    if (result.kind === 'welcome' && request.kind === 'Handshake') {
-      const { welcome } = result
-      if (welcome.coordinator?.run === request.hello.log.run) this.#isTrusted = !this.isIdle
-      return { kind: 'welcome', welcome }
+    if (result.kind === 'helloReply' && request.kind === 'Handshake') {
+      const { helloReply } = result
+      if (helloReply.accepted?.incarnation === request.hello.log.incarnation)
+        this.#isTrusted = !this.isIdle
+      return { kind: 'helloReply', helloReply }
     }
     if (result.kind === 'ack' && 'transactionId' in request) {
       const decision = request.kind === 'GlobalCommit' ? 'commit' : 'abort'
       history.decided(request.transactionId, this.name, decision)
-      return { kind: 'ack', position: result.position, run }
+      return { kind: 'ack', position: result.position, incarnation }
     }
     if (result.kind === 'answer' && request.kind === 'DecisionRequest') {
       const { answer, by } = result
-      history.answered(request.query.transactionId, this.name, request.from, answer)
+      history.answered(request.decisionRequest.transactionId, this.name, request.from, answer)
       return { kind: 'answer', answer, by }
     }
     if (result.kind === 'done') return { kind: 'done', success: result.success }
     throw new Error(`${this.name} answers ${request.kind} with ${result.kind}`)
   }
 
-  #ask(environment: Environment, to: NodeName, query: DecisionQuery): Promise<DecisionResponse> {
+  #ask(
+    environment: Environment,
+    to: NodeName,
+    decisionRequest: DecisionRequest,
+  ): Promise<DecisionReply> {
     const { history, plan } = this.world
-    const request = { kind: 'DecisionRequest', from: this.name, query } as const
+    const request = { kind: 'DecisionRequest', from: this.name, decisionRequest } as const
     return new Promise((resolve, reject) => {
       const settle = (reply: Reply | null) => {
         if (reply?.kind === 'answer') resolve({ answer: reply.answer, by: reply.by })
@@ -272,7 +280,7 @@ export class ParticipantProcess extends Process {
       }
       environment.effect('ask', () => {
         history.count(to === coordinatorName ? 'asked' : 'peers asked')
-        this.call(to, request, plan.inquiryTimeout, (reply) =>
+        this.call(to, request, plan.decisionRequestTimeout, (reply) =>
           this.point('reply to DecisionRequest', () => settle(reply)),
         )
       })
@@ -290,14 +298,14 @@ export class ParticipantProcess extends Process {
 function idOf(record: ParticipantRecord): string {
   switch (record.type) {
     case 'start':
-      return record.run
-    case 'follow':
-      return record.place.run
+      return record.incarnation
+    case 'accept':
+      return record.logPosition.incarnation
     case 'prepare':
       return record.transaction.transactionId
     case 'commit':
     case 'abort':
-    case 'byHand':
+    case 'heuristicDecision':
       return record.transactionId
     default:
       return record.filename

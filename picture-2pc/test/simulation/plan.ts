@@ -1,7 +1,7 @@
 import { type FaultModel, noFaults } from '../../../lab/world/network.ts'
 import { Random } from '../../../lab/world/random.ts'
+import type { DecisionRequestTiming } from '../../protocol/decision-requests.ts'
 import type { DeliveryTiming } from '../../protocol/delivery.ts'
-import type { InquiryTiming } from '../../protocol/inquiry.ts'
 import type { NodeName } from '../../protocol/messages.ts'
 
 const FAULT_KINDS = ['crash', 'cut', 'pause', 'checkpoint', 'space'] as const
@@ -31,9 +31,9 @@ export interface Plan {
   readonly pictures: number
   readonly tick: number
   readonly voteTimeout: number
-  readonly inquiryTimeout: number
+  readonly decisionRequestTimeout: number
   readonly delivery: DeliveryTiming
-  readonly inquiry: InquiryTiming
+  readonly decisionRequests: DecisionRequestTiming
   readonly maxPrepared: number
   readonly forgetEvery: number
   readonly saveTime: readonly [least: number, most: number]
@@ -64,12 +64,12 @@ export const calm: Plan = {
   pictures: 1,
   tick: 50,
   voteTimeout: 500,
-  inquiryTimeout: 200,
+  decisionRequestTimeout: 200,
   maxPrepared: 100,
   forgetEvery: 1000,
   saveTime: [3, 3],
   delivery: { ackTimeout: 500, first: 50, most: 400 },
-  inquiry: { first: 700, most: 1_000 },
+  decisionRequests: { first: 700, most: 1_000 },
   network: noFaults,
   faults: none,
   keeps: 'none',
@@ -93,13 +93,13 @@ export function planOf(seed: number): Plan {
     pictures: random.pick([1, 2, 4, 8]),
     tick: random.pick([20, 50, 100]),
     voteTimeout: faultless ? 5_000 : random.between(100, 4_000),
-    inquiryTimeout: random.between(100, 1_000),
+    decisionRequestTimeout: random.between(100, 1_000),
     delivery: {
       ackTimeout: faultless ? 5_000 : random.between(100, 2_000),
       first: random.between(20, 200),
       most: random.between(200, 2_000),
     },
-    inquiry: { first, most: first + random.between(0, 2_000) },
+    decisionRequests: { first, most: first + random.between(0, 2_000) },
     maxPrepared: random.pick([100, 100, 2]),
     forgetEvery: 1 + more.below(10),
     saveTime: random.pick([[0.1, 0.5], [1, 20], [1, 20], faultless ? [1, 5] : [5, 400]] as const),

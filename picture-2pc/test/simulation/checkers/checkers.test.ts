@@ -100,7 +100,7 @@ test('an answer that is not true', async () => {
 
 test('a picture that is not what the committed transactions make of it', async () => {
   await assertSees(atomicity, /on n1: .* expected/, (world) => {
-    const { pictures } = n1(world).core.state
+    const pictures = n1(world).core.state.resource.byName
     const [name = 'p0.png'] = world.transactional
     const picture = { sha256: 'other', likes: 0, blob: 'b', size: 1, uploadTime: 0 }
     if (!pictures.delete(name)) pictures.set(name, picture)

@@ -1,12 +1,12 @@
 import type { NodeName, TransactionId } from './messages.ts'
 
-/** The backoff of inquiries about a transaction in doubt, in milliseconds: `first` is initial, `most` the maximum. */
-export interface InquiryTiming {
+/** The backoff of DecisionRequests about a transaction in doubt, in milliseconds: `first` is initial, `most` the maximum. */
+export interface DecisionRequestTiming {
   readonly first: number
   readonly most: number
 }
 
-/** Inquiries in flight at a time. After a restart many transactions can be in doubt at once. */
+/** DecisionRequests in flight at a time. After a restart many transactions can be in doubt at once. */
 const MAX_IN_FLIGHT = 64
 
 interface InDoubtEntry {
@@ -23,13 +23,13 @@ interface InDoubtEntry {
  * other participants are asked (cooperative termination). Rounds are repeated, with exponential backoff, until there
  * is a decision.
  */
-export class Inquiry {
+export class DecisionRequests {
   readonly #inDoubt = new Map<TransactionId, InDoubtEntry>()
   readonly #due = new Set<TransactionId>()
-  readonly #timing: InquiryTiming
+  readonly #timing: DecisionRequestTiming
   #inFlight = 0
 
-  constructor(timing: InquiryTiming) {
+  constructor(timing: DecisionRequestTiming) {
     this.#timing = timing
   }
 
@@ -38,7 +38,7 @@ export class Inquiry {
     return this.#inDoubt.size === 0
   }
 
-  /** The transaction is in doubt from now on. The first inquiry about it comes after `delay`. */
+  /** The transaction is in doubt from now on. The first DecisionRequest about it comes after `delay`. */
   begin(transactionId: TransactionId, now: number, delay = this.#timing.first): void {
     const nextAt = now + delay
     const entry = {

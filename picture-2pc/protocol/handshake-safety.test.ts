@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import fc from 'fast-check'
+import { CoordinatorDisks, NAMES, Process } from './test/coordinator-disks.ts'
+
+// The argument in handshake.ts, tried on the real cores. Each story needs one of its steps.
+
+/** T0 is committed on the disk of `original`, and no participant has heard that. `copy` is from before T0. */
+function undelivered() {
+  const world = new CoordinatorDisks()
+  const original = world.start([])
+  const copy = [...original.disk]
+  world.decide(original)
+  original.waiting = []
+  return { world, original, copy }
+}
+
+test('a restarted coordinator tells a commit before its handshake, and a copy without it is fenced', () => {
+  const { world, original, copy } = undelivered()
+  world.ask('n1', new Process(original.disk))
+  assert.equal(world.decisionOf('n1', 'T0'), 'commit')
+  const stale = world.start(copy)
+  world.ask('n2', stale)
+  world.assertAgreement()
+  assert(stale.core.fenced)
+})
+
+test('a commit that comes between the two rounds of a handshake fences the copy', () => {
+  const { world, original, copy } = undelivered()
+  const stale = new Process(copy)
+  world.round(stale)
+  stale.waiting = []
+  world.send(original, 'n1')
+  world.round(stale)
+  world.ask('n2', stale)
+  world.assertAgreement()
+  assert(stale.core.fenced)
+})
+
+test('once a copy has presumed abort, the commit of the original disk does not count', () => {
+  const { world, original, copy } = undelivered()
+  world.ask('n1', world.start(copy))
+  assert.equal(world.decisionOf('n1', 'T0'), 'abort')
+  world.ask('n2', new Process(original.disk))
+  world.assertAgreement()
+})
+
+test('a start on an empty disk does not make the participants forget the copy that they had accepted', () => {
+  const { world, original, copy } = undelivered()
+  world.ask('n1', world.start(copy))
+  assert.equal(world.decisionOf('n1', 'T0'), 'abort')
+  world.start([])
+  const back = world.start(original.disk)
+  world.round(back)
+  world.assertAgreement()
+  assert(back.core.fenced)
+})
+
+test('without a copy, the right disk finishes its commit after a start on an empty one', () => {
+  const { world, original } = undelivered()
+  world.start([])
+  world.round(world.start(original.disk))
+  for (const name of NAMES) assert.equal(world.decisionOf(name, 'T0'), 'commit')
+})
+
+const STEPS = [
+  ...['restart', 'restart', 'copy', 'copy', 'empty', 'decide', 'decide'],
+  ...['round', 'round', 'round', 'send', 'send', 'lose', 'ask', 'ask', 'ask', 'crash', 'ask peers'],
+]
+
+test('participants agree, whichever disks of the coordinator are copied, emptied and started, also at the same time', () => {
+  const step = fc.tuple(fc.constantFrom(...STEPS), fc.nat(), fc.constantFrom(...NAMES), fc.nat())
+  const story = fc.array(step, { minLength: 1, maxLength: 40, size: 'max' })
+  const tell = (steps: typeof story extends fc.Arbitrary<infer T> ? T : never) => {
+    const { world, original } = undelivered()
+    const running = [original]
+    for (const [what, which, name, length] of steps) {
+      // Half of the steps are of the coordinator that was started last.
+      const at = which % 2 === 0 ? running.length - 1 : (which >> 1) % running.length
+      const process = running[at] ?? assert.fail()
+      const { disk } = process
+      if (what === 'restart') running.push(new Process(running.splice(at, 1)[0]?.disk ?? []))
+      if (what === 'copy') running.push(new Process(disk.slice(0, 1 + (length % disk.length))))
+      if (what === 'empty') running.push(world.start([]))
+      if (what === 'decide') world.decide(process)
+      if (what === 'round') world.round(process)
+      if (what === 'send' || what === 'lose') world.send(process, name, what === 'send')
+      if (what === 'ask' || what === 'ask peers') world.ask(name, process, what === 'ask peers')
+      if (what === 'crash') world.restart(name)
+    }
+    world.assertAgreement()
+  }
+  fc.assert(fc.property(story, tell), { numRuns: Number(process.env['RUNS'] ?? 3_000) })
+})
