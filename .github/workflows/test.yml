@@ -25,9 +25,11 @@ jobs:
   # Everything, on the oldest Node.js that is supported.
   all:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the upgrade tests build the releases from the history
       - uses: actions/setup-node@v4
         with:
           node-version: 20

@@ -5,7 +5,11 @@ const coordinator = 'picture-2pc/coordinator/driver.ts'
 const participant = 'picture-2pc/participant/driver.ts'
 
 function seenBy2pc(checker: RegExp) {
-  return killedBy('picture-2pc/test/simulation/simulation.test.ts', 'clusters by seed', checker)
+  return killedBy(
+    'picture-2pc/test/simulation/simulation.slow.test.ts',
+    'clusters by seed',
+    checker,
+  )
 }
 
 /** Known bugs of the code that connects the protocols to the network: the Router and the two Drivers. */
@@ -17,7 +21,7 @@ export const drivers: readonly Mutation[] = [
     rule: 'A write whose outcome is unknown is retried only if it is idempotent.',
     edits: [edit(router, 'isUnknown ? write.isIdempotent :', 'isUnknown ? true :')],
     killer: killedBy(
-      'music-raft/test/simulation/lost-response.test.ts',
+      'music-raft/test/simulation/lost-response.slow.test.ts',
       'any other write is not retried',
       /votes: 2/,
     ),

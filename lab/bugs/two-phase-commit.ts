@@ -4,7 +4,7 @@ const coordinator = 'picture-2pc/protocol/coordinator.ts'
 const guard = 'picture-2pc/protocol/fencing.ts'
 const participant = 'picture-2pc/protocol/participant.ts'
 const handshake = 'picture-2pc/protocol/handshake.ts'
-const simulation = 'picture-2pc/test/simulation/simulation.test.ts'
+const simulation = 'picture-2pc/test/simulation/simulation.slow.test.ts'
 const seeds = 'clusters by seed'
 const participantTest = 'picture-2pc/protocol/participant.test.ts'
 const coordinatorTest = 'picture-2pc/protocol/coordinator.test.ts'
@@ -36,7 +36,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     rule: 'A participant compares If-Match with its picture before it votes.',
     edits: [edit('picture-2pc/protocol/pictures.ts', '!ifMatch.includes(picture.sha256)', 'false')],
     killer: killedBy(
-      'picture-2pc/test/simulation/if-match.test.ts',
+      'picture-2pc/test/simulation/if-match.slow.test.ts',
       'clients use If-Match',
       /If-Match was not met/,
     ),
@@ -224,7 +224,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
       ),
     ],
     killer: killedBy(
-      'picture-2pc/test/simulation/late-vote.test.ts',
+      'picture-2pc/test/simulation/late-vote.slow.test.ts',
       'who never voted and promised a peer',
       /agreement/,
     ),
@@ -277,7 +277,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
       edit(guard, '.every(({ acceptedBy }) => acceptedBy !== null)', '.length > 0'),
     ],
     killer: killedBy(
-      'picture-2pc/test/simulation/older-coordinator.test.ts',
+      'picture-2pc/test/simulation/older-coordinator.slow.test.ts',
       'a coordinator on an older copy',
     ),
   },

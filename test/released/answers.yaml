@@ -1,4 +1,4 @@
-# Requests and commands, with the answers that the releases gave. answers.test.ts replays them against today's build.
+# Requests and commands, with the answers that the releases gave. answers.ci.test.ts replays them against today's build.
 # The answers are those of 83386c0, unless a row names another `release`. A later build may add fields, and nothing else.
 #
 # A row has one of: http, grpc, client (the words of music-queue), npm (a script and its words), program (a path in dist).

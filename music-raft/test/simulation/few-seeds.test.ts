@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { runSeed } from './run-seed.ts'
 import { story } from './simulate.ts'
 
-/** `npm test` runs only these. simulation.test.ts runs more clusters, and some new ones each time. */
+/** `npm test` runs only these. simulation.slow.test.ts runs more clusters, and some new ones each time. */
 const SEEDS = 5
 
 test('a few clusters by seed: safe while all goes wrong, live once it is repaired', async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { runSeed } from './run-seed.ts'
 
-/** `npm test` runs only these. simulation.test.ts runs more clusters, and some new ones each time. */
+/** `npm test` runs only these. simulation.slow.test.ts runs more clusters, and some new ones each time. */
 const SEEDS = 10
 
 test('a few clusters by seed: all or none, whatever goes wrong, and nothing stays locked', async () => {

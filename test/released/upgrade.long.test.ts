@@ -12,7 +12,9 @@ import { type Child, eventually } from '../child.ts'
 import { build, older, ROOT } from './builds.ts'
 
 const MUSIC_MAIN = 'music-raft/server/main.js'
-const skip = build('d9225b2') || build('520a455') || build('970b523b')
+/** The first release and the newest one. */
+const RELEASES = ['d9225b2', '970b523b']
+const skip = ['520a455', ...RELEASES].map(build).find(Boolean) ?? false
 
 /** Stops the one of the two builds that runs, and starts the other. */
 async function swap(one: Child, other: Child | undefined): Promise<void> {
@@ -28,7 +30,7 @@ function ready(node: Node): Promise<void> {
   })
 }
 
-for (const commit of ['d9225b2', '970b523b']) {
+for (const commit of RELEASES) {
   test(`the music cluster is upgraded from ${commit} one node after the other while clients work, and can go back before the last`, {
     skip,
   }, async () => {
@@ -132,54 +134,56 @@ test('the songs, votes and history of 520a455 arrive by the commands that its re
   assert.deepEqual(await held(), before)
 })
 
-test('the picture cluster is upgraded one process after the other while clients work, and can go back', {
-  skip,
-}, async () => {
-  await using cluster = await PictureCluster.create({ env: TIMEOUTS })
-  const before = cluster.all.map((child) => {
-    const main = child === cluster.coordinator ? SHIPPED.coordinatorMain : SHIPPED.participantMain
-    return older('d9225b2', main, child)
-  })
-  const held = new Map<string, boolean>()
-  let working = true
-  const work = async () => {
-    for (let number = 0; working; number += 1) {
-      const name = `${number}.png`
-      const isThere = async (change: Promise<{ status: number }>, done: boolean) => {
-        const status = await change.then(
-          (answer) => answer.status,
-          () => 0,
-        )
-        if (status === 200) held.set(name, done)
-        else if (status !== 409 && status !== 503) held.delete(name) // nobody knows
-        if (status !== 200) await sleep(50)
-        return status === 200
+for (const commit of RELEASES) {
+  test(`the picture cluster is upgraded from ${commit} one process after the other while clients work, and can go back`, {
+    skip,
+  }, async () => {
+    await using cluster = await PictureCluster.create({ env: TIMEOUTS })
+    const before = cluster.all.map((child) => {
+      const main = child === cluster.coordinator ? SHIPPED.coordinatorMain : SHIPPED.participantMain
+      return older(commit, main, child)
+    })
+    const held = new Map<string, boolean>()
+    let working = true
+    const work = async () => {
+      for (let number = 0; working; number += 1) {
+        const name = `${number}.png`
+        const isThere = async (change: Promise<{ status: number }>, done: boolean) => {
+          const status = await change.then(
+            (answer) => answer.status,
+            () => 0,
+          )
+          if (status === 200) held.set(name, done)
+          else if (status !== 409 && status !== 503) held.delete(name) // nobody knows
+          if (status !== 200) await sleep(50)
+          return status === 200
+        }
+        held.set(name, false)
+        const stored = await isThere(cluster.upload(name, name), true)
+        if (stored && number % 2 === 1) await isThere(cluster.deleteEverywhere(name), false)
       }
-      held.set(name, false)
-      const stored = await isThere(cluster.upload(name, name), true)
-      if (stored && number % 2 === 1) await isThere(cluster.deleteEverywhere(name), false)
     }
-  }
-  try {
-    for (const child of before) child.start()
-    await cluster.ready()
-    const client = work()
-    const stored = () => [...held.values()].filter((isHeld) => isHeld).length
-    // Both ways have the same order, so each build of the coordinator meets each build of a participant.
-    for (const [index, child] of [...cluster.all.entries(), ...cluster.all.entries()]) {
-      await swap(child, before[index])
+    try {
+      for (const child of before) child.start()
       await cluster.ready()
-      const enough = stored() + 2
-      await eventually('clients have stored some', () => stored() > enough)
+      const client = work()
+      const stored = () => [...held.values()].filter((isHeld) => isHeld).length
+      // Both ways have the same order, so each build of the coordinator meets each build of a participant.
+      for (const [index, child] of [...cluster.all.entries(), ...cluster.all.entries()]) {
+        await swap(child, before[index])
+        await cluster.ready()
+        const enough = stored() + 2
+        await eventually('clients have stored some', () => stored() > enough)
+      }
+      working = false
+      await client
+      await settled(cluster)
+      for (const [name, isHeld] of held) {
+        assert.equal((await cluster.holders(name)).length, isHeld ? 3 : 0, name)
+      }
+    } finally {
+      working = false
+      for (const child of before) if (child.running) await child.end('SIGKILL')
     }
-    working = false
-    await client
-    await settled(cluster)
-    for (const [name, isHeld] of held) {
-      assert.equal((await cluster.holders(name)).length, isHeld ? 3 : 0, name)
-    }
-  } finally {
-    working = false
-    for (const child of before) if (child.running) await child.end('SIGKILL')
-  }
-})
+  })
+}
