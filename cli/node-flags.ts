@@ -1,5 +1,5 @@
 // The options of Node.js for the nodes. The compose files and the Dockerfile give the same. They only save memory and
-// time (docs/PERFORMANCE.md), so a node also works without them.
+// time (bench/README.md), so a node also works without them.
 
 /** With this, a node collects the garbage of its start: see common/process/lifecycle.ts. */
 const COLLECT_AFTER_START = '--expose-gc'

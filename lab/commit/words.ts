@@ -24,8 +24,8 @@ const rule = (term: string, file: string, name: string, source = PRESUMED_ABORT)
 
 export const RULES = {
   ask: rule('phase 1: voting', 'coordinator.ts', '#onBegin'),
-  yes: rule('prepared', 'participant.ts', '#prepare'),
-  no: rule('vote abort', 'participant.ts', '#refusal'),
+  yes: rule('prepared', 'participant.ts', '#onVoteRequest'),
+  no: rule('vote abort', 'participant.ts', '#onVoteRequest'),
   decide: rule('commit point', 'coordinator.ts', '#decide'),
   told: rule('phase 2: decision', 'participant.ts', '#onDecision'),
   doubt: rule('in doubt', 'participant.ts', '#onAnswer'),

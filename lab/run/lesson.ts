@@ -62,7 +62,7 @@ export interface MissingRule<T extends Types> extends Rule {
   readonly learned: string
 }
 
-/** A lesson is data. docs/LAB.md says how to write one. */
+/** A lesson is data. lab/README.md says how to write one. */
 export interface Lesson<T extends Types> {
   /** Links contain this id, so it must never change. */
   readonly id: string

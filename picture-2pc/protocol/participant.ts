@@ -138,7 +138,7 @@ export class Participant {
     return this.#outputs
   }
 
-  /** Phase 1. */
+  /** Phase 1. This node votes yes only if it can commit, and forces that promise to its log before it answers. */
   #onVoteRequest(input: Input<'voteRequest'>, now: number): void {
     const { callId, message, staged, stagingFailure = 'NOT_STAGED', wallTime } = input
     const { transactionId, coordinatorId, origin, filename, participants } = message

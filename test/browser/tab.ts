@@ -17,7 +17,7 @@ export const SIZES = {
   desktop: { width: 1440, height: 900 },
   laptop: { width: 1280, height: 800 },
   small: { width: 1280, height: 720 },
-  poster: { width: 1440, height: 1120 },
+  poster: { width: 1440, height: 1230 },
   projector: { width: 1024, height: 768 },
   phone: { width: 390, height: 844 },
 } as const
@@ -26,8 +26,6 @@ export interface TabOptions {
   readonly size?: keyof typeof SIZES
   readonly colors?: 'light' | 'dark'
   readonly reducedMotion?: boolean
-  /** How many pixels of the device one CSS pixel has. */
-  readonly scale?: number
 }
 
 interface Shift {
@@ -60,12 +58,11 @@ export class Tab implements AsyncDisposable {
   }
 
   static async open(browser: Browser, url: string, options: TabOptions = {}): Promise<Tab> {
-    const { size = 'desktop', colors = 'light', reducedMotion = false, scale = 1 } = options
+    const { size = 'desktop', colors = 'light', reducedMotion = false } = options
     const context = await browser.newContext({
       viewport: SIZES[size],
       colorScheme: colors,
       reducedMotion: reducedMotion ? 'reduce' : 'no-preference',
-      deviceScaleFactor: scale,
       hasTouch: size === 'phone',
       isMobile: size === 'phone',
       locale: 'en-GB',

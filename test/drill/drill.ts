@@ -152,7 +152,7 @@ async function fill(at: Installation): Promise<Past> {
   return { copies, backup, copied, saved, latest }
 }
 
-/** `isUnknowable`: a case of "What no program can know" in docs/DISKS.md. */
+/** `isUnknowable`: a case of "What no program can know" in docs/WRONG-DISKS.md. */
 async function checkKept(
   at: Installation,
   { copied, saved, latest }: Past,

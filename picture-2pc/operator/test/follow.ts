@@ -39,7 +39,7 @@ export const PRODUCT = {
 }
 
 /**
- * What no survey can know. DISKS.md names the same.
+ * What no survey can know. WRONG-DISKS.md names the same.
  *
  * - `forgotten`: no sound disk knows of the last commits, so their loss cannot be named.
  * - `two-clusters`: too few disks of this cluster are left to prove it the right one, so `doctor` may recommend a loss.

@@ -1,5 +1,5 @@
 import { type Node, RaftCluster } from '../../../music-raft/test/cluster.ts'
-import { eventually } from '../../child.ts'
+import { freePort } from '../../ports.ts'
 import type { Studio } from './scenario.ts'
 
 const TIMERS = {
@@ -28,14 +28,17 @@ const IN_STEP = `document.querySelectorAll('[data-standing=same]').length === 3`
 
 /** Shows a queue, an election after the leader was killed, the old leader as a follower, and one dead node. */
 export async function raftScenario({ open, shoot }: Studio): Promise<void> {
-  await using cluster = await RaftCluster.start({ env: TIMERS })
+  // The buttons that `npm start` turns on. Nobody presses them here.
+  const control = {
+    CONTROL_URL: `http://127.0.0.1:${await freePort()}/`,
+    CONTROL_SECRET: '0'.repeat(64),
+  }
+  await using cluster = await RaftCluster.start({ env: { ...TIMERS, ...control, FAULTS: 'true' } })
   const first = await cluster.leader()
   const [shown, away] = cluster.followers(first)
   if (shown === undefined || away === undefined) throw new Error('no followers')
-  const tabs = await open(`http://127.0.0.1:${shown.httpPort}/`)
-  const toggle = async (name: string) => {
-    for (const { page } of tabs) await page.getByRole('button', { name, exact: true }).click()
-  }
+  const url = `http://127.0.0.1:${shown.httpPort}/`
+  const [light, dark] = [await open(url), await open(url, 'dark')]
   await fill(first)
   await first.child.end('SIGKILL')
   const second = await cluster.leader()
@@ -44,26 +47,17 @@ export async function raftScenario({ open, shoot }: Studio): Promise<void> {
   await cluster.leader()
   const victim = second === away ? cluster.followers(second).find((node) => node !== shown) : away
   await victim?.child.end('SIGKILL')
-  for (const { page } of tabs) {
-    await page.locator(`[data-testid=node-${victim?.id}][data-knowledge=stale]`).waitFor()
+  for (const tab of [light, dark]) {
+    await tab.page.locator(`[data-testid=node-${victim?.id}][data-knowledge=stale]`).waitFor()
+    await tab.page.getByRole('button', { name: 'Logs', exact: true }).click()
+    await vote(second)
+    await tab.until('all that are heard are in step', IN_STEP)
   }
-  await toggle('Logs')
-  await toggle('Messages')
-  const work = busy(second)
-  try {
-    await eventually('the queue moves', () => work.done() > 20)
-    await shoot('-messages', 'messages')
-  } finally {
-    await work.stop()
-  }
-  await toggle('Messages')
-  for (const tab of tabs) await tab.until('all that are heard are in step', IN_STEP)
-  await shoot()
-  for (const { page } of tabs) {
-    await page.getByRole('tab', { name: 'Queue' }).click()
-    await page.getByTestId('played').nth(2).waitFor()
-  }
-  await shoot('-queue')
+  await shoot(light, 'raft-light')
+  await shoot(dark, 'raft-dark')
+  await light.page.getByRole('tab', { name: 'Queue' }).click()
+  await light.page.getByTestId('played').nth(2).waitFor()
+  await shoot(light, 'raft-queue-light')
 }
 
 async function fill(node: Node): Promise<void> {
@@ -84,21 +78,4 @@ async function fill(node: Node): Promise<void> {
 
 async function vote(node: Node): Promise<void> {
   for (const id of ['105', '105', '110']) await node.call('queue', 'VoteTrack', { id, up: true })
-}
-
-/** Sends one vote after the other until it is stopped. */
-function busy(node: Node) {
-  let [done, stopped] = [0, false]
-  const run = async () => {
-    for (; !stopped; done += 1)
-      await node.call('queue', 'VoteTrack', { id: '105', up: done % 2 === 0 })
-  }
-  const running = run()
-  return {
-    done: () => done,
-    stop: async () => {
-      stopped = true
-      await running
-    },
-  }
 }
