@@ -66,7 +66,7 @@ class CachedFile {
     for (const at of this.#lost) {
       if (!evicts()) continue
       this.#lost.delete(at)
-      this.current.fill(0, at, at + SECTOR)
+      this.current.subarray(at, at + SECTOR).fill(0)
       this.current.set(this.durable.subarray(at, at + SECTOR), at)
     }
   }
