@@ -206,13 +206,17 @@ function coordinatorIsFenced({ coordinator, participants }: ClusterDescription):
   const { name, log, handshake } = coordinator
   if (log?.state == null) return handshake?.isFenced ?? false
   if (handshake?.isAccepted && !handshake.isFenced) return false
-  // A disk that is lost will be replaced by one that knows no coordinator.
+  const contents = participants.flatMap(({ content }) => content ?? [])
+  const own = contents.filter((each) => isTiedTo(coordinator, each)).map(historyIdOf)
+  const isForeign = (content: Content) =>
+    own.some(Boolean) && ![...own, ''].includes(historyIdOf(content))
+  // A disk that is lost, or is of another cluster, will be replaced by one that knows no coordinator.
   const states = new Map(
     participants
       .filter((each) => each.content !== null || !hidesData(each))
       .map(({ name, content, disk }) => {
-        const state = disk?.condition === 'foreign' ? null : (content?.state ?? null)
-        return [name, state] as const
+        const isKept = content !== null && disk?.condition !== 'foreign' && !isForeign(content)
+        return [name, isKept ? content.state : null] as const
       }),
   )
   if (handshake?.isFenced && states.size < participants.length) return true

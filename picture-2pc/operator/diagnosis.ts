@@ -112,8 +112,10 @@ function* faultsOf(cluster: Assessment, node: Assessed): Generator<Ordered> {
   } else if (process !== 'answers') {
     yield silenceOf(cluster, node)
   } else if (node === cluster.coordinator && cluster.coordinator.handshake?.isFenced) {
-    const text = `${name} was refused by a disk that no participant has any more.`
-    yield ['start', fault('coordinator-stale', [node], text, [{ do: 'restart', nodes: [name] }])]
+    const text = `${name} has the right disk, but was fenced by a wrong one of a participant.`
+    const restart = fault('coordinator-stale', [node], text, [{ do: 'restart', nodes: [name] }])
+    const isStillThere = cluster.participants.some(({ incomplete }) => incomplete === 'foreign')
+    yield [isStillThere ? 'waiting-repair' : 'start', restart]
   }
 }
 

@@ -14,6 +14,14 @@ test('with up to two troubled nodes, the advice does no harm, has an end, and "h
   for (const situation of upToTwo()) checker.check(situation, isFirstOfItsKind(situation))
 })
 
+test('a right coordinator is kept when refilled disks and a foreign one fence it', () => {
+  new Checker().check({
+    'http-node1': { disk: 'sound', process: 'hangs' },
+    'grpc-node1': { disk: 'foreign', process: 'runs' },
+    'grpc-node2': { disk: 'deleted', process: 'runs' },
+  })
+})
+
 test('the memory of a coordinator is saved also when no participant has data', () => {
   new Checker().check({
     'http-node1': { disk: 'damaged-log', process: 'runs' },
