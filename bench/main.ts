@@ -30,8 +30,7 @@ npm run bench -- 2pc [--vs postgres|record] [--before DIR] [--quick] [--out FILE
   --quick       takes two minutes in place of twelve, and leaves out the failover and the bulk load
   --seconds N   of each measurement, or longer if a caller needs that for three calls
   --rounds N    how often each is repeated, even if that takes more than two minutes
-  --out FILE    writes the result. docs/PERFORMANCE.md shows docs/results/raft-node24.json and docs/results/2pc-node24.json, and
-                is made anew with them
+  --out FILE    writes the result. docs/PERFORMANCE.md shows the files in docs/results, and is made anew with them
   raft --only PART,...      some of writes, reads, failover, bulk, memory
   raft --failovers N        how often a leader is killed
   raft --bulk-loads N       how often 100,000 songs are loaded into a new cluster

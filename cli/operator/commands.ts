@@ -65,7 +65,7 @@ export function addOperatorCommands(program: Command, context: () => Context): v
     .command('repair')
     .description('bring back a node whose disk is lost, damaged, old or foreign')
     .argument('<node>', 'grpc-node2, raft-node3, or 3')
-    .option('--from <node>', 'the participant to copy from')
+    .option('--from <node>', 'the participant to copy from, or the music node whose disk counts')
     .option('--yes', 'do not ask; this never accepts a loss')
     .option('--i-understand', 'do not ask, and accept the loss that is shown')
     .option('--dry-run', 'only show what would be done')

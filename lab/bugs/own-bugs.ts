@@ -201,7 +201,7 @@ export const ownBugs: readonly Mutation[] = [
     id: 'P20-empty-disk-erases-memory',
     story:
       'A coordinator on an empty disk makes the participants forget that a copy has superseded the original disk.',
-    rule: 'A participant remembers its position in each log of which it has a transaction.',
+    rule: 'A participant remembers its position in each log that it has accepted.',
     edits: [
       edit(
         'picture-2pc/protocol/handshake.ts',

@@ -1,3 +1,4 @@
+import type { CommandDetails } from '../../music-raft/queue/command-details.ts'
 import type { RecordedCommand } from '../../music-raft/shell/recorded.ts'
 import { shortened } from './songs.ts'
 
@@ -21,7 +22,9 @@ export class RequestWords {
   readonly #titles = new Map<string, string>()
 
   /** Null: no client has asked for this entry. */
-  of({ command, text, details }: Omit<RecordedCommand, 'bytes'>): Asked | null {
+  of(recorded: Omit<RecordedCommand, 'bytes'>): Asked | null {
+    const { command, text } = recorded
+    const details = recorded.details as CommandDetails | undefined
     for (const song of details?.songs ?? []) this.#titles.set(song.key, song.text)
     const asked = this.#operation(details?.operation ?? command, text, details)
     if (asked === null || command !== 'REPEAT' || details === undefined) return asked
@@ -29,7 +32,7 @@ export class RequestWords {
   }
 
   /** Older recordings have no details, and neither have the entries that a leader sends. */
-  #operation(operation: string, text: string, details: RecordedCommand['details']): Asked | null {
+  #operation(operation: string, text: string, details: CommandDetails | undefined): Asked | null {
     const song = () => {
       const title = this.#titles.get(text)
       return title === undefined ? `the song with the id ${shortened(text)}` : askedSong(title).what

@@ -6,24 +6,15 @@ import type { Input, Ready } from '../raft/ready.ts'
 
 /**
  * A command in a recording. The core only counts the bytes of most commands. So instead of them there is what people should
- * read: the title of a song, for example.
+ * read, as the state machine gives it.
  */
 export interface RecordedCommand {
   readonly command: string
   readonly text: string
   /** The bytes of `data`. */
   readonly bytes: number
-  /** Only where a command is proposed, and not in older recordings. */
-  readonly details?: CommandDetails | undefined
-}
-
-/** What the text of a command does not say. The names `key` and `text` make a recording pseudonymize these fields. */
-export interface CommandDetails {
-  /** For a REPEAT, this is the kind of the command that it repeats. */
-  readonly operation: string
-  /** The ids and titles of the songs that it adds. */
-  readonly songs?: readonly { readonly key: string; readonly text: string }[]
-  readonly up?: boolean
+  /** What the text does not say. Only where a command is proposed, and not in older recordings. */
+  readonly details?: object | undefined
 }
 
 export interface RecordedEntry extends RecordedCommand {
@@ -54,7 +45,7 @@ export interface RaftStart {
 /** Gives what people should read of a command. */
 export type TextOf = (command: string, data: Uint8Array) => string
 
-export type DetailsOf = (data: Uint8Array) => CommandDetails | undefined
+export type DetailsOf = (data: Uint8Array) => object | undefined
 
 export function toRecordedEntry(entry: Entry, textOf: TextOf): RecordedEntry {
   const { term, index, command, data, encoded } = entry

@@ -38,7 +38,7 @@ test('events of an unknown transaction are ignored', () => {
   assert.deepEqual(history.latest(10), [])
 })
 
-test('a commit of an earlier run is shown, without its votes', () => {
+test('a commit of an earlier incarnation is shown, without its votes', () => {
   const history = new History()
   history.resume('t', 'a', 'delete', 7)
   const view = history.get('t')

@@ -6,7 +6,6 @@ import { z } from 'zod'
 import { type Inventory, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
 import { ownCertificates } from '../../common/tls/own.ts'
 import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
-import type { LogPosition } from '../protocol/lineage.ts'
 import { withCoreNames } from '../shell/stored-names.ts'
 import {
   type CoordinatorDescription,
@@ -17,7 +16,7 @@ import {
 
 const SAVE_MS = 60_000
 
-const position = z.object({ log: z.string(), run: z.string(), position: z.number() })
+const position = z.object({ log: z.string(), incarnation: z.string(), position: z.number() })
 const readiness = z.object({
   ready: z.boolean(),
   disk_full: z.boolean(),
@@ -32,8 +31,11 @@ const diskCheck = z.object({
 })
 const state = z.looseObject({
   core: z.looseObject({
-    lineage: z.looseObject({ log: z.string(), runs: z.array(z.tuple([z.string(), z.number()])) }),
-    members: z.array(z.tuple([z.string(), position])),
+    lineage: z.looseObject({
+      log: z.string(),
+      incarnations: z.array(z.tuple([z.string(), z.number()])),
+    }),
+    lastCommits: z.array(z.tuple([z.string(), position])),
     unfinished: z.array(z.looseObject({ transactionId: z.string() })),
   }),
   requests: z.array(z.looseObject({ transactionId: z.string() })),
@@ -44,9 +46,12 @@ const about = z.object({
     .object({
       build: z.string(),
       log: z.string(),
-      last_commits: z.record(z.string(), position.transform(withCoreNames<LogPosition>)),
+      last_commits: z.record(z.string(), z.preprocess(withCoreNames, position)),
       undelivered: z.array(z.string()),
-      state: state.transform(withCoreNames<CoordinatorSnapshot>).optional(),
+      state: z
+        .preprocess(withCoreNames, state)
+        .transform((value) => value as unknown as CoordinatorSnapshot)
+        .optional(),
       disk: diskCheck.optional(),
     })
     .optional(),

@@ -99,7 +99,7 @@ describe('coordinator: whom the participants accept', () => {
     return output?.kind === 'answer' && output.answer === 'abort'
   }
 
-  test('all are asked first, and asked to follow when the last one has answered', () => {
+  test('all are asked first, and asked to accept when the last one has answered', () => {
     const node = coordinator([start], {}, [])
     assert.deepEqual(hellos(helloReply(node, 'n1', logPosition(1))), [])
     assert.deepEqual(hellos(helloReply(node, 'n2', null)), [])

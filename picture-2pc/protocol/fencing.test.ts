@@ -204,6 +204,24 @@ describe('disks of a participant', () => {
     assert.deepEqual([right.isOutdated, right.core.state.prepared.size], [false, 0])
   })
 
+  test('a filled disk goes on if it has committed what was in doubt, and its Ack was lost', () => {
+    const participants = stores()
+    const office = new TestCoordinator(participants)
+    office.late = []
+    office.begin('T1')
+    const prepare = participants.get('n1')?.disk.find(({ type }) => type === 'prepare')
+    participants.delete('n1')
+    for (const vote of office.late) office.step(vote)
+    const filled = new TestParticipant('n1', [hasPicture, prepare ?? assert.fail()])
+    participants.set('n1', filled)
+    const before = [...office.disk]
+    office.meet('n1')
+    office.wait(200)
+    assert.equal(filled.core.state.prepared.size, 0)
+    const restarted = new TestCoordinator(participants, before)
+    assert.deepEqual([filled.isOutdated, restarted.core.allAccepted], [false, true])
+  })
+
   test('an older copy that lacks a commit is refused', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)

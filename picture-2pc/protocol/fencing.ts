@@ -198,7 +198,10 @@ export class Fencing {
     )
   }
 
-  /** A vote or an Ack has arrived, with the participant's log position. */
+  /**
+   * A vote or an Ack has arrived, with the participant's log position. The shell reports a new connection before any
+   * reply on it, and delivers no reply of an older one after that.
+   */
   updateLogEnd(name: NodeName, position: number): void {
     const participant = this.#participants.get(name)
     // A participant that needs a handshake may have restarted. Then this position may be from its earlier incarnation.

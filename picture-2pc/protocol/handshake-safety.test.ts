@@ -56,6 +56,25 @@ test('a start on an empty disk does not make the participants forget the copy th
   assert(back.core.fenced)
 })
 
+test('nor do they forget it if the transaction begins only afterwards', () => {
+  const world = new CoordinatorDisks()
+  const original = world.start([])
+  world.decide(original)
+  world.round(original)
+  const [copy, empty] = [new Process([...original.disk]), new Process([])]
+  for (const each of [copy, empty]) {
+    world.round(each)
+    world.send(each, 'n1')
+  }
+  world.reconnect(original, 'n1')
+  world.decide(original)
+  world.send(original, 'n1')
+  world.send(copy, 'n2')
+  world.ask('n2', copy)
+  world.assertAgreement()
+  assert(original.core.fenced)
+})
+
 test('without a copy, the right disk finishes its commit after a start on an empty one', () => {
   const { world, original } = undelivered()
   world.start([])
@@ -64,15 +83,19 @@ test('without a copy, the right disk finishes its commit after a start on an emp
 })
 
 const STEPS = [
-  ...['restart', 'restart', 'copy', 'copy', 'empty', 'decide', 'decide'],
+  ...['restart', 'restart', 'copy', 'copy', 'empty', 'decide', 'decide', 'reconnect'],
   ...['round', 'round', 'round', 'send', 'send', 'lose', 'ask', 'ask', 'ask', 'crash', 'ask peers'],
 ]
 
 test('participants agree, whichever disks of the coordinator are copied, emptied and started, also at the same time', () => {
   const step = fc.tuple(fc.constantFrom(...STEPS), fc.nat(), fc.constantFrom(...NAMES), fc.nat())
   const story = fc.array(step, { minLength: 1, maxLength: 40, size: 'max' })
-  const tell = (steps: typeof story extends fc.Arbitrary<infer T> ? T : never) => {
+  const tell = (
+    isDelivered: boolean,
+    steps: typeof story extends fc.Arbitrary<infer T> ? T : never,
+  ) => {
     const { world, original } = undelivered()
+    if (isDelivered) world.round(original)
     const running = [original]
     for (const [what, which, name, length] of steps) {
       // Half of the steps are of the coordinator that was started last.
@@ -81,7 +104,8 @@ test('participants agree, whichever disks of the coordinator are copied, emptied
       const { disk } = process
       if (what === 'restart') running.push(new Process(running.splice(at, 1)[0]?.disk ?? []))
       if (what === 'copy') running.push(new Process(disk.slice(0, 1 + (length % disk.length))))
-      if (what === 'empty') running.push(world.start([]))
+      if (what === 'empty') running.push(length % 2 ? world.start([]) : new Process([]))
+      if (what === 'reconnect') world.reconnect(process, name)
       if (what === 'decide') world.decide(process)
       if (what === 'round') world.round(process)
       if (what === 'send' || what === 'lose') world.send(process, name, what === 'send')
@@ -90,5 +114,7 @@ test('participants agree, whichever disks of the coordinator are copied, emptied
     }
     world.assertAgreement()
   }
-  fc.assert(fc.property(story, tell), { numRuns: Number(process.env['RUNS'] ?? 3_000) })
+  fc.assert(fc.property(fc.boolean(), story, tell), {
+    numRuns: Number(process.env['RUNS'] ?? 3_000),
+  })
 })

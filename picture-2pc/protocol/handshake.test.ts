@@ -83,12 +83,12 @@ test('the participant judges every Hello as its table says', () => {
   })) {
     const { known, supersedes, judged, last, committed, replaces } = given
     const accepted = last && { ...last, committed, ...(replaces && { replaces }) }
-    const isAnotherDisk = known === OTHER && supersedes !== null
+    const isAnotherDisk = known === OTHER && replaces !== OTHER && supersedes !== null
     const isOvertaken = judged === overtaken || judged === ofEarlierProcess
     const rows = {
       P1: [isLacking(known), 'stop'],
       P2: [isAnotherDisk && accepted?.committed === before, 'stop'],
-      P3: [isAnotherDisk && last?.log === 'c' && replaces !== OTHER, 'stop'],
+      P3: [isAnotherDisk && last?.log === 'c', 'stop'],
       P4: [supersedes === null, 'report'],
       P5: [last === sender, 'report'],
       P6: [isOvertaken || supersedes !== (last?.incarnation ?? ''), 'report'],

@@ -11,50 +11,59 @@
  * have replied, it asks them to accept it. A participant votes for the one incarnation that it has accepted, and takes
  * decisions from no other. In both tables the first row that fits counts.
  *
- * The coordinator judges a reply (`judgeReply`):
+ * The coordinator judges a reply (`judgeReply`). `supersede`: it will ask this participant to accept it.
  *
- * |    | the participant                                        | this log          | so this disk is          | verdict   |
- * |----|--------------------------------------------------------|-------------------|--------------------------|-----------|
- * | C1 | has accepted this incarnation                          |                   | in use                   | accepted  |
- * | C2 | has accepted nobody                                    |                   | its first                | supersede |
- * | C3 | remembers a position in this log                       | lacks it          | a stale copy             | fenced    |
- * | C4 | has last accepted this log, or last committed with it  |                   | the right one            | supersede |
- * | C5 | has left this incarnation for another log              | has no commits    | a spare; the other runs  | fenced    |
- * | C6 |                                                        | has no commits    | new, after a loss        | supersede |
- * | C7 | has no commits                                         |                   | the right one            | supersede |
- * | C8 | has another disk than at its last commit with this log |                   | of another cluster       | foreign   |
- * | C9 | (otherwise) has since committed with another log       |                   | replaced                 | fenced    |
+ * |    | the participant                                       | this log       | so this disk is        | verdict   |
+ * |----|-------------------------------------------------------|----------------|------------------------|-----------|
+ * | C1 | has accepted this incarnation                         |                | in use                 | accepted  |
+ * | C2 | has accepted nobody                                   |                | the first that it sees | supersede |
+ * | C3 | remembers a position in this log                      | lacks it       | a stale copy           | fenced    |
+ * | C4 | has last accepted this log, or last committed with it |                | the right one          | supersede |
+ * | C5 | had accepted this incarnation, and now another log    | has no commits | new, but not needed    | fenced    |
+ * | C6 |                                                       | has no commits | new, after a loss      | supersede |
+ * | C7 | has committed nothing on its disk                     |                | the right one          | supersede |
+ * | C8 | is not on the disk that last committed with this log  |                | of another cluster     | foreign   |
+ * | C9 | (otherwise) has since committed with another log      |                | replaced               | fenced    |
  *
  * One verdict `fenced` fences the coordinator: it begins no transactions and asks nobody to accept it. So does
- * `foreign`, unless some participant has accepted this log. Then it is the other disk that is foreign, and P2 stops it.
+ * `foreign`, unless this is the log that some participant has accepted last. Then the coordinator goes on, and P2 stops
+ * the participants with that verdict, even if theirs are the right disks.
  *
- * The participant judges a Hello (`judgeHello`). `known` is its position at its last commit, as the coordinator has it:
+ * The participant judges a Hello (`judgeHello`). `known` is its position at its last commit, as the coordinator has it.
+ * That is "elsewhere" if it is on another disk, unless this disk took over from that one at this very position.
+ * `report`: it replies, and changes nothing. `stop`: its process ends.
  *
- * |    | `known` is   | the coordinator  | this disk                             | so this disk is     | verdict |
- * |----|--------------|------------------|---------------------------------------|---------------------|---------|
- * | P1 | in this log  |                  | lacks that position                   | a stale copy        | stop    |
- * | P2 | in other log | wants acceptance | has commits                           | replaced or foreign | stop    |
- * | P3 | in other log | wants acceptance | accepted that log at an older `known` | an outdated spare   | stop    |
- * | P4 |              | only asks        |                                       |                     | report  |
- * | P5 |              | wants acceptance | has accepted this incarnation         |                     | report  |
- * | P6 |              | wants acceptance | knows more than in the judged reply   |                     | report  |
- * | P7 | (otherwise)  | wants acceptance |                                       | right, or new       | accept  |
+ * |    | `known` is  | the coordinator  | the participant                               | so its disk is      | verdict |
+ * |----|-------------|------------------|-----------------------------------------------|---------------------|---------|
+ * | P1 | in its log  |                  | lacks that position                           | a stale copy        | stop    |
+ * | P2 | elsewhere   | wants acceptance | has committed on this disk                    | replaced or foreign | stop    |
+ * | P3 | elsewhere   | wants acceptance | has last accepted this coordinator's log      | an outdated spare   | stop    |
+ * | P4 |             | only asks        |                                               |                     | report  |
+ * | P5 |             | wants acceptance | has accepted this incarnation                 |                     | report  |
+ * | P6 |             | wants acceptance | accepted, committed or restarted since it was |                     | report  |
+ * |    |             |                  | judged, so it must be judged again            |                     |         |
+ * | P7 | (otherwise) | wants acceptance |                                               | right, or new       | accept  |
  *
- * Why this is safe. Let an incarnation X presume that T is aborted. It does so only if T was begun on its own log, by an
- * incarnation O, and if all participants have accepted X (fencing.ts). Suppose that T commits somewhere. Let n be the
- * first participant to commit it. No other participant can have told n, so an incarnation Y did, which n had accepted,
- * and whose log has the record that O wrote. (Until the handshake, a restarted coordinator speaks for O. Then Y is O.)
- * - While n has T, it remembers its latest position in that log, also if it accepts another log meanwhile. It accepts an
- *   incarnation only if that has judged all that n knows (P6), and has that position (C3). So of the incarnations of
- *   this log that n has accepted, each continues the log of the one before. O is one of them, because n voted on T.
+ * An empty disk that accepts the coordinator of a cluster that is not new is marked as lacking pictures.
+ *
+ * Why this is safe. A participant remembers its latest position in each log that it has accepted. It accepts an
+ * incarnation only if that has judged all that it knows (P6), and has that position (C3). So of the incarnations of one
+ * log that a participant accepts, each continues the log of the one before.
+ *
+ * Let O begin T. Another incarnation X presumes that T is aborted only if it has the same log id, and if each
+ * participant has accepted it at some time (fencing.ts). A participant that takes this answer has voted under O and
+ * accepted X afterwards, so O precedes X in the log of X. Suppose that T also commits, and that n is the first
+ * participant to commit it. No other participant can have told n. So an incarnation Y did, which n had accepted, and
+ * whose log has the commit record that O wrote. (Until its handshake, a restarted coordinator speaks for O. Then Y is O.)
  * - If n accepted X after Y: n has stored the position of Y with its commit. So the log of X has the record.
- * - If n accepted Y after X: the log of Y continues that of X, and O had ended in it before X began. So the log of X
- *   has all that O wrote in the log of Y, and the record too.
- * In both cases X knows of T, and presumes nothing. And a participant that has acknowledged a commit has it, or stops
- * (P1 to P3), or has a new disk, which never claims to know what the old one did.
+ * - If n accepted Y after X: the log of Y continues that of X, in which O had ended. So the log of X has all that O
+ *   wrote in the log of Y, and the record too.
+ * X forgets the record only when all have acknowledged T, and then nobody is in doubt. So nobody aborts T. And a
+ * participant that has acknowledged a commit has it, or stops (P1 to P3), or has a new disk, which never claims to know
+ * what the old one did.
  *
- * This needs one side to remember. If both go back to the same moment, nothing shows it. docs/WRONG-DISKS.md has the
- * result for each pair of disks, and the limits.
+ * This needs somebody to remember. If the coordinator and all participants go back to the same moment, nothing shows
+ * it. docs/WRONG-DISKS.md has the result for each pair of disks, and the limits.
  */
 
 import type { Incarnation, Lineage, LogPosition } from './lineage.ts'
@@ -90,9 +99,9 @@ export function judgeReply(own: CoordinatorKnowledge, reply: HelloReply): Coordi
 export interface AcceptedCoordinator extends LogPosition {
   /** The coordinator's log position at the last commit of both. Null: there was none. */
   readonly committed: LogPosition | null
-  /** Until their first commit: the log position of the disk that this one replaces. */
+  /** The log position of the disk from which this one took over. */
   readonly replaces?: LogPosition
-  /** The last known position in each earlier log of the coordinator, as long as this disk has a transaction of it. */
+  /** The last known position in each earlier log of the coordinator. */
   readonly formerly?: readonly LogPosition[]
 }
 
@@ -114,9 +123,9 @@ export function judgeHello(own: ParticipantKnowledge, hello: Hello): Participant
     if (!lineage.covers(known)) return 'stop' // P1
   } else if (known !== null && supersedes !== null && accepted !== null) {
     const { committed, replaces } = accepted
-    if (committed !== null) return 'stop' // P2
-    const hasMissedNothing = replaces?.log === known.log && replaces.position >= known.position
-    if (accepted.log === hello.log.log && !hasMissedNothing) return 'stop' // P3
+    const isElsewhere = replaces?.log !== known.log || replaces.position < known.position
+    if (isElsewhere && committed !== null) return 'stop' // P2
+    if (isElsewhere && accepted.log === hello.log.log) return 'stop' // P3
   }
   if (supersedes === null) return 'report' // P4
   if (accepted?.incarnation === hello.log.incarnation) return 'report' // P5

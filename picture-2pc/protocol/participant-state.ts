@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { AcceptedCoordinator } from './handshake.ts'
-import { type Incarnation, Lineage, type LineageSnapshot, type LogPosition } from './lineage.ts'
+import { Lineage, type LineageSnapshot, type LogPosition } from './lineage.ts'
 import type { Decision, Hello, HelloReply, NodeName, Origin, TransactionId } from './messages.ts'
 import type { ParticipantRecord, Prepared } from './participant-records.ts'
 import { type Picture, Pictures } from './pictures.ts'
@@ -33,6 +33,9 @@ export interface CommitHistory {
   readonly id: string
   readonly commits: number
 }
+
+/** So many earlier logs of a coordinator are remembered, the latest ones. Each start on an empty disk makes one. */
+const MAX_FORMER_LOGS = 1_000
 
 /**
  * At most this many commits of coordinators of the original system are remembered. Those coordinators never
@@ -177,21 +180,15 @@ export class ParticipantState {
 
   #accept({ coordinatorId, logPosition, replaces }: RecordOf<'accept'>): void {
     const { committed = null, formerly: before = [] } = this.coordinators.get(coordinatorId) ?? {}
-    const formerly = [...before, this.logPositionOf(coordinatorId) ?? logPosition].filter(
-      ({ log }) => log !== logPosition.log && this.#hasTransactionOf(log),
-    )
+    const formerly = [...before, this.logPositionOf(coordinatorId) ?? logPosition]
+      .filter(({ log }) => log !== logPosition.log)
+      .slice(-MAX_FORMER_LOGS)
     this.coordinators.set(coordinatorId, {
       ...logPosition,
       committed,
       ...(replaces && { replaces }),
       ...(formerly.length > 0 && { formerly }),
     })
-  }
-
-  /** Whether a transaction of this log of a coordinator is in doubt here, or may still be in doubt elsewhere. */
-  #hasTransactionOf(log: Incarnation): boolean {
-    const inDoubt = [...this.prepared.values()].map(({ origin }) => origin)
-    return [...inDoubt, ...this.committed.values()].some((origin) => origin?.log === log)
   }
 
   #commit(record: RecordOf<'commit'>): readonly string[] {
@@ -204,13 +201,9 @@ export class ParticipantState {
     }
     const accepted = this.coordinators.get(coordinatorId)
     if (accepted !== undefined && origin?.log === accepted.log) {
-      const { log, incarnation, formerly } = accepted
+      const { log, incarnation } = accepted
       const committed = { log, incarnation, position: Math.max(record.position, accepted.position) }
-      this.coordinators.set(coordinatorId, {
-        ...committed,
-        committed,
-        ...(formerly && { formerly }),
-      })
+      this.coordinators.set(coordinatorId, { ...accepted, ...committed, committed })
     }
     return this.resource.commit(transaction)
   }

@@ -62,7 +62,7 @@ test('a DecisionRequest is answered with what the node knows, and with nothing t
     nodes[0]?.call('VoteRequest', original(query.transactionId, 'asked.png')) ?? never(),
   ])
   assert.equal(await ask(one, query), 'IN_DOUBT')
-  assert.equal(await ask(two, query), 'UNKNOWN', 'an earlier run may have voted')
+  assert.equal(await ask(two, query), 'UNKNOWN', 'an earlier incarnation may have voted')
   await nodes[0]?.call('GlobalAbort', original(query.transactionId, 'asked.png'))
   assert.equal(await ask(one, query), 'ABORT')
   for (const port of [coordinator, one]) {

@@ -17,7 +17,7 @@ import { metric, pictureClient, settled } from './crash-cluster.ts'
 const DOUBTS = 512
 /** Pictures in the checkpoint. Only a long list is written over several lines. */
 const OLD = 2500
-/** The coordinator's first run, and the participant's. */
+/** The coordinator's first incarnation, and the participant's. */
 const RUN = { type: 'start', incarnation: 'c.1' } as const
 const LISTENS = { log: 'c.1', incarnation: 'c.1', position: 1 }
 

@@ -33,6 +33,20 @@ async function faults(cluster: OperatedCluster, verify: boolean, only?: string) 
 
 // They wait more than they work.
 describe('a repair makes nothing worse', { concurrency: 3 }, () => {
+  test('a picture that was put on the repaired node alone is named in the plan, and is no loss', async () => {
+    await using cluster = await OperatedCluster.start()
+    await cluster.upload('a')
+    await cluster.upload('alone', `?node=${ONE}`)
+    await cluster.stop(ONE)
+    await damageLog(cluster, ONE)
+    assert.match(
+      (await cluster.plan(ONE)).actions.join(),
+      /put on grpc-node1 alone are not in the copy/,
+    )
+    assert.deepEqual(await cluster.heal(), [`disk-damaged ${ONE}`])
+    assert.deepEqual([cluster.losses, await cluster.holders()], [[], { a: 3 }])
+  })
+
   test('two disks of an earlier cluster do not outvote the one that the coordinator vouches for', async () => {
     await using earlier = await OperatedCluster.start()
     for (const name of ['x', 'y']) await earlier.upload(name)

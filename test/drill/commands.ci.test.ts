@@ -22,6 +22,11 @@ async function refused(words: readonly string[], message: RegExp, code = 1): Pro
 before(async () => {
   at = await Installation.create()
   await refused(['doctor'], /FAULT No node runs.*\n +\$ npm run restore -- --data \S+ FILE/)
+  const [{ findings = [] } = {}] = (await at.doctor()).clusters
+  assert.match(
+    JSON.stringify(findings[0]?.alternatives),
+    /"when":"To begin an empty.*"next":\[\{"command"/,
+  )
   assert.deepEqual(await readdir(at.data), ['ports.json'])
   await at.start()
   for (const cluster of ['2pc', 'raft'] as const) await write(at, cluster, 'one')
@@ -64,6 +69,11 @@ test('repair changes nothing without consent, and then starts the node', async (
   )
   assert.match(await at.succeed('repair', '2', '--yes'), /Started raft-node2/)
   await healthy()
+  const { clusters } = await at.doctor('--cluster', 'raft')
+  assert.match(
+    JSON.stringify(clusters),
+    /"old-content".*raft-node2.before-repair-1 \([\d.]+ [kM]B\)/,
+  )
 })
 
 test('restore refuses nodes that run, disks with data, and files that are no whole backup', async () => {

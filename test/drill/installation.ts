@@ -176,7 +176,9 @@ export class Installation implements AsyncDisposable {
       .filter(({ name }) => cluster.includes(name))
       .map(async ({ name, ports }) => {
         const others = cluster.filter((other) => other !== name)
-        const from = others.filter((other) => cutOff.includes(name) || cutOff.includes(other))
+        // The operator calls the participants in the name of the coordinator, so that one is cut off only at its own end.
+        const isCut = (other: string) => cutOff.includes(other) && other !== 'http-node1'
+        const from = others.filter((other) => cutOff.includes(name) || isCut(other))
         if (ports['HTTP'] !== undefined) {
           const path = `/nodes/${name}/cut?from=${from.join()}`.replaceAll('raft-node', '')
           return void (await (await this.fetch(name, path, { method: 'POST' })).text())

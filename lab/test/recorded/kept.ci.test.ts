@@ -5,15 +5,14 @@ import type { Part } from '../../../common/recording/format.ts'
 import { RequestWords } from '../../raft/requests.ts'
 import { ALL, kept, openCommit, openRaft, repeated, SAMPLES } from './shown.ts'
 
-test('kept recordings can be replayed: promises hold, up to the first difference', async (t) => {
+test('kept recordings can be replayed: promises hold, and this build does the same to the end', async () => {
   const names = (await readdir(SAMPLES)).filter((name) => name.endsWith('.recording'))
   assert.ok(names.length >= 2)
   for (const name of names) {
     const recording = await kept(name)
     const isRaft = recording.parts[0]?.part === 'raft'
     const { why } = repeated(isRaft ? openRaft(recording) : openCommit(recording))
-    assert.match(why, /^The recording ends here|^From here on, this version .+ did/)
-    t.diagnostic(`${name}: ${why}`)
+    assert.match(why, ALL, name)
   }
 })
 

@@ -4,8 +4,8 @@ import type {
   Command__Output as ReceivedCommand,
 } from '../../../protos/types/queue/Command.ts'
 import type { Command, Operation } from '../../queue/command.ts'
+import type { CommandDetails } from '../../queue/command-details.ts'
 import { CONFIG } from '../../raft/messages.ts'
-import type { CommandDetails } from '../../shell/recorded.ts'
 
 const codec = loadFastMessage<CommandMessage, ReceivedCommand>('queue-state.proto', 'queue.Command')
 

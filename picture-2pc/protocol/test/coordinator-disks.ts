@@ -70,6 +70,13 @@ export class CoordinatorDisks {
     for (const name of NAMES) this.send(from, name)
   }
 
+  /** Repeats both rounds of the handshake with one participant. */
+  reconnect(from: Process, to: string): void {
+    from.step({ kind: 'connection', from: to, trouble: '' })
+    this.send(from, to)
+    this.send(from, to)
+  }
+
   /** Starts a coordinator, and does both rounds of its handshake. */
   start(disk: CoordinatorRecord[]): Process {
     const process = new Process(disk)

@@ -102,11 +102,11 @@ export class CoordinatorProcess extends Process {
 
   #isMissed(): boolean {
     return this.world.participantProcesses.some((participant) => {
-      const followed = participant.hasAccepted()
-      if (followed === null) return false
+      const accepted = participant.hasAccepted()
+      if (accepted === null) return false
       // While it has accepted a coordinator on an empty disk, it knows only the last commit of this log.
-      const place = followed.log === this.#backedUp.log ? followed : followed.committed
-      return place !== null && !this.#backedUp.covers(place)
+      const position = accepted.log === this.#backedUp.log ? accepted : accepted.committed
+      return position !== null && !this.#backedUp.covers(position)
     })
   }
 

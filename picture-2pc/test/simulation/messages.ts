@@ -17,7 +17,7 @@ import type { Staged } from '../../protocol/resource.ts'
 
 /** What one process asks another. */
 export type Request =
-  /** The first message of a connection. It is for one run of the process: a later run does not get it. */
+  /** The first message of a connection. It is for one incarnation: a later one does not get it. */
   | {
       readonly kind: 'Handshake'
       readonly hello: Hello
@@ -60,7 +60,7 @@ export function describe(message: Request | Reply): string {
     case 'Stage':
       return `${message.kind} ${message.transactionId}`
     case 'Handshake':
-      return `Hello of ${message.hello.log.incarnation}${message.hello.supersedes === null ? '' : ', follow me'}`
+      return `Hello of ${message.hello.log.incarnation}${message.hello.supersedes === null ? '' : ', accept me'}`
     case 'helloReply':
       return `HelloReply, has accepted ${message.helloReply.accepted?.incarnation ?? 'nobody'}`
     case 'vote':

@@ -160,7 +160,7 @@ test('events that a resumed stream repeats do not count twice', () => {
   assert.equal(told.transaction('t1').parts.get(ONE)?.failures, 1)
 })
 
-test('events of an earlier run that a resumed stream repeats do not mean a restart', () => {
+test('events of an earlier incarnation that a resumed stream repeats do not mean a restart', () => {
   const told = new FakeCluster()
   told.begin('t1')
   const old = told.say(ONE, { kind: 'prepared', transactionId: 't1', filename: 'a.png' })
