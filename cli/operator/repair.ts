@@ -58,12 +58,19 @@ async function repairNode(
   terminal.say(...saved)
   if (!canStop) {
     const begin = saved.length === 0 ? 'Nothing was changed' : 'The repair is not finished'
-    throw new AdvisedError(`${begin}, because ${plan.stop.join(', ')} must not run.`, [
-      ...adviceFor(cluster, [{ do: 'stop', nodes: plan.stop }]),
-      ...asAdvice(cluster.again(wordsOf(request))),
-    ])
+    const stop = cluster.commands({ do: 'stop', nodes: plan.stop })
+    const then = plan.endsWithRestart
+      ? cluster.commands({ do: 'start', nodes: plan.stop })
+      : cluster.again(wordsOf(request))
+    // In a container, the command for a repair begins with the same stop.
+    const commands = [...new Set([...stop, ...then])]
+    throw new AdvisedError(
+      `${begin}, because ${plan.stop.join(', ')} must not run.`,
+      asAdvice(commands),
+    )
   }
-  if (plan.stop.length > 0) {
+  if (plan.endsWithRestart) await supervisor?.stop(plan.stop)
+  else if (plan.stop.length > 0) {
     const accepted = plan
     await supervisor?.stop(accepted.stop)
     try {

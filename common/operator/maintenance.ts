@@ -143,6 +143,8 @@ export interface RepairPlan {
    * before this has succeeded.
    */
   saveState?(): Promise<readonly string[]>
+  /** The repair ends when the nodes in `stop` are started again. A new plan could not see that while all are down. */
+  readonly endsWithRestart?: true
   /** Keeps the old content aside. If it is killed, a new plan finishes the repair. */
   execute(): Promise<RepairResult>
 }

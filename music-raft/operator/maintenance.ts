@@ -66,7 +66,8 @@ async function planRepair(
   const { change, actions, losses, stop, next } = plan
   if (change.kind === 'save') {
     const saveState = () => saveStates(inventory, stop)
-    return { actions, losses, stop, saveState, execute: async () => ({ done: [], next }) }
+    const execute = async () => ({ done: [], next })
+    return { actions, losses, stop, saveState, endsWithRestart: true, execute }
   }
   const execute = async () => ({ done: await replaceDisk(readRaftConfig(env), change), next })
   return { actions, losses, stop, execute }

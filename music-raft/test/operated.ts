@@ -83,9 +83,10 @@ export class Operator {
       return assert.equal(code, 0, stderr)
     }
     assert(step.do === 'repair', `unexpected step ${JSON.stringify(step)}`)
-    const { stop, saveState } = await this.plan(step.node)
+    const { stop, saveState, endsWithRestart } = await this.plan(step.node)
     await saveState?.()
     for (const name of stop) await this.#node(name).child.end('SIGTERM')
+    if (endsWithRestart) return this.#take({ do: 'start', nodes: stop })
     const plan = await this.plan(step.node)
     if (plan.actions.length === 0) return this.#take({ do: 'start', nodes: stop })
     this.losses.push(...plan.losses)

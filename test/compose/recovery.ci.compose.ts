@@ -72,3 +72,15 @@ test('the commands that doctor prints repair a participant whose volume was empt
   await healthy()
   assert.equal(await shell(`${curl} 'localhost:5001/download/kept.txt?node=grpc-node2'`), 'kept')
 })
+
+test('the music survives the deletion of all its files, and no loss is advised', async () => {
+  for (const node of MUSIC) await shell(`docker exec ${node} sh -c 'rm -r /data/*'`)
+  const advised = async (line: string) => {
+    const report = await shell(`${line} < /dev/null 2>&1 || true`)
+    return /^ +\$ (.+)$/m.exec(report)?.[1] ?? assert.fail(report)
+  }
+  const repair = await advised('docker compose exec -T raft-node1 votelab doctor')
+  await shell(await advised(`${repair} --yes`))
+  await healthy()
+  assert.match(await shell('docker compose exec -T raft-node5 music-queue queue'), /kept/)
+})

@@ -210,11 +210,12 @@ export class Enumeration {
         for (const each of nodes) Object.assign(each, { files: 'sound', hasSaved: true })
       }
       stop(nodes, plan.losses.length > 0)
+      if (saves)
+        return this.#take(visit, { do: 'start', nodes: stopped.map(({ name }) => name) }, false)
       plan = planned()
     }
     visit.story.push(plan.kind === 'repair' ? plan.change : plan)
-    // After a save, nobody accepts a loss that is only for nodes that are gone for good.
-    if (plan.kind === 'repair' && !(isAdvised && saves && isAboutSilence(plan))) {
+    if (plan.kind === 'repair') {
       if (isAdvised) assertUnavoidable(visit, node, plan)
       this.#count(plan.change.kind)
       replaceDisk(visit, node, plan)
@@ -226,7 +227,7 @@ export class Enumeration {
       for (const next of plan.next) {
         if (next.do === 'manual') actAsPerson(visit, next.text, true)
         // Only `repair` has read the files of the running nodes.
-        else if (next.do === 'repair' && !saves) this.#take(visit, next, true)
+        else if (next.do === 'repair') this.#take(visit, next, true)
       }
     }
   }
@@ -234,10 +235,6 @@ export class Enumeration {
   #count(kind: string): void {
     this.taken.set(kind, (this.taken.get(kind) ?? 0) + 1)
   }
-}
-
-function isAboutSilence({ losses }: Repair): boolean {
-  return losses.some((loss) => loss.includes('gone for good'))
 }
 
 function nodeOf(world: World, name: string): ModelNode {
