@@ -136,7 +136,10 @@ test('the limits on bytes, pixels and memory', NEEDS_SHARP, async (t) => {
   assert.ok(exact instanceof Uint8Array, String(exact))
   assert.match(String(await withLimits({ maxPictureBytes: bytes.length - 1 })), /has more than/)
   assert.match(String(await withLimits({ maxPixels: 3e6 - 1 })), /pixel limit/)
-  assert.equal(await withLimits({ maxDecoderBytes: 1e6, maxOriginalPixels: 3e6 }), 'original')
+  // The decoder has more than this from its start. So it may be ended before it has read the size of the picture, and a
+  // picture of unknown size is never shown itself.
+  const small = await withLimits({ maxDecoderBytes: 1e6, maxOriginalPixels: 3e6 })
+  assert.match(String(small), /^original$|bytes of memory/)
   const tooLarge = await withLimits({ maxDecoderBytes: 1e6, maxOriginalPixels: 3e6 - 1 })
   assert.match(String(tooLarge), /bytes of memory/)
 })

@@ -1,5 +1,6 @@
 import type { ParticipantLinks } from '../../coordinator/driver.ts'
 import { Refused } from '../../coordinator/participant-link.ts'
+import type { LogPosition } from '../../protocol/lineage.ts'
 import type { NodeName } from '../../protocol/messages.ts'
 import type { Environment } from './environment.ts'
 import type { Reply, Request } from './messages.ts'
@@ -10,6 +11,8 @@ type Link = NonNullable<ReturnType<ParticipantLinks['link']>>
 
 /** The transport of the coordinator's Driver: the simulated network in place of the Exchange streams. */
 export class SimulatedLinks implements ParticipantLinks {
+  /** For each incarnation of a participant, its log position in its latest HelloReply. */
+  readonly #repliedAt = new Map<string, number>()
   readonly #world: World
   readonly #process: Process
   readonly #environment: Environment
@@ -41,12 +44,18 @@ export class SimulatedLinks implements ParticipantLinks {
     void Promise.resolve().then(() => this.#changed(name, null))
   }
 
+  /** A real stream delivers replies in order, and this network does not. So a HelloReply that was overtaken is lost. */
+  #isInOrder(from: NodeName, { incarnation, position }: LogPosition): boolean {
+    if (!this.#isCurrent(from, incarnation)) return false
+    if (position < (this.#repliedAt.get(incarnation) ?? 0)) return false
+    this.#repliedAt.set(incarnation, position)
+    return true
+  }
+
   link(to: NodeName): Link {
     const { history, plan } = this.#world
     const { name } = this.#process
     return {
-      // A real stream delivers replies in order, and this network does not. So a HelloReply gets only as long as an Ack:
-      // one that later ones have overtaken by seconds would fence the coordinator.
       handshake: (hello, deadlineMs) =>
         this.#call(to, Math.min(deadlineMs, plan.delivery.ackTimeout), 'reply to Hello', {
           send: () => {
@@ -54,7 +63,7 @@ export class SimulatedLinks implements ParticipantLinks {
             return { kind: 'Handshake', hello, incarnation: this.#world.process(to).incarnation }
           },
           receive: (reply) =>
-            reply?.kind === 'helloReply' && this.#isCurrent(to, reply.helloReply.log.incarnation)
+            reply?.kind === 'helloReply' && this.#isInOrder(to, reply.helloReply.log)
               ? reply.helloReply
               : null,
         }),
