@@ -13,7 +13,7 @@ import { freePorts } from '../ports.ts'
  * while a delete of p3 was in doubt. That of e2acf5b has what was added to the format of d9225b2: the names of disks, and a
  * log entry of the kind REPEAT.
  */
-const RELEASED = ['520a455', 'd9225b2', 'e2acf5b', '83386c0', '970b523b', '3699c176']
+const RELEASED = ['520a455', 'd9225b2', 'e2acf5b', '83386c0', '970b523b', '3699c176', 'ec95a8b8']
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
 

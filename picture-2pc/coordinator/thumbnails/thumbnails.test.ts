@@ -75,6 +75,8 @@ test('a picture of known size is shown itself if the decoder declines it or cras
   assert.match(String(await make(gif('odd'))), /No thumbnail .*odd/)
   assert.equal(pidIn(await make(gif('b'))), first)
   assert.equal(await make(gif('small crash')), 'original')
+  assert.equal(await make(gif('small greedy')), 'original')
+  assert.match(String(await make(gif('greedy'))), /too much memory/)
 })
 
 test('an idle decoder ends, and the next picture starts another', async (t) => {

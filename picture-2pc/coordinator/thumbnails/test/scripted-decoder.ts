@@ -9,6 +9,7 @@ process.on('message', (request: DecoderRequest) => {
   if (text.includes('small')) reply({ kind: 'measured', pixels: 1 })
   if (text.includes('crash')) process.kill(process.pid, 'SIGKILL')
   if (text.includes('hang')) return
+  if (text.includes('greedy')) return void reply({ kind: 'failed', reason: 'too much memory' })
   const residentBytes = text.includes('grow') ? 2 ** 40 : 0
   if (text.includes('odd')) reply({ kind: 'declined', reason: 'odd', residentBytes })
   else reply({ kind: 'made', webp: Buffer.from(String(process.pid)), residentBytes })
