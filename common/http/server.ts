@@ -21,7 +21,9 @@ export interface HttpServerOptions {
 
 const LIMITS = {
   headersTimeout: 10_000,
-  keepAliveTimeout: 5_000,
+  // Node.js accepts one connection in each turn of its event loop, so under load a new one can wait for seconds. If the
+  // other connections of its client expire meanwhile, that client has to wait again in every round.
+  keepAliveTimeout: 30_000,
   connectionsCheckingInterval: 5_000,
   maxHeaderSize: 16 * 1024,
 }
