@@ -15,6 +15,8 @@ import type { Reply, Request } from './messages.ts'
 import { Process } from './process.ts'
 
 export const coordinatorName = 'c'
+/** How long an operator takes to restart a fenced coordinator, virtual milliseconds. */
+const OPERATOR_MS = 1_000
 
 /** What exists only while the process is up. */
 interface Running {
@@ -34,6 +36,7 @@ export class CoordinatorProcess extends Process {
   readonly #incarnations = new Map<NodeName, string>()
   #backedUp = new Lineage(null)
   #running: Running | null = null
+  #startedAt = 0
 
   get core(): Coordinator {
     if (this.#running === null) throw new Error(`${this.name} is down`)
@@ -47,6 +50,7 @@ export class CoordinatorProcess extends Process {
   protected override async open(incarnation: ProcessIncarnation): Promise<void> {
     const { world } = this
     const { plan, participants } = world
+    this.#startedAt = world.scheduler.now
     const config = {
       id: this.name,
       participants,
@@ -88,8 +92,22 @@ export class CoordinatorProcess extends Process {
       if (output.kind !== 'fenced') continue
       this.world.trace(`${this.name} is fenced: ${output.from} has accepted another`)
       history.count('fenced')
+      const wentBack = this.world.process(output.from).restoredAt >= this.#startedAt
+      if (wentBack && !core.snapshot().hasCommitted) this.#restartAsAdvised()
     }
     return outputs
+  }
+
+  /**
+   * Row C5 of the handshake cannot tell a participant that has moved on to another log from one that was put back to
+   * it. `doctor` then advises a restart. Any other fenced coordinator stays so, and fails the liveness phase.
+   */
+  #restartAsAdvised(): void {
+    this.world.history.count('fenced by a copy')
+    this.after(OPERATOR_MS, () => {
+      this.end()
+      this.world.scheduler.after(0, () => this.start())
+    })
   }
 
   /**

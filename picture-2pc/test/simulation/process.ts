@@ -13,6 +13,8 @@ export abstract class Process extends Machine {
   readonly name: NodeName
   /** The free space on its disk, which its driver polls. A restart frees the disk. */
   space: Space = 'plenty'
+  /** When a copy or an empty disk last took the place of its disk. */
+  restoredAt = Number.NEGATIVE_INFINITY
   protected readonly world: World
   /** Until then, its disk takes nothing. */
   #stalledUntil = 0
@@ -212,6 +214,8 @@ export abstract class Process extends Machine {
   /** While it is down: an older copy of its disk, or an empty one, is put in place. False: there is no copy. */
   restore(isEmpty = false): boolean {
     if (!(this.disk?.restore(isEmpty) ?? false)) return false
+    this.world.trace(`${this.name} gets ${isEmpty ? 'an empty disk' : 'an older copy of its disk'}`)
+    this.restoredAt = this.world.scheduler.now
     this.isIdle = isEmpty
     return true
   }
@@ -221,6 +225,7 @@ export abstract class Process extends Machine {
     if (this.disk?.isCopy !== true) return
     this.end()
     const { isTrusted } = this
+    this.world.trace(`${this.name} ${isTrusted ? 'keeps the copy' : 'gets its own disk back'}`)
     this.isIdle = false
     this.world.scheduler.after(0, () => {
       this.disk?.keepCopy(isTrusted)
