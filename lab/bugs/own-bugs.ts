@@ -202,13 +202,17 @@ export const ownBugs: readonly Mutation[] = [
     story:
       'A coordinator on an empty disk makes the participants forget that a copy has superseded the original disk.',
     rule: 'A participant remembers its position in each log that it has accepted.',
-    edits: [
-      edit(
-        'picture-2pc/protocol/handshake.ts',
-        '[accepted, formerly, committed]',
-        '[accepted, committed]',
-      ),
-    ],
+    edits: [edit('picture-2pc/protocol/handshake.ts', '[formerly, committed]', '[committed]')],
     killer: killedBy(handshakeSafety, 'does not make the participants forget', /agreement/),
+  },
+  {
+    id: 'P20-commit-overtakes-hello',
+    story:
+      'A participant votes yes and restarts on an older copy. It passes the handshake, because the commit is decided while Hello is in flight.',
+    rule: 'A reply to Hello counts only if that Hello named the participant’s position at its last commit.',
+    edits: [
+      edit('picture-2pc/protocol/fencing.ts', 'isOutdated(input, participant.committed)', 'false'),
+    ],
+    killer: killedBy('picture-2pc/protocol/fencing.test.ts', 'while Hello is in flight'),
   },
 ]

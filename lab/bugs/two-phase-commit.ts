@@ -261,7 +261,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     story:
       'A coordinator is started on an older copy of its disk, and answers "aborted" for transactions that committed.',
     rule: 'A coordinator stops when a participant knows a later position in its log.',
-    edits: [edit(handshake, 'latest && !lineage.covers(latest)', 'false')],
+    edits: [edit(handshake, '!lineage.covers(at)', 'false')],
     killer: killedBy(
       'picture-2pc/protocol/coordinator-recovery.test.ts',
       'an older copy of the disk finds out',

@@ -281,7 +281,8 @@ export class Driver {
       .link(to)
       ?.handshake(message, HANDSHAKE_TIMEOUT_MS)
       .then(
-        (helloReply) => this.#loop.submit({ kind: 'helloReply', from: to, helloReply }),
+        (helloReply) =>
+          this.#loop.submit({ kind: 'helloReply', from: to, helloReply, known: message.known }),
         () => undefined, // the core retries the handshake
       )
   }

@@ -8,7 +8,7 @@ import type { DecisionLogDescription } from './description.ts'
 // Runs the handshake of the real cores in memory, to learn what the next start would say about the disks.
 
 /** No real incarnation has this name. */
-const TRIAL = 'trial run'
+const TRIAL = 'trial'
 
 /** Whether a participant with this state stops when the coordinator with this log reaches it. */
 export function isOutdated(

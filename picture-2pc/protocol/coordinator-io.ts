@@ -98,7 +98,13 @@ export type CoordinatorInput =
   | { readonly kind: 'start'; readonly incarnation: Incarnation }
   /** There is a new connection to a participant. With `trouble` (a connection error), it is lost. */
   | { readonly kind: 'connection'; readonly from: NodeName; readonly trouble: string }
-  | { readonly kind: 'helloReply'; readonly from: NodeName; readonly helloReply: HelloReply }
+  | {
+      readonly kind: 'helloReply'
+      readonly from: NodeName
+      readonly helloReply: HelloReply
+      /** `known` of the Hello that it replies to. If it is missing, that Hello counts as up to date. */
+      readonly known?: LogPosition | null
+    }
   | {
       readonly kind: 'begin'
       readonly callId: CallId

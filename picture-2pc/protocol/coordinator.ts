@@ -18,7 +18,6 @@ import type {
   DecisionAnswer,
   DecisionMessage,
   DecisionRequest,
-  HelloReply,
   NodeName,
   Operation,
   Origin,
@@ -216,7 +215,7 @@ export class Coordinator {
         this.#sendHandshakes(now)
         break
       case 'helloReply':
-        this.#onHelloReply(input.from, input.helloReply, now)
+        this.#onHelloReply(input, now)
         break
       case 'begin':
         this.#onBegin(input, now)
@@ -271,9 +270,10 @@ export class Coordinator {
     })
   }
 
-  #onHelloReply(from: NodeName, helloReply: HelloReply, now: number): void {
+  #onHelloReply(input: Extract<CoordinatorInput, { kind: 'helloReply' }>, now: number): void {
+    const { from } = input
     const wasFenced = this.fenced
-    const hasAccepted = this.#fencing.onHelloReply(from, helloReply, now)
+    const hasAccepted = this.#fencing.onHelloReply(input, now)
     if (this.fenced && !wasFenced) this.#onFenced(from)
     if (!hasAccepted) return this.#sendHandshakes(now)
     for (const transaction of [...this.#transactions.values()]) {

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { describe, test } from 'node:test'
 import { decisionRequest, hasPicture } from './test/build.ts'
-import { stores, TestCoordinator, TestParticipant } from './test/harness.ts'
+import { deliver, stores, TestCoordinator, TestParticipant } from './test/harness.ts'
 
 describe('disks of the coordinator', () => {
   test('an idle start on an empty disk does not shut the right disk out', () => {
@@ -221,6 +221,31 @@ describe('disks of a participant', () => {
     const restarted = new TestCoordinator(participants, before)
     assert.deepEqual([filled.isOutdated, restarted.core.allAccepted], [false, true])
   })
+
+  for (const disk of ['an older copy', 'its own disk']) {
+    test(`a yes decides a commit while Hello is in flight to the voter, which has restarted on ${disk}`, () => {
+      const participants = stores()
+      const office = new TestCoordinator(participants)
+      office.begin('T1')
+      const own = participants.get('n1')?.disk ?? assert.fail()
+      const copy = [...own]
+      office.late = []
+      office.begin('T2')
+      const [ofN1 = assert.fail(), ...others] = office.late
+      office.step(ofN1)
+      const store = new TestParticipant('n1', disk === 'its own disk' ? own : copy)
+      participants.delete('n1')
+      const [hello] = office.core.step({ kind: 'connection', from: 'n1', trouble: '' }, 0)
+      assert(hello?.kind === 'send')
+      const reply = deliver(store, 'n1', hello.message) ?? assert.fail()
+      for (const vote of others) office.step(vote)
+      participants.set('n1', store)
+      office.step(reply)
+      office.wait(200)
+      const isOwn = disk === 'its own disk'
+      assert.deepEqual([store.isOutdated, office.core.committing], [!isOwn, isOwn ? 0 : 1])
+    })
+  }
 
   test('an older copy that lacks a commit is refused', () => {
     const participants = stores()

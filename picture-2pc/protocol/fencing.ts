@@ -1,11 +1,13 @@
-import type { CoordinatorRecord, CoordinatorState } from './coordinator-io.ts'
+import type { CoordinatorInput, CoordinatorRecord, CoordinatorState } from './coordinator-io.ts'
 import type { DeliveryTiming } from './delivery.ts'
-import { type CoordinatorVerdict, judgeReply } from './handshake.ts'
+import { isFenced, type Judged, judgeReply } from './handshake.ts'
 import { type Incarnation, Lineage, type LogPosition } from './lineage.ts'
 import type { DecisionRequest, Hello, HelloReply, NodeName } from './messages.ts'
 
 /** The fields of Hello that differ from one participant to the next. */
 export type HelloAbout = Pick<Hello, 'supersedes' | 'judged' | 'known'>
+
+type HelloReplyInput = Extract<CoordinatorInput, { kind: 'helloReply' }>
 
 /** What this incarnation of the coordinator knows about a participant. */
 interface Handshake {
@@ -160,14 +162,18 @@ export class Fencing {
   }
 
   /** A participant has replied to Hello. Returns whether it has just accepted this incarnation. */
-  onHelloReply(name: NodeName, reply: HelloReply, now: number): boolean {
-    const participant = this.#participants.get(name)
+  onHelloReply(input: HelloReplyInput, now: number): boolean {
+    const { from, helloReply: reply } = input
+    const participant = this.#participants.get(from)
     if (participant === undefined) return false
+    if (isOutdated(input, participant.committed)) {
+      participant.nextAt = now
+      return false
+    }
     const wasUnanswered = participant.reply === null
     const previous = participant.incarnation
     participant.reply = reply
-    const verdict = this.#judge(participant)
-    if (verdict === 'accepted') {
+    if (this.#judge(participant)?.verdict === 'accepted') {
       participant.incarnation = reply.log.incarnation
       participant.acceptedBy = reply.log.log
       if (previous === participant.incarnation) return false
@@ -175,7 +181,7 @@ export class Fencing {
       return true
     }
     participant.incarnation = null
-    this.fenced ||= verdict === 'fenced' || this.#isInForeignCluster
+    this.fenced ||= isFenced([...this.#participants.values()].map((each) => this.#judge(each)))
     if (wasUnanswered && this.#unanswered.length === 0) {
       // It was the last one to answer, so now all can be asked to accept this incarnation.
       for (const each of this.#participants.values()) each.nextAt = now
@@ -184,18 +190,11 @@ export class Fencing {
   }
 
   /** Null: it has not replied. */
-  #judge({ reply, committed: known, acceptedBy }: Handshake): CoordinatorVerdict | null {
-    const own = { lineage: this.lineage, hasCommits: !this.#isNew, known, acceptedBy }
-    return reply && judgeReply(own, reply)
-  }
-
-  /** Whether all have replied, one of them has the disk of another cluster, and none has accepted this log. */
-  get #isInForeignCluster(): boolean {
-    const all = [...this.#participants.values()]
-    return (
-      all.every(({ reply }) => reply !== null && reply.accepted?.log !== this.lineage.log) &&
-      all.some((participant) => this.#judge(participant) === 'foreign')
-    )
+  #judge({ reply, committed: known, acceptedBy }: Handshake): Judged | null {
+    if (reply === null) return null
+    const { lineage } = this
+    const verdict = judgeReply({ lineage, hasCommits: !this.#isNew, known, acceptedBy }, reply)
+    return { verdict, hasAcceptedThisLog: reply.accepted?.log === lineage.log }
   }
 
   /**
@@ -274,4 +273,17 @@ export class Fencing {
       [...this.#participants.values()].every(({ acceptedBy }) => acceptedBy !== null)
     )
   }
+}
+
+/**
+ * A participant may vote yes and restart, and its vote may decide a commit while the new Hello is in flight. Then it has
+ * not checked that its log has this vote (P1), so it must be asked again.
+ */
+function isOutdated(
+  { helloReply: { log }, known }: HelloReplyInput,
+  committed: LogPosition | null,
+): boolean {
+  if (known === undefined || committed?.log !== log.log) return false
+  if (committed.incarnation === log.incarnation) return false
+  return known?.incarnation !== committed.incarnation || known.position < committed.position
 }

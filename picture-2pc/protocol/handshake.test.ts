@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { judgeHello, judgeReply } from './handshake.ts'
+import { isFenced, judgeHello, judgeReply } from './handshake.ts'
 import { Lineage, type LogPosition } from './lineage.ts'
 import { hello } from './test/build.ts'
 
@@ -50,11 +50,11 @@ test('the coordinator judges every reply as its table says', () => {
     acceptedBy: [null, 'its', 'earlier'],
   })) {
     const { accepted, formerly, committed, hasCommits, known, acceptedBy } = given
-    const remembered = accepted?.log === 'own' ? accepted : (formerly ?? committed)
+    const remembered = accepted?.log === 'own' ? [accepted] : [formerly, committed]
     const rows = {
       C1: [accepted === NOW, 'accepted'],
       C2: [accepted === null, 'supersede'],
-      C3: [isLacking(remembered), 'fenced'],
+      C3: [remembered.some(isLacking), 'fenced'],
       C4: [accepted !== OTHER || committed?.log === 'own', 'supersede'],
       C5: [acceptedBy === 'its' && !hasCommits, 'fenced'],
       C6: [!hasCommits, 'supersede'],
@@ -67,6 +67,28 @@ test('the coordinator judges every reply as its table says', () => {
     assert.equal(verdict, firstOf(rows, used), JSON.stringify(given))
   }
   assert.equal(used.size, 9)
+})
+
+test('the verdicts on any three participants fence the coordinator as its table says', () => {
+  const used = new Set<string>()
+  const judged = combinations({
+    verdict: ['accepted', 'supersede', 'fenced', 'foreign'] as const,
+    hasAcceptedThisLog: [false, true],
+  })
+  const any = [null, ...judged]
+  for (const given of combinations({ n1: any, n2: any, n3: any })) {
+    const all = Object.values(given)
+    const verdicts = all.map((each) => each?.verdict)
+    const rows = {
+      F1: [verdicts.includes('fenced'), 'fenced'],
+      F2: [all.includes(null), 'not fenced'],
+      F3: [all.some((each) => each?.hasAcceptedThisLog), 'not fenced'],
+      F4: [verdicts.includes('foreign'), 'fenced'],
+      F5: [true, 'not fenced'],
+    } as const
+    assert.equal(isFenced(all) ? 'fenced' : 'not fenced', firstOf(rows, used), JSON.stringify(all))
+  }
+  assert.equal(used.size, 5)
 })
 
 test('the participant judges every Hello as its table says', () => {

@@ -9,7 +9,7 @@
  * So each side remembers a position in the log of the other, and lineage.ts tells whether a log has that position. Each
  * incarnation of the coordinator sends Hello to each participant twice. First it only asks what they remember. When all
  * have replied, it asks them to accept it. A participant votes for the one incarnation that it has accepted, and takes
- * decisions from no other. In both tables the first row that fits counts.
+ * decisions from no other. In each table the first row that fits counts.
  *
  * The coordinator judges a reply (`judgeReply`). `supersede`: it will ask this participant to accept it.
  *
@@ -25,9 +25,16 @@
  * | C8 | is not on the disk that last committed with this log  |                | of another cluster     | foreign   |
  * | C9 | (otherwise) has since committed with another log      |                | replaced               | fenced    |
  *
- * One verdict `fenced` fences the coordinator: it begins no transactions and asks nobody to accept it. So does
- * `foreign`, unless this is the log that some participant has accepted last. Then the coordinator goes on, and P2 stops
- * the participants with that verdict, even if theirs are the right disks.
+ * The verdicts together say whether the coordinator is fenced (`isFenced`). Then it begins no transactions and asks
+ * nobody to accept it, until its process ends.
+ *
+ * |    | among the participants           | the coordinator                                                         |
+ * |----|----------------------------------|-------------------------------------------------------------------------|
+ * | F1 | one has the verdict `fenced`     | is fenced                                                               |
+ * | F2 | one has not replied              | waits                                                                   |
+ * | F3 | one has last accepted this log   | goes on. P2 stops each `foreign` one, even if its disk is the right one |
+ * | F4 | one has the verdict `foreign`    | is fenced                                                               |
+ * | F5 | (otherwise)                      | goes on                                                                 |
  *
  * The participant judges a Hello (`judgeHello`). `known` is its position at its last commit, as the coordinator has it.
  * That is "elsewhere" if it is on another disk, unless this disk took over from that one at this very position.
@@ -59,8 +66,10 @@
  * - If n accepted Y after X: the log of Y continues that of X, in which O had ended. So the log of X has all that O
  *   wrote in the log of Y, and the record too.
  * X forgets the record only when all have acknowledged T, and then nobody is in doubt. So nobody aborts T. And a
- * participant that has acknowledged a commit has it, or stops (P1 to P3), or has a new disk, which never claims to know
- * what the old one did.
+ * participant whose yes has decided a commit still has that vote, or stops (P1 to P3), or has a new disk, which never
+ * claims to know what the old one did. If `known` grows while a Hello is in flight, the coordinator sends another one.
+ *
+ * An older release does not say which reply it has judged, so for its Hello, P6 sees only a newer acceptance.
  *
  * This needs somebody to remember. If the coordinator and all participants go back to the same moment, nothing shows
  * it. docs/WRONG-DISKS.md has the result for each pair of disks, and the limits.
@@ -87,12 +96,25 @@ export function judgeReply(own: CoordinatorKnowledge, reply: HelloReply): Coordi
   const { accepted, formerly, committed } = reply
   if (accepted?.incarnation === lineage.incarnation) return 'accepted' // C1
   if (accepted === null) return 'supersede' // C2
-  const latest = [accepted, formerly, committed].find((each) => each?.log === lineage.log)
-  if (latest && !lineage.covers(latest)) return 'fenced' // C3
+  const remembered = accepted.log === lineage.log ? [accepted] : [formerly, committed]
+  if (remembered.some((at) => at?.log === lineage.log && !lineage.covers(at))) return 'fenced' // C3
   if (accepted.log === lineage.log || committed?.log === lineage.log) return 'supersede' // C4
   if (!hasCommits) return acceptedBy === reply.log.log ? 'fenced' : 'supersede' // C5, C6
   if (committed === null) return 'supersede' // C7
   return known !== null && known.log !== reply.log.log ? 'foreign' : 'fenced' // C8, C9
+}
+
+/** The coordinator's view of a participant that has replied. */
+export interface Judged {
+  readonly verdict: CoordinatorVerdict
+  readonly hasAcceptedThisLog: boolean
+}
+
+/** Null stands for a participant that has not replied. */
+export function isFenced(participants: readonly (Judged | null)[]): boolean {
+  if (participants.some((each) => each?.verdict === 'fenced')) return true // F1
+  if (participants.some((each) => each === null || each.hasAcceptedThisLog)) return false // F2, F3
+  return participants.some((each) => each?.verdict === 'foreign') // F4, F5
 }
 
 /** What a participant remembers of a coordinator: the accepted incarnation, and the last known position in its log. */

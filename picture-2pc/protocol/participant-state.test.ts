@@ -135,6 +135,17 @@ describe('participant state', () => {
     )
   })
 
+  test('an older release has stored who told a commit before its handshake, and that still counts', () => {
+    const by = logPosition(9, 'c.2')
+    const state = fold(
+      { type: 'accept', coordinatorId: 'c', logPosition: logPosition(5) },
+      hasPicture,
+      { type: 'prepare', transaction: prepared({ transactionId: 'T1' }) },
+      { type: 'commit', transactionId: 'T1', position: 0, by },
+    )
+    assert.deepEqual(state.coordinators.get('c'), { ...logPosition(5), committed: by })
+  })
+
   test('of the commits of a coordinator of the original system only the latest are remembered', () => {
     const state = fold(hasPicture)
     for (let number = 0; number <= 10_000; number += 1) {

@@ -202,8 +202,9 @@ export class ParticipantState {
     const accepted = this.coordinators.get(coordinatorId)
     if (accepted !== undefined && origin?.log === accepted.log) {
       const { log, incarnation } = accepted
-      const committed = { log, incarnation, position: Math.max(record.position, accepted.position) }
-      this.coordinators.set(coordinatorId, { ...accepted, ...committed, committed })
+      const known = { log, incarnation, position: Math.max(record.position, accepted.position) }
+      const committed = record.by?.log === log ? record.by : known
+      this.coordinators.set(coordinatorId, { ...accepted, ...known, committed })
     }
     return this.resource.commit(transaction)
   }

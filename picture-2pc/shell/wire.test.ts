@@ -51,11 +51,11 @@ const visible = (most: number) =>
   fc.string({ unit: fc.constantFrom(...'aZ0-_.~!'), minLength: 1, maxLength: most })
 const safe = fc.nat(Number.MAX_SAFE_INTEGER)
 const incarnation = visible(64)
-const maybeRun = fc.oneof(fc.constant(''), incarnation)
+const incarnationOrNone = fc.oneof(fc.constant(''), incarnation)
 const origin = fc.option(record({ log: incarnation, incarnation, number: safe }))
-const place = record({ log: incarnation, incarnation, position: safe })
-const member = record({ name: visible(63), incarnation: maybeRun })
-const members = fc.array(member, { minLength: 1, maxLength: 64 })
+const logPosition = record({ log: incarnation, incarnation, position: safe })
+const participant = record({ name: visible(63), incarnation: incarnationOrNone })
+const participantList = fc.array(participant, { minLength: 1, maxLength: 64 })
 const reference = { transactionId: visible(128), coordinatorId: visible(63), origin }
 const filename = fc.constantFrom('a.png', '日本', '__proto__', 'x'.repeat(255), ' ', '\u00e9')
 const upload = {
@@ -111,8 +111,8 @@ test('a VoteRequest arrives as it was sent', () => {
     ...reference,
     filename,
     operation,
-    to: maybeRun,
-    participants: members,
+    to: incarnationOrNone,
+    participants: participantList,
   })
   fc.assert(
     fc.property(message, (sent: VoteRequest) => {
@@ -124,7 +124,7 @@ test('a VoteRequest arrives as it was sent', () => {
 
 test('a decision arrives as it was sent', () => {
   const kind = fc.constantFrom('GlobalCommit', 'GlobalAbort')
-  const message = record({ kind, ...reference, filename, by: fc.option(place) })
+  const message = record({ kind, ...reference, filename, by: fc.option(logPosition) })
   fc.assert(
     fc.property(message, (sent) => {
       const args = travel<DecisionArgs__Output>(pictureService, sent.kind, encodeDecision(sent))
@@ -134,7 +134,7 @@ test('a decision arrives as it was sent', () => {
 })
 
 test('a question arrives as it was asked', () => {
-  const message = record({ ...reference, from: member, to: maybeRun })
+  const message = record({ ...reference, from: participant, to: incarnationOrNone })
   fc.assert(
     fc.property(message, (asked: DecisionRequest) => {
       const wire = encodeDecisionRequest(asked)
@@ -151,30 +151,36 @@ test('a greeting and its answer arrive as they were sent', () => {
   const message = record({
     kind: fc.constant('Hello' as const),
     coordinatorId: visible(63),
-    log: place,
-    supersedes: fc.option(maybeRun),
-    judged: place,
-    known: fc.option(place),
+    log: logPosition,
+    supersedes: fc.option(incarnationOrNone),
+    judged: logPosition,
+    known: fc.option(logPosition),
     unfinished: fc.array(visible(128)),
     next: safe,
   })
   fc.assert(
-    fc.property(message, fc.option(place), place, place, (sent: Hello, accepted, log, last) => {
-      const committed = last.log === '' ? null : last
-      const reply = { accepted, formerly: last, committed, log }
-      const out = requestSerialize({ messages: [{ hello: encodeHello(sent) }] })
-      const [asked] = requestDeserialize(out).messages
-      assert.ok(asked?.hello)
-      assert.deepEqual(decodeHello(asked.hello), sent)
-      assert.equal(asked.hello.version, PROTOCOL_VERSION)
-      const back = responseSerialize({
-        messages: [{ welcome: encodeHelloReply(reply) }],
-      })
-      const [answer] = responseDeserialize(back).messages
-      assert.ok(answer?.welcome)
-      assert.deepEqual(decodeHelloReply(answer.welcome), reply)
-      assert.equal(answer.welcome.version, PROTOCOL_VERSION)
-    }),
+    fc.property(
+      message,
+      fc.option(logPosition),
+      logPosition,
+      logPosition,
+      (sent: Hello, accepted, log, last) => {
+        const committed = last.log === '' ? null : last
+        const reply = { accepted, formerly: last, committed, log }
+        const out = requestSerialize({ messages: [{ hello: encodeHello(sent) }] })
+        const [asked] = requestDeserialize(out).messages
+        assert.ok(asked?.hello)
+        assert.deepEqual(decodeHello(asked.hello), sent)
+        assert.equal(asked.hello.version, PROTOCOL_VERSION)
+        const back = responseSerialize({
+          messages: [{ welcome: encodeHelloReply(reply) }],
+        })
+        const [answer] = responseDeserialize(back).messages
+        assert.ok(answer?.welcome)
+        assert.deepEqual(decodeHelloReply(answer.welcome), reply)
+        assert.equal(answer.welcome.version, PROTOCOL_VERSION)
+      },
+    ),
   )
 })
 
@@ -200,7 +206,12 @@ test('a request with the fields of the original system alone is a delete on all 
     coordinatorId: 'http-node1',
     filename: 'a',
   })
-  const { operation: what, origin: place, to, participants } = decodeVoteRequest(args, ['n1', 'n2'])
+  const {
+    operation: what,
+    origin: logPosition,
+    to,
+    participants,
+  } = decodeVoteRequest(args, ['n1', 'n2'])
   const names = participants.map(({ name }) => name)
-  assert.deepEqual([what, place, to, names], [{ kind: 'delete' }, null, '', ['n1', 'n2']])
+  assert.deepEqual([what, decoded, to, names], [{ kind: 'delete' }, null, '', ['n1', 'n2']])
 })

@@ -131,7 +131,7 @@ export function deliver(
   if (message.kind === 'Hello') {
     const reply = store.step({ kind: 'hello', ...call, message }).at(-1)
     return reply?.kind === 'helloReply'
-      ? { kind: 'helloReply', from, helloReply: reply.helloReply }
+      ? { kind: 'helloReply', from, helloReply: reply.helloReply, known: message.known }
       : null
   }
   const { transactionId } = message

@@ -44,7 +44,7 @@ export class ParticipantProcess extends Process {
   blobs = new Map<string, string>()
   #backedUpBlobs = new Map<string, string>()
   #replacedBlobs = new Map<string, string>()
-  /** Whether a coordinator relies on what an older copy says. */
+  /** Whether a coordinator may rely on an older copy, because that has voted yes or acknowledged a commit. */
   #isTrusted = false
   #running: Running | null = null
 
@@ -244,17 +244,14 @@ export class ParticipantProcess extends Process {
       const { vote } = result
       if (vote.granted) history.fact(request.transactionId).yes.add(this.name)
       else history.count(vote.reason)
+      if (vote.granted) this.#isTrusted = !this.isIdle
       return { kind: 'vote', vote, incarnation }
     }
-    if (result.kind === 'helloReply' && request.kind === 'Handshake') {
-      const { helloReply } = result
-      if (helloReply.accepted?.incarnation === request.hello.log.incarnation)
-        this.#isTrusted = !this.isIdle
-      return { kind: 'helloReply', helloReply }
-    }
+    if (result.kind === 'helloReply') return { kind: 'helloReply', helloReply: result.helloReply }
     if (result.kind === 'ack' && 'transactionId' in request) {
       const decision = request.kind === 'GlobalCommit' ? 'commit' : 'abort'
       history.decided(request.transactionId, this.name, decision)
+      if (decision === 'commit') this.#isTrusted = !this.isIdle
       return { kind: 'ack', position: result.position, incarnation }
     }
     if (result.kind === 'answer' && request.kind === 'DecisionRequest') {

@@ -13,7 +13,7 @@ export abstract class Process extends Machine {
   readonly name: NodeName
   /** The free space on its disk, which its driver polls. A restart frees the disk. */
   space: Space = 'plenty'
-  /** When a copy or an empty disk last took the place of its disk. */
+  /** When its disk was last swapped for another one. */
   restoredAt = Number.NEGATIVE_INFINITY
   protected readonly world: World
   /** Until then, its disk takes nothing. */
@@ -226,6 +226,7 @@ export abstract class Process extends Machine {
     this.end()
     const { isTrusted } = this
     this.world.trace(`${this.name} ${isTrusted ? 'keeps the copy' : 'gets its own disk back'}`)
+    if (!isTrusted) this.restoredAt = this.world.scheduler.now
     this.isIdle = false
     this.world.scheduler.after(0, () => {
       this.disk?.keepCopy(isTrusted)

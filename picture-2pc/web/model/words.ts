@@ -96,7 +96,7 @@ const REASONS: Readonly<Record<string, string>> = {
   OVERLOADED: 'too many transactions are open there',
   TRANSACTION_ABORTED: 'the transaction was aborted there already',
   TRANSACTION_FINISHED: 'the transaction was finished there already',
-  COORDINATOR_FENCED: 'another run of the coordinator is in charge there',
+  COORDINATOR_FENCED: 'another incarnation of the coordinator is in charge there',
   NODE_RESTARTED: 'that node was restarted in the meantime',
   UNKNOWN_COORDINATOR: 'the coordinator is not known there',
   INVALID_ARGUMENT: 'the request was not valid',
