@@ -108,6 +108,11 @@ export class CoordinatorDriver {
         this.#decisionRequests.set(input.callId, { from: from.name, id })
         break
       }
+      case 'vote':
+        // The voter's own recording does not show that it sent the vote, if it died right afterwards.
+        if (input.vote.vote === 'commit')
+          this.#setup.observer.votedYes(input.transactionId, input.from)
+        break
       case 'ack':
       case 'deliveryFailed':
         this.#open.delete(`${input.from} ${input.transactionId}`)

@@ -61,8 +61,19 @@ function decoded(part: Part): Part {
     ...part,
     start: withCoreNames(start),
     held: held.map(withCoreNames),
-    turns: turns.map(withCoreNames<Turn>),
+    turns: turns.map((turn) => asTaken(withCoreNames<Turn>(turn))),
   }
+}
+
+/**
+ * Older releases took the answer "commit" also from an incarnation that they had not accepted. This core does so only
+ * if the answer names no incarnation.
+ */
+function asTaken(turn: Turn): Turn {
+  const [now, inputs, numbers, outputs] = turn as Turn<CoordinatorInput | ParticipantInput>
+  const last = inputs.at(-1)
+  if (last?.kind !== 'answered' || !outputs.includes('force commit')) return turn
+  return [now, [...inputs.slice(0, -1), { ...last, by: null }], numbers, outputs]
 }
 
 /** An idle participant records nothing, so only a refused connection proves that it has ended. */

@@ -208,7 +208,7 @@ test('a request with the fields of the original system alone is a delete on all 
   })
   const {
     operation: what,
-    origin: logPosition,
+    origin: decoded,
     to,
     participants,
   } = decodeVoteRequest(args, ['n1', 'n2'])

@@ -16,6 +16,22 @@ test('kept recordings can be replayed: promises hold, and this build does the sa
   }
 })
 
+/** grpc-node1 votes yes and is killed. A restarted coordinator tells it the commit, before the handshake. */
+const ofRelease = () => kept('../lab/test/recorded/970b523b.recording')
+
+test('a recording of 970b523b replays to its end, although that release took a commit that this one would wait for', async () => {
+  assert.match(repeated(openCommit(await ofRelease())).why, ALL)
+})
+
+test('a yes counts although its voter died right after it', async () => {
+  const recording = await ofRelease()
+  const first = recording.parts.find(({ node }) => node === 'grpc-node1') ?? assert.fail()
+  const vote = first.turns.findLastIndex(([, , , outputs]) => outputs.includes('vote commit'))
+  const cut = { ...first, turns: first.turns.slice(0, vote + 1) }
+  const parts = recording.parts.map((part) => (part === first ? cut : part))
+  assert.match(repeated(openCommit({ ...recording, parts })).why, ALL)
+})
+
 test('a build that does something else says where it begins to differ, and what it does', async () => {
   const recording = await kept('leader-killed.recording')
   const isTimeout = ([, , , answer]: Part['turns'][number]) => answer[0] === 'electionTimeout'
