@@ -52,7 +52,7 @@ export async function restore(
     const marked = dataDirectories(await cluster.nodes()).filter(isMarkedByOther)
     if (dryRun && marked.length > 0) continue
     for (const directory of marked) await markers.takeOver(directory)
-    await checkEmpty(cluster, terminal)
+    await checkEmpty(cluster, terminal, isContainer)
   }
   if (dryRun) {
     terminal.say(
@@ -72,7 +72,11 @@ export async function restore(
   return 0
 }
 
-async function checkEmpty(cluster: DeployedCluster, terminal: Terminal): Promise<void> {
+async function checkEmpty(
+  cluster: DeployedCluster,
+  terminal: Terminal,
+  isContainer: boolean,
+): Promise<void> {
   const { maintenance, inventory } = await enter(cluster, terminal)
   // The nodes that answer at its addresses have other data, so they do not stand in the way of a practice restore.
   const nodes = inventory.nodes.map((node) =>
@@ -83,9 +87,15 @@ async function checkEmpty(cluster: DeployedCluster, terminal: Terminal): Promise
     const when = `To give up all that the ${cluster.kind} hold${cluster.kind === 'music' ? 's' : ''} now`
     const erase = asAdvice(cluster.erase)
     const message = `Nothing was restored. ${error.message}`
-    throw error.next.length === 0
+    // Containers are restored one at a time, so after an interruption this one may have the backup already.
+    const goOn = [
+      { text: 'If it has this backup already, see what is left to do:' },
+      ...asAdvice(cluster.again('doctor')),
+    ]
+    const next = error.next.length === 0 && isContainer ? goOn : adviceFor(cluster, error.next)
+    throw next.length === 0
       ? new AdvisedError(message, [{ text: `${when}, delete it first:` }, ...erase])
-      : new AdvisedError(message, adviceFor(cluster, error.next), [{ when, next: erase }])
+      : new AdvisedError(message, next, [{ when, next: erase }])
   })
 }
 

@@ -250,7 +250,15 @@ function* pictures(cluster: Assessment): Generator<Finding> {
     }
     if (lost.length === 0) continue
     const text = `${name} has ${count(lost.length, 'picture')} with a bad checksum, of which no participant that answers has a sound copy.`
-    lastOfAll.push(fault('no-sound-copy', [each], text, [replaceByHand(lost)]))
+    const hidden = cluster.participants.filter(({ isHidden }) => isHidden)
+    const giveUp = replaceByHand(lost)
+    lastOfAll.push(
+      hidden.length === 0
+        ? fault('no-sound-copy', [each], text, [giveUp])
+        : fault('no-sound-copy', [each], text, stepsToHearFrom(cluster, hidden), [
+            ifGoneForGood(hidden, giveUp),
+          ]),
+    )
   }
   yield* lastOfAll
   const lists = sound.map(({ content }) => new Map(content.state.pictures))
