@@ -148,7 +148,7 @@ export class RunningNode {
     } catch (cause) {
       const message = `The node has stopped: ${explain(cause)}`
       this.#refusal = new RaftError('NO_EFFECT', message, { cause })
-      throw new Error(message, { cause })
+      throw this.#refusal
     } finally {
       this.#hasStopped = true
       this.#refusal ??= new RaftError('NO_EFFECT', 'The node is closed.')

@@ -15,7 +15,7 @@ import { TRANSFER_ENDED } from '../shell/event-logger.ts'
 import { checkAddress, checkNodeId } from '../shell/member-changes.ts'
 import { Refused } from '../shell/pending-requests.ts'
 import { NoMember } from '../shell/removal.ts'
-import type { StateSaver } from './state-saver.ts'
+import type { StateSaver } from '../shell/storage/state-saver.ts'
 import type { NodeStatus } from './status.ts'
 
 const adminService = loadService<AdminServiceDefinition>('admin.proto', 'admin.AdminService')
