@@ -382,6 +382,20 @@ export const twoPhaseCommit: readonly Mutation[] = [
     killer: killedBy('picture-2pc/shell/effect-loop.test.ts', 'what follows a forced record waits'),
   },
   {
+    id: 'S6-loop-runs-twice',
+    story:
+      'An output submits an input, and the main loop starts a second time. A checkpoint overtakes a record, and the node cannot start again.',
+    rule: 'The main loop takes no input while a write is under way.',
+    edits: [
+      edit(
+        'picture-2pc/shell/effect-loop.ts',
+        'this.#running = this.#run()',
+        'this.#scheduled = false; this.#running = this.#run()',
+      ),
+    ],
+    killer: killedBy('picture-2pc/shell/effect-loop.test.ts', 'lets no checkpoint overtake'),
+  },
+  {
     id: 'S6-failed-save-taken-for-done',
     story: 'A write fails and the process goes on, though the system has lost the data.',
     rule: 'After a failed write the process ends, because a later fsync could succeed without the lost data.',

@@ -3,7 +3,11 @@ import { test } from 'node:test'
 import { systemClock } from '../../common/clock.ts'
 import { EffectLoop, type Effects } from './effect-loop.ts'
 
-type Output = { force: string } | { write: string } | { say: string }
+type Output =
+  | { force: string }
+  | { write: string }
+  | { say: string }
+  | { submit: readonly Output[] }
 
 /** A loop with a core that returns its input, and a log that writes when the test lets it. */
 function looped({
@@ -45,6 +49,7 @@ function looped({
     },
     execute: (output) => {
       if ('say' in output) events.push(output.say)
+      if ('submit' in output) loop.submit(output.submit)
     },
     snapshot: () => 'state',
     fatal: (error) => events.push(`fatal ${(error as Error).message}`),
@@ -68,6 +73,24 @@ test('what follows a forced record waits until that is on the disk', async () =>
   assert.deepEqual(events, [])
   await save()
   assert.deepEqual(events, ['saved a', 'voted'])
+})
+
+test('an output that submits an input lets no later answer overtake the write', async () => {
+  const { loop, events, save, settle } = looped()
+  loop.submit([{ submit: [{ force: 'a' }, { say: 'voted' }] }])
+  await settle()
+  loop.submit([{ say: 'voted again' }])
+  await settle()
+  assert.deepEqual(events, [])
+  await save()
+  assert.deepEqual(events, ['saved a', 'voted', 'voted again'])
+})
+
+test('an output that submits an input lets no checkpoint overtake a record that it includes', async () => {
+  const { loop, events, save } = looped({ checkpointDue: true })
+  loop.submit([{ write: 'a' }, { submit: [] }])
+  await save()
+  assert.deepEqual(events, ['saved a', 'checkpoint state'])
 })
 
 test('inputs that arrive at the same time, or during a write, share one forced write', async () => {

@@ -101,11 +101,12 @@ export class EffectLoop<I, O, R, S> {
     this.#scheduled = true
     // Not a microtask, so that everything which arrives in this turn of the event loop shares one write.
     this.#effects.clock.soon(() => {
-      this.#scheduled = false
       this.#running = this.#run().finally(() => {
         this.#running = null
         if (this.#inbox.length > 0) this.#schedule()
       })
+      // Only now: the first turn has begun already, and an input from one of its outputs must not start a second run.
+      this.#scheduled = false
     })
   }
 
