@@ -13,7 +13,7 @@ const HALVES = [
   ['raft', 'raft-node1'],
 ] as const
 
-for (const release of ['d9225b2', '83386c0']) {
+for (const release of ['d9225b2', '83386c0', '970b523b']) {
   test(`doctor names the nodes of ${release} during an upgrade, and the backups of that release are restored`, {
     skip: build(release),
   }, async () => {
