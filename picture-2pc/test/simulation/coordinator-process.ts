@@ -32,7 +32,7 @@ export class CoordinatorProcess extends Process {
     this.name,
     (record) => this.#onDurable(record),
   )
-  /** The latest incarnation of each participant that has replied. */
+  /** The latest incarnation of each participant that has connected or replied. */
   readonly #incarnations = new Map<NodeName, string>()
   #backedUp = new Lineage(null)
   #running: Running | null = null
@@ -153,7 +153,7 @@ export class CoordinatorProcess extends Process {
     const running = this.#running
     if (running === null) return
     if (request.kind === 'Connected') {
-      running.links.connected(request.from)
+      running.links.connected(request.from, request.incarnation)
       reply({ kind: 'connected' })
     } else if (request.kind === 'DecisionRequest') {
       running.environment.serve(this.#answer(running, request, reply), reply)

@@ -16,7 +16,7 @@ export class SimulatedLinks implements ParticipantLinks {
   readonly #world: World
   readonly #process: Process
   readonly #environment: Environment
-  /** The latest incarnation of each participant that has replied. */
+  /** The latest incarnation of each participant that has connected or replied. */
   readonly #incarnations: Map<NodeName, string>
   /** Connections that were made before the driver opened the links. */
   readonly #early: NodeName[] = []
@@ -40,7 +40,8 @@ export class SimulatedLinks implements ParticipantLinks {
   }
 
   /** There is a new connection. Replies reach the driver in a microtask, so this does too, and overtakes none. */
-  connected(name: NodeName): void {
+  connected(name: NodeName, incarnation: string): void {
+    if (this.#leadOf(name, incarnation) > 0) this.#incarnations.set(name, incarnation)
     void Promise.resolve().then(() => this.#changed(name, null))
   }
 
@@ -125,12 +126,13 @@ export class SimulatedLinks implements ParticipantLinks {
    * incarnation comes over a new connection.
    */
   #isCurrent(from: NodeName, incarnation: string): boolean {
-    const lead = numberOf(incarnation) - numberOf(this.#incarnations.get(from) ?? '')
-    if (lead > 0) {
-      this.#incarnations.set(from, incarnation)
-      this.connected(from)
-    }
+    const lead = this.#leadOf(from, incarnation)
+    if (lead > 0) this.connected(from, incarnation)
     return lead >= 0
+  }
+
+  #leadOf(name: NodeName, incarnation: string): number {
+    return numberOf(incarnation) - numberOf(this.#incarnations.get(name) ?? '')
   }
 }
 

@@ -24,7 +24,7 @@ export type Request =
       readonly incarnation: ProcessIncarnation | null
     }
   /** A participant that has started can be reached. */
-  | { readonly kind: 'Connected'; readonly from: NodeName }
+  | { readonly kind: 'Connected'; readonly from: NodeName; readonly incarnation: string }
   | VoteRequest
   | DecisionMessage
   | {

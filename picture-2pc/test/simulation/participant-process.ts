@@ -72,8 +72,9 @@ export class ParticipantProcess extends Process {
     if (core.state.prepared.size > 0) this.world.history.count('restarts in doubt')
     this.#running = this.#assemble(core, incarnation)
     this.#sweep()
-    this.runs(this.#running.driver.start(this.world.nextId('R')))
-    this.#connect()
+    const id = this.world.nextId('R')
+    this.runs(this.#running.driver.start(id))
+    this.#connect(id)
   }
 
   #assemble(core: Participant, incarnation: ProcessIncarnation): Running {
@@ -115,10 +116,10 @@ export class ParticipantProcess extends Process {
     return { core, driver, environment, staged }
   }
 
-  #connect(): void {
-    const connected = { kind: 'Connected', from: this.name } as const
+  #connect(incarnation: string): void {
+    const connected = { kind: 'Connected', from: this.name, incarnation } as const
     this.call(coordinatorName, connected, 200, (reply) => {
-      if (reply === null) this.after(100, () => this.#connect())
+      if (reply === null) this.after(100, () => this.#connect(incarnation))
     })
   }
 
