@@ -26,7 +26,8 @@ export type Request =
   /** A participant that has started can be reached. */
   | { readonly kind: 'Connected'; readonly from: NodeName; readonly incarnation: string }
   | VoteRequest
-  | DecisionMessage
+  /** `sentTo`: the incarnation that the coordinator is connected to. This network may deliver it to a later one. */
+  | (DecisionMessage & { readonly sentTo?: string })
   | {
       readonly kind: 'DecisionRequest'
       readonly from: NodeName

@@ -252,7 +252,8 @@ export class ParticipantProcess extends Process {
     if (result.kind === 'ack' && 'transactionId' in request) {
       const decision = request.kind === 'GlobalCommit' ? 'commit' : 'abort'
       history.decided(request.transactionId, this.name, decision)
-      if (decision === 'commit') this.#isTrusted = !this.isIdle
+      if (request.kind === 'GlobalCommit' && request.sentTo === incarnation)
+        this.#isTrusted = !this.isIdle
       return { kind: 'ack', position: result.position, incarnation }
     }
     if (result.kind === 'answer' && request.kind === 'DecisionRequest') {
