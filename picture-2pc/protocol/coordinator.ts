@@ -221,7 +221,7 @@ export class Coordinator {
         this.#onBegin(input, now)
         break
       case 'vote':
-        this.#fencing.updateLogEnd(input.from, input.position)
+        this.#fencing.updateLogEnd(input.from, input.position, this.#askedFor(input))
         this.#onVote(input.transactionId, input.from, input.vote, now)
         if (input.vote.vote === 'abort' && NEEDS_HANDSHAKE.has(input.vote.reason)) {
           this.#fencing.restartHandshake(input.from, now)
@@ -366,6 +366,15 @@ export class Coordinator {
     if (asked.has(to)) return
     asked.set(to, incarnation)
     this.#emit({ kind: 'send', to, message: { ...request, to: incarnation } })
+  }
+
+  /** The incarnation that was asked for this vote. No other one says yes. */
+  #askedFor({
+    transactionId,
+    from,
+  }: Extract<CoordinatorInput, { kind: 'vote' }>): Incarnation | undefined {
+    const transaction = this.#transactions.get(transactionId)
+    return transaction?.state === 'preparing' ? transaction.asked.get(from) : undefined
   }
 
   #onVote(id: TransactionId, from: NodeName, vote: CountedVote, now: number): void {

@@ -247,6 +247,21 @@ describe('disks of a participant', () => {
     })
   }
 
+  test('an older copy is refused if it lacks a yes that was counted during a handshake', () => {
+    const participants = stores()
+    const office = new TestCoordinator(participants)
+    office.begin('T1')
+    const copy = new TestParticipant('n1', [...(participants.get('n1')?.disk ?? [])])
+    office.late = []
+    office.begin('T2')
+    participants.delete('n1')
+    office.meet('n1')
+    for (const vote of office.late) office.step(vote)
+    participants.set('n1', copy)
+    office.meet('n1')
+    assert.deepEqual([office.core.committing, copy.isOutdated], [1, true])
+  })
+
   test('an older copy that lacks a commit is refused', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)

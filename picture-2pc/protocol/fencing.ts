@@ -177,7 +177,8 @@ export class Fencing {
       participant.incarnation = reply.log.incarnation
       participant.acceptedBy = reply.log.log
       if (previous === participant.incarnation) return false
-      participant.end = reply.log
+      if (participant.end?.incarnation !== reply.log.incarnation) participant.end = reply.log
+      this.updateLogEnd(from, reply.log.position)
       return true
     }
     participant.incarnation = null
@@ -198,18 +199,12 @@ export class Fencing {
   }
 
   /**
-   * A vote or an Ack has arrived, with the participant's log position. The shell reports a new connection before any
-   * reply on it, and delivers no reply of an older one after that.
+   * A vote or an Ack has arrived, with the log position of the incarnation `of`. By default that is the one which accepts
+   * this coordinator: the shell reports a new connection before any reply on it, and no reply of an older one after that.
    */
-  updateLogEnd(name: NodeName, position: number): void {
+  updateLogEnd(name: NodeName, position: number, of = this.incarnationOf(name)): void {
     const participant = this.#participants.get(name)
-    // A participant that needs a handshake may have restarted. Then this position may be from its earlier incarnation.
-    if (
-      participant?.incarnation == null ||
-      participant.end === null ||
-      participant.end.position > position
-    )
-      return
+    if (participant?.end?.incarnation !== of || participant.end.position > position) return
     participant.end = { ...participant.end, position }
   }
 

@@ -118,6 +118,11 @@ export class CoordinatorProcess extends Process {
     return (isEmpty || this.#isMissed()) && super.restore(isEmpty)
   }
 
+  /** Whether it runs on an older copy of which no running participant knows. Then no other disk may go back. */
+  get lacksWitness(): boolean {
+    return this.disk.isCopy && !this.isIdle && !this.#isMissed()
+  }
+
   #isMissed(): boolean {
     return this.world.participantProcesses.some((participant) => {
       const accepted = participant.hasAccepted()
@@ -203,6 +208,8 @@ export class CoordinatorProcess extends Process {
     this.world.trace(`${this.name} has on disk: ${record.type} ${record.transactionId}`)
     if (record.type !== 'commit') return
     this.world.history.decided(record.transactionId, this.name, 'commit')
-    this.world.history.commits.push(record.transactionId)
+    // After a checkpoint that a crash has interrupted, the disk shows its records again.
+    const { commits } = this.world.history
+    if (!commits.includes(record.transactionId)) commits.push(record.transactionId)
   }
 }

@@ -136,7 +136,7 @@ export class ParticipantProcess extends Process {
   }
 
   override restore(isEmpty = false): boolean {
-    if (!super.restore(isEmpty)) return false
+    if (this.world.coordinator.lacksWitness || !super.restore(isEmpty)) return false
     this.#isTrusted = false
     this.#replacedBlobs = this.blobs
     this.blobs = isEmpty ? new Map() : new Map(this.#backedUpBlobs)
