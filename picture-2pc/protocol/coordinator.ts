@@ -368,7 +368,7 @@ export class Coordinator {
     this.#emit({ kind: 'send', to, message: { ...request, to: incarnation } })
   }
 
-  /** The incarnation that was asked for this vote. No other one says yes. */
+  /** The incarnation that was asked for this vote. No other one names a position in its vote. */
   #askedFor({
     transactionId,
     from,

@@ -262,6 +262,26 @@ describe('disks of a participant', () => {
     assert.deepEqual([office.core.committing, copy.isOutdated], [1, true])
   })
 
+  test('the right disk goes on if it repeats its yes after a restart', () => {
+    const participants = stores()
+    const office = new TestCoordinator(participants)
+    office.begin('T1')
+    const like = { filename: 'a.png', operation: { kind: 'like' }, requestKey: null } as const
+    const outputs = office.core.step({ kind: 'begin', callId: 1, transactionId: 'T2', ...like }, 0)
+    for (const output of outputs) {
+      if (output.kind !== 'send') continue
+      const before = participants.get(output.to) ?? assert.fail()
+      deliver(before, output.to, output.message)
+      const restarted = new TestParticipant(output.to, before.disk)
+      participants.set(output.to, restarted)
+      office.core.step({ kind: 'connection', from: output.to, trouble: '' }, 0)
+      office.step(deliver(restarted, output.to, output.message) ?? assert.fail())
+    }
+    for (const name of participants.keys()) office.meet(name)
+    assert.deepEqual(office.told, ['commit', 'commit'])
+    for (const store of participants.values()) assert.equal(store.isOutdated, false)
+  })
+
   test('an older copy that lacks a commit is refused', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)

@@ -272,13 +272,13 @@ export class Fencing {
 
 /**
  * A participant may vote yes and restart, and its vote may decide a commit while the new Hello is in flight. Then it has
- * not checked that its log has this vote (P1), so it must be asked again.
+ * not checked that its disk has this vote (P1 to P3), so it must be asked again.
  */
 function isOutdated(
   { helloReply: { log }, known }: HelloReplyInput,
   committed: LogPosition | null,
 ): boolean {
-  if (known === undefined || committed?.log !== log.log) return false
+  if (known === undefined || committed === null) return false
   if (committed.incarnation === log.incarnation) return false
   return known?.incarnation !== committed.incarnation || known.position < committed.position
 }

@@ -135,7 +135,7 @@ describe('participant state', () => {
     )
   })
 
-  test('an older release has stored who told a commit before its handshake, and that still counts', () => {
+  test('an older release has stored who told a commit before its handshake, and that is the position of the commit', () => {
     const by = logPosition(9, 'c.2')
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(5) },

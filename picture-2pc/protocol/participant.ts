@@ -209,7 +209,10 @@ export class Participant {
   }
 
   #yes(message: VoteRequest): Vote {
-    return { granted: true, position: this.#durablePosition, ...this.#resource.report(message) }
+    // A duplicate may have been meant for an earlier incarnation, and the coordinator would credit the position to that.
+    const isForThis = message.origin === null || message.to === this.state.lineage.incarnation
+    const position = isForThis ? this.#durablePosition : 0
+    return { granted: true, position, ...this.#resource.report(message) }
   }
 
   /** Phase 2. */

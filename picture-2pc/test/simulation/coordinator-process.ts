@@ -93,7 +93,12 @@ export class CoordinatorProcess extends Process {
       this.world.trace(`${this.name} is fenced: ${output.from} has accepted another`)
       history.count('fenced')
       const wentBack = this.world.process(output.from).restoredAt >= this.#startedAt
-      if (wentBack && !core.snapshot().hasCommitted) this.#restartAsAdvised()
+      const { hasCommitted, lineage } = core.snapshot()
+      const isC5 =
+        input.kind === 'helloReply' &&
+        !hasCommitted &&
+        input.helloReply.accepted?.log !== lineage.log
+      if (wentBack && isC5) this.#restartAsAdvised()
     }
     return outputs
   }
