@@ -10,7 +10,7 @@ export async function verifyBackup(
   terminal: Terminal,
 ): Promise<string> {
   const contents: string[] = []
-  const { parts } = await openBackup(withProgress(file, 'verified', terminal))
+  const { parts } = await openBackup(withProgress(file, 'checked', terminal))
   for await (const { kind, content } of parts) {
     const cluster = clusters.find((each) => each.kind === kind)
     if (cluster !== undefined)
