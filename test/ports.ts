@@ -14,12 +14,12 @@ process.once('exit', () => {
 
 /**
  * A free TCP port. It is below 32768, because the kernel uses the ports above for outgoing connections: a server that restarts
- * could find its port taken. No other test process gets the same port while this process runs.
+ * could find its port taken. It is above the ports of `npm start`, which a test uses too. No other test process gets the same port while this process runs.
  */
 export async function freePort(): Promise<number> {
   mkdirSync(TAKEN, { recursive: true })
   for (let attempt = 0; attempt < 1000; attempt++) {
-    const port = randomInt(12_000, 32_000)
+    const port = randomInt(19_000, 32_000)
     if (take(port) && (await isFree(port))) return port
   }
   throw new Error('no free port found in 1000 attempts')

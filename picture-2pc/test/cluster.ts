@@ -5,6 +5,9 @@ import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
 import { freePorts } from '../../test/ports.ts'
 import { RelayMesh } from '../../test/proof/relay-mesh.ts'
 
+/** For tests in which every transaction must commit, however busy the machine is. */
+export const NO_VOTE_TIMEOUT = { VOTE_TIMEOUT_MS: '20000' } as const
+
 export interface ClusterOptions {
   readonly participants?: number
   /** Added to every process's environment. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
-import { PictureCluster } from './cluster.ts'
+import { NO_VOTE_TIMEOUT, PictureCluster } from './cluster.ts'
 
 let cluster: PictureCluster
 before(async () => {
-  cluster = await PictureCluster.start()
+  cluster = await PictureCluster.start({ env: NO_VOTE_TIMEOUT })
 })
 after(() => cluster.stop())
 

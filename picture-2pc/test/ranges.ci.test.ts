@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { after, before, test } from 'node:test'
 import { promisify } from 'node:util'
-import { PictureCluster } from './cluster.ts'
+import { NO_VOTE_TIMEOUT, PictureCluster } from './cluster.ts'
 
 const gif = (size: number) => Buffer.concat([Buffer.from('GIF89a'), randomBytes(size - 6)])
 const SIZE = 300_000
@@ -17,7 +17,10 @@ const ROUTES = ['/picture', '/download']
 
 let cluster: PictureCluster
 before(async () => {
-  cluster = await PictureCluster.start({ participants: 2, env: { LOG_LEVEL: 'warn' } })
+  cluster = await PictureCluster.start({
+    participants: 2,
+    env: { ...NO_VOTE_TIMEOUT, LOG_LEVEL: 'warn' },
+  })
   assert.equal((await cluster.upload('a.gif', PICTURE)).status, 200)
 })
 after(() => cluster.stop())

@@ -7,6 +7,7 @@ import { cp, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promi
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { after, before, test } from 'node:test'
+import { NO_VOTE_TIMEOUT } from '../../picture-2pc/test/cluster.ts'
 import { eventually } from '../child.ts'
 import { mountDisk, whyNoDisks } from '../disk-mount.ts'
 import { Installation, MAIN } from './installation.ts'
@@ -47,6 +48,7 @@ async function waiting(name: string) {
 
 before(async () => {
   at = await Installation.create()
+  Object.assign(at.settings, NO_VOTE_TIMEOUT)
   await at.start()
   for (const cluster of ['2pc', 'raft'] as const) await write(at, cluster, 'one')
   await upload('large', randomBytes(LARGE_BYTES))

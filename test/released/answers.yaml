@@ -499,7 +499,7 @@ music:
   - client: members --json
     varies: [matchIndex]
     answer: {exit: 0, stdout: {leader: 1, members: [{id: 1, address: <address>, voter: true, matchIndex: 29, state: "", lastContactMs: 0}]}}
-  - client: watch --json --count 1 --interval 500ms
+  - client: watch --json --count 3 --interval 500ms
     shape: true
     answer: {exit: 0, stdout: {nodes: [{endpoint: {id: <number>, address: <string>}, status: {members: [{id: <number>, address: <string>, voter: <boolean>, matchIndex: <number>, state: <string>, lastContactMs: <number>}], id: <number>, role: <string>, term: <number>, votedFor: <number>, leaderId: <number>, commitIndex: <number>, lastApplied: <number>, firstLogIndex: <number>, lastLogIndex: <number>, snapshotIndex: <number>, queueLength: <number>, stateHash: <string>, cpuMicros: <number>, residentBytes: <number>, diskTrouble: <boolean>, clusterId: <string>, logVersion: <number>}, problem: <string>}], queue: {queue: [], total: <number>, more: <boolean>}}}
   - client: member promote 9

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
-import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
+import { NO_VOTE_TIMEOUT, PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import { Child, eventually } from '../child.ts'
 import { removeFolder, temporaryFolder } from '../leftovers.ts'
 import { freePorts } from '../ports.ts'
@@ -28,7 +28,7 @@ function unpack(commit: string, into: string): void {
 describe('data of released builds', () => {
   for (const commit of RELEASED) {
     test(`pictures of ${commit}: names, bytes, likes, remembered keys, and what was in doubt`, async () => {
-      await using cluster = await PictureCluster.create()
+      await using cluster = await PictureCluster.create({ env: NO_VOTE_TIMEOUT })
       unpack(commit, cluster.folder)
       for (const child of cluster.all) child.start()
       await cluster.ready()
