@@ -14,7 +14,8 @@ process.once('exit', () => {
 
 /**
  * A free TCP port. It is below 32768, because the kernel uses the ports above for outgoing connections: a server that restarts
- * could find its port taken. It is above the ports of `npm start`, which a test uses too. No other test process gets the same port while this process runs.
+ * could find its port taken. It is above the ports of `npm start`, which a test uses too. No other test process gets the
+ * same port while this process runs.
  */
 export async function freePort(): Promise<number> {
   mkdirSync(TAKEN, { recursive: true })
