@@ -50,6 +50,8 @@ export class Disk<Record extends { readonly type: string }, Base> {
   #wal: WriteAheadLog<Record, Base> | null = null
   /** Records that are being written. */
   #unsynced: readonly Record[] = []
+  /** The end of a save, which takes no virtual time. */
+  #syncing: Promise<void> | null = null
   /** Whether the loop shall write a checkpoint. */
   checkpointDue = false
   /** Records behind the last checkpoint that are known to be on the disk. */
@@ -114,7 +116,14 @@ export class Disk<Record extends { readonly type: string }, Base> {
   }
 
   /** The save ends. Rejects with StorageFailure. */
-  async sync(): Promise<void> {
+  sync(): Promise<void> {
+    this.#syncing = this.#sync().finally(() => {
+      this.#syncing = null
+    })
+    return this.#syncing
+  }
+
+  async #sync(): Promise<void> {
     const records = this.#unsynced
     if (this.#wal === null || records.length === 0) return
     const first = this.#disk.operations + 1
@@ -137,6 +146,8 @@ export class Disk<Record extends { readonly type: string }, Base> {
   async crash({ keeps, tears, cutsPower, random }: Ending): Promise<boolean> {
     const wal = this.#wal
     this.#wal = null
+    // A save that ends at this very moment is on the disk, and must not be written a second time.
+    if (this.#syncing !== null) await this.#syncing.catch(() => undefined)
     const kept = keeps(this.#unsynced.length)
     const rest = this.#unsynced.slice(kept)
     const writes = async (records: readonly Record[]) => {
