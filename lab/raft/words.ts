@@ -95,12 +95,17 @@ export function wordsOf(
     }
     case 'acknowledged': {
       const { index, term, asked } = event
-      const logs = [...recording.moments.keys()].map((name) => recording.moment(name, at)?.view.log)
+      const logs = [...recording.moments.keys()].map((name) => {
+        const moment = recording.moment(name, at)
+        return moment?.health === 'unknown' ? undefined : moment?.view.log
+      })
       const having = logs.filter((log) =>
         log?.some((cell) => cell.index === index && cell.term === term),
       )
       // Of a long log, only the last entries are known here, and nothing of a node without a part.
-      const disks = having.length > size / 2 ? `${having.length} of ${size}` : 'most'
+      const known = logs.filter((log) => log !== undefined && (log[0]?.index ?? 0) <= index)
+      const isCounted = having.length > size / 2 || known.length === size
+      const disks = isCounted ? `${having.length} of ${size}` : 'most'
       const text = `${capitalized(asked.what)} is on ${disks} disks. ${who} calls it safe.`
       return { text, weight: 'main', rule: RULES.commit }
     }

@@ -121,6 +121,12 @@ test('a leader without a part is unknown, and the others tell its term, its song
   assert.equal(lookAt(silent?.at ?? assert.fail()), 'Unknown, Not heard')
 })
 
+test('disks are not counted if the parts of the followers are missing', () => {
+  const parts = music.parts.filter(({ node }) => node === KILLED)
+  const { story } = told({ ...music, parts, missing: ['1', '2', '4', '5'] })
+  assert.match(story, /Song Heartbeat is on most disks/)
+})
+
 test('a node whose part was read from its folder stops where that part ends', () => {
   const [first, second] = music.parts.filter(({ node }) => node === KILLED)
   assert(first !== undefined)
