@@ -19,11 +19,13 @@ export interface HttpServerOptions {
   readonly requestTimeout: number
 }
 
+const HEADERS_TIMEOUT_MS = 10_000
 const LIMITS = {
-  headersTimeout: 10_000,
+  headersTimeout: HEADERS_TIMEOUT_MS,
   // Node.js accepts one connection in each turn of its event loop, so under load a new one can wait for seconds. If the
-  // other connections of its client expire meanwhile, that client has to wait again in every round.
-  keepAliveTimeout: 30_000,
+  // other connections of its client expire meanwhile, that client has to wait again in every round. So this is long.
+  // But fetch() keeps an unused connection for as long, and after the headers timeout that one would answer 408.
+  keepAliveTimeout: HEADERS_TIMEOUT_MS,
   connectionsCheckingInterval: 5_000,
   maxHeaderSize: 16 * 1024,
 }
