@@ -177,8 +177,10 @@ describe('real processes recover from much', { concurrency: 3 }, () => {
     assert.ok((await descriptorsOf(child.pid)) <= descriptors + 20)
     await child.end('SIGKILL')
     child.start()
-    await cluster.ready()
-    const { body } = await cluster.get('/search/lane-3.png')
+    // /readyz may still say 200, because the coordinator has not yet noticed the kill.
+    const search = () => cluster.get('/search/lane-3.png')
+    await eventually('the picture is found', async () => (await search()).body['found'] === true)
+    const { body } = await search()
     assert.equal(body['likes'], Math.ceil(rounds / 16))
   })
 

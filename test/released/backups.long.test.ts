@@ -38,7 +38,8 @@ for (const release of ['d9225b2', '83386c0', '970b523b']) {
       }
       await eventually('doctor names the versions of both halves', async () => {
         const { text } = await at.run(['doctor'])
-        return text.match(/FAULT .*an earlier release on .*\n +Finish the upgrade/g)?.length === 2
+        const fault = `FAULT .*(an earlier release|commit ${release}\\)) on .*\\n +Finish the upgrade`
+        return text.match(new RegExp(fault, 'g'))?.length === 2
       })
     } finally {
       const all = nodes.flatMap(({ old, current }) => [old, current])

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, symlinkSync } from 'node:fs'
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after } from 'node:test'
 import { Child, shipped } from '../child.ts'
@@ -25,6 +25,8 @@ export function build(commit: string): string | false {
   const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')
   const options = ['--noCheck', '--noEmit', 'false', '--outDir', 'dist']
   execFileSync(process.execPath, [compiler, ...options], { cwd: folder })
+  // As `npm run build` does. Without it, a node would report the same version as this build.
+  writeFileSync(join(folder, 'dist/commit'), commit)
   return false
 }
 
