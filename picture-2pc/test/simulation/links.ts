@@ -86,7 +86,7 @@ export class SimulatedLinks implements ParticipantLinks {
           send: () => {
             const decision = message.kind === 'GlobalCommit' ? 'commit' : 'abort'
             history.decided(message.transactionId, name, decision)
-            return { ...message, sentTo: this.#incarnations.get(to) ?? '' }
+            return message
           },
           receive: (reply) => {
             if (reply?.kind === 'ack' && this.#isCurrent(to, reply.incarnation)) {

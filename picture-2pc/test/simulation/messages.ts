@@ -26,8 +26,7 @@ export type Request =
   /** A participant that has started can be reached. */
   | { readonly kind: 'Connected'; readonly from: NodeName; readonly incarnation: string }
   | VoteRequest
-  /** `sentTo`: the incarnation that the coordinator is connected to. This network may deliver it to a later one. */
-  | (DecisionMessage & { readonly sentTo?: string })
+  | DecisionMessage
   | {
       readonly kind: 'DecisionRequest'
       readonly from: NodeName

@@ -44,8 +44,10 @@ export class ParticipantProcess extends Process {
   blobs = new Map<string, string>()
   #backedUpBlobs = new Map<string, string>()
   #replacedBlobs = new Map<string, string>()
-  /** Whether a coordinator may rely on an older copy, because that has voted yes or acknowledged a commit. */
-  #isTrusted = false
+  /** Whether an older copy has voted yes or acknowledged a commit. */
+  #hasPromised = false
+  /** Whether it has passed its last handshake. The coordinator relies on no promise without that. */
+  #hasPassed = false
   #running: Running | null = null
 
   get core(): Participant {
@@ -108,6 +110,7 @@ export class ParticipantProcess extends Process {
         if (!(error instanceof OlderCopy)) return shared.fatal(error)
         environment.effect('outdated', () => {
           history.count('older copies refused')
+          this.#hasPassed = false
           this.world.trace(`${this.name} is an older copy`)
           this.end()
         })
@@ -137,7 +140,8 @@ export class ParticipantProcess extends Process {
 
   override restore(isEmpty = false): boolean {
     if (this.world.coordinator.lacksWitness || !super.restore(isEmpty)) return false
-    this.#isTrusted = false
+    this.#hasPromised = false
+    this.#hasPassed = false
     this.#replacedBlobs = this.blobs
     this.blobs = isEmpty ? new Map() : new Map(this.#backedUpBlobs)
     return true
@@ -145,7 +149,7 @@ export class ParticipantProcess extends Process {
 
   override endRestore(): void {
     if (!this.disk.isCopy) return
-    if (this.#isTrusted) {
+    if (this.isTrusted) {
       // The copy lacks nothing that the coordinator knew of, only what this node did alone.
       this.world.history.count('copies taken for good')
       this.world.history.likes(this.name).done = 0
@@ -156,7 +160,7 @@ export class ParticipantProcess extends Process {
   }
 
   protected override get isTrusted(): boolean {
-    return this.#isTrusted
+    return this.#hasPromised && this.#hasPassed
   }
 
   /** Removes the files that nothing refers to. */
@@ -245,15 +249,18 @@ export class ParticipantProcess extends Process {
       const { vote } = result
       if (vote.granted) history.fact(request.transactionId).yes.add(this.name)
       else history.count(vote.reason)
-      if (vote.granted) this.#isTrusted = !this.isIdle
+      if (vote.granted) this.#hasPromised = !this.isIdle
       return { kind: 'vote', vote, incarnation }
     }
-    if (result.kind === 'helloReply') return { kind: 'helloReply', helloReply: result.helloReply }
+    if (result.kind === 'helloReply' && request.kind === 'Handshake') {
+      const { helloReply } = result
+      this.#hasPassed ||= helloReply.accepted?.incarnation === request.hello.log.incarnation
+      return { kind: 'helloReply', helloReply }
+    }
     if (result.kind === 'ack' && 'transactionId' in request) {
       const decision = request.kind === 'GlobalCommit' ? 'commit' : 'abort'
       history.decided(request.transactionId, this.name, decision)
-      if (request.kind === 'GlobalCommit' && request.sentTo === incarnation)
-        this.#isTrusted = !this.isIdle
+      if (decision === 'commit') this.#hasPromised = !this.isIdle
       return { kind: 'ack', position: result.position, incarnation }
     }
     if (result.kind === 'answer' && request.kind === 'DecisionRequest') {
