@@ -254,7 +254,8 @@ test(
 )
 
 test('a broken picture costs only its own tile', NEEDS_SHARP, async () => {
-  await cluster.upload('broken.jpg', (await photo({ width: 800, height: 600 })).subarray(0, 5000))
+  // It ends before its size is known. With a size, the browser would get the picture itself.
+  await cluster.upload('broken.jpg', (await photo({ width: 800, height: 600 })).subarray(0, 30))
   await using pictures = await open('small')
   pictures.tab.expect(/status of 422/)
   await pictures.picture('broken.jpg').getByText('no preview').waitFor()
