@@ -348,7 +348,7 @@ scenario(
     }
     viewer.close()
     const track = { id: 'paged', title: '<script>alert(1)</script>' }
-    const foreign = await page.post('queue/AddTrack', track, { origin: 'http://localhost:18081' })
+    const foreign = await page.post('queue/AddTrack', track, { origin: 'http://localhost:18099' })
     assert.deepEqual([foreign.status, foreign.json['code']], [403, 'FOREIGN_PAGE'])
     const admin = await page.post('admin/TransferLeadership', { to: '0' })
     assert.deepEqual([admin.status, admin.json['code']], [403, 'NOT_HERE'])
