@@ -168,6 +168,11 @@ export const catalogue = {
     503,
     'The disk is full; nothing was stored. Free space and try again, no restart is needed.',
   ),
+  DISK_STALLED: row(
+    status.UNAVAILABLE,
+    503,
+    'The disk of this node has stopped finishing its work. Check the disk; no restart is needed.',
+  ),
   NO_LEADER: row(status.UNAVAILABLE, 503, 'No Leader Elected Yet'),
   NOT_LEADER: row(
     status.FAILED_PRECONDITION,

@@ -36,9 +36,14 @@ export class RelayMesh implements AsyncDisposable {
   }
 
   address(from: string, to: string): string {
+    return `127.0.0.1:${this.relay(from, to).port}`
+  }
+
+  /** It carries the connections that `from` opens to `to`. */
+  relay(from: string, to: string): Relay {
     const relay = this.#relays.get(key(from, to))
     if (relay === undefined) throw new Error(`no relay from ${from} to ${to}`)
-    return `127.0.0.1:${relay.port}`
+    return relay
   }
 
   /** The number of connections that `from` has opened to `to`. */

@@ -5,9 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 /** `there`: from the process that connects, to the target. `back`: from the target. */
 export type Direction = 'there' | 'back'
 
+/** On a slow link, the connections take turns with packets of this size. */
+const PACKET_BYTES = 4096
+
 /** One direction of all connections of a relay. */
 class Way {
   delayMs = 0
+  bytesPerSecond = Number.POSITIVE_INFINITY
+  #busyUntil = 0
   /** The number of bytes that have arrived in it so far. */
   bytes = 0
   #healed: Promise<void> | null = null
@@ -21,6 +26,7 @@ class Way {
 
   heal(): void {
     this.delayMs = 0
+    this.bytesPerSecond = Number.POSITIVE_INFINITY
     this.#healed = null
     this.#heal()
   }
@@ -29,6 +35,22 @@ class Way {
   async pass(): Promise<void> {
     if (this.delayMs > 0) await sleep(this.delayMs)
     while (this.#healed !== null) await this.#healed
+  }
+
+  /** The bytes, as fast as they get through. */
+  async *carry(data: Buffer): AsyncGenerator<Buffer> {
+    await this.pass()
+    let rest = data
+    while (rest.byteLength > 0 && this.bytesPerSecond !== Number.POSITIVE_INFINITY) {
+      const packet = rest.subarray(0, PACKET_BYTES)
+      rest = rest.subarray(PACKET_BYTES)
+      // A timer that was a little late does not lower the rate.
+      const begins = Math.max(this.#busyUntil, performance.now() - 50)
+      this.#busyUntil = begins + (1000 * packet.byteLength) / this.bytesPerSecond
+      if (this.#busyUntil > performance.now()) await sleep(this.#busyUntil - performance.now())
+      yield packet
+    }
+    if (rest.byteLength > 0) yield rest
   }
 }
 
@@ -45,6 +67,7 @@ export class Relay implements AsyncDisposable {
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
   readonly #ways = { there: new Way(), back: new Way() }
+  readonly #opening = new Way()
 
   private constructor(server: Server, port: number, targetPort: number) {
     this.#server = server
@@ -81,6 +104,16 @@ export class Relay implements AsyncDisposable {
     this.#ways[direction].delayMs = delayMs
   }
 
+  /** All connections together get this rate, in each direction. */
+  throttle(bitsPerSecond: number): void {
+    for (const way of Object.values(this.#ways)) way.bytesPerSecond = bitsPerSecond / 8
+  }
+
+  /** New connections get no answer until `heal` is called, as behind a firewall. Those that are open go on. */
+  dropNewConnections(): void {
+    this.#opening.cut()
+  }
+
   /** Closes all connections. Both ends notice it. */
   reset(): void {
     for (const socket of this.#sockets) socket.destroy()
@@ -90,6 +123,7 @@ export class Relay implements AsyncDisposable {
   heal(): void {
     this.#ways.there.heal()
     this.#ways.back.heal()
+    this.#opening.heal()
   }
 
   async close(): Promise<void> {
@@ -104,6 +138,7 @@ export class Relay implements AsyncDisposable {
   async #carry(near: Socket): Promise<void> {
     this.carried += 1
     this.#watch(near)
+    await this.#opening.pass()
     // A new connection needs both directions.
     await this.#ways.there.pass()
     await this.#ways.back.pass()
@@ -126,8 +161,9 @@ async function pump(from: Socket, into: Socket, way: Way): Promise<void> {
   try {
     for await (const data of from as AsyncIterable<Buffer>) {
       way.bytes += data.byteLength
-      await way.pass()
-      if (!into.write(data)) await Promise.race([once(into, 'drain'), once(into, 'close')])
+      for await (const part of way.carry(data)) {
+        if (!into.write(part)) await Promise.race([once(into, 'drain'), once(into, 'close')])
+      }
     }
     await way.pass()
     into.end()

@@ -1,0 +1,57 @@
+import { execFileSync, spawnSync } from 'node:child_process'
+import { renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { temporaryFolder } from '../leftovers.ts'
+
+const SOURCE = join(import.meta.dirname, '../../../test/half-failures/slow-disk.c')
+
+/** For the option `skip` of a test. */
+export const needsSlowDisk =
+  (process.platform !== 'linux' || spawnSync('cc', ['--version']).status !== 0) &&
+  'this needs Linux and a C compiler'
+
+let library: string | null = null
+
+function compiled(): string {
+  if (library !== null) return library
+  library = join(temporaryFolder('slow-disk-'), 'slow-disk.so')
+  execFileSync('cc', ['-shared', '-fPIC', '-o', library, SOURCE, '-ldl', '-lpthread'])
+  return library
+}
+
+/**
+ * The disk of a real process, which can hang or crawl. The delays are below Node.js, so they hold up its thread pool, or
+ * its event loop, as a real disk does. Start the process with `environment`.
+ */
+export class SlowDisk {
+  readonly environment: Readonly<Record<string, string>>
+  readonly #control = join(temporaryFolder('slow-disk-'), 'control')
+
+  constructor(dataDirectory: string) {
+    this.environment = {
+      LD_PRELOAD: compiled(),
+      SLOW_DISK_FOLDER: dataDirectory,
+      SLOW_DISK_CONTROL: this.#control,
+      UV_USE_IO_URING: '0',
+    }
+  }
+
+  /** These calls do not return until `heal`. */
+  hang(calls: 'forced writes' | 'reads and writes' = 'forced writes'): void {
+    this.#set(calls === 'forced writes' ? 1 : 2, 0, 0)
+  }
+
+  /** Forced writes are done one after the other. Each takes `latencyMs`, and the time for its bytes. */
+  crawl({ bytesPerSecond = 0, latencyMs = 0 }): void {
+    this.#set(0, bytesPerSecond, latencyMs)
+  }
+
+  heal(): void {
+    rmSync(this.#control, { force: true })
+  }
+
+  #set(...numbers: readonly number[]): void {
+    writeFileSync(`${this.#control}.new`, numbers.join(' '))
+    renameSync(`${this.#control}.new`, this.#control)
+  }
+}
