@@ -4,7 +4,8 @@ import type { Logger } from '../process/logger.ts'
 import type { Certificates } from '../tls/certificates.ts'
 import { channelSecurity } from '../tls/rpc.ts'
 import { addressed } from './addressee.ts'
-import { endAttemptsOnClose } from './connect-attempts.ts'
+import { superviseConnections } from './connect-attempts.ts'
+import type { Keepalive } from './keepalive.ts'
 import { type LogFormatter, logSent } from './logging.ts'
 import {
   MAX_MESSAGE_BYTES,
@@ -68,10 +69,8 @@ export interface RpcClient<D> {
 /**
  * By default grpc-js waits up to two minutes before it reconnects, and resolves a name only every 30 seconds. That is
  * too long when a node was restarted. Its own retries are off, because only the protocol knows what is safe to retry.
- * Keepalive detects half-open connections: a lost machine, or a container that came back with another address. Without
- * it, all calls on such a connection would time out until the kernel closes it after 15 minutes. Every client has its
- * own connection, so its calls never wait behind those of others. With a shared one, a client that reconnects would
- * only join the old attempt, as long as another client waits for it.
+ * Every client has its own connection, so its calls never wait behind those of others. With a shared one, a client that
+ * reconnects would only join the old attempt, as long as another client waits for it.
  *
  * By default grpc-js sends every connection through the proxy that `http_proxy` names, also those on this machine. Docker
  * puts that variable into every container of a company's network, and such a proxy does not know the containers.
@@ -84,12 +83,15 @@ export const peerChannelOptions: grpc.ChannelOptions = {
   'grpc.enable_retries': 0,
   'grpc.use_local_subchannel_pool': 1,
   'grpc.enable_http_proxy': 0,
-  'grpc.keepalive_time_ms': 5000,
-  'grpc.keepalive_timeout_ms': 10_000,
-  'grpc.keepalive_permit_without_calls': 1,
   'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
   'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
 }
+
+/**
+ * Keepalive detects half-open connections: a lost machine, or a container that came back with another address. Without
+ * it, all calls on such a connection would time out until the kernel closes it after 15 minutes.
+ */
+const KEEPALIVE: Keepalive = { timeMs: 5000, timeoutMs: 10_000 }
 
 /** When a connection fails, many calls notice it at once, but only one new connection is needed. */
 const RECONNECT_EVERY_MS = 1000
@@ -121,6 +123,7 @@ export interface RpcClientOptions {
   readonly formatter: LogFormatter
   /** Added to `peerChannelOptions`. */
   readonly channel?: grpc.ChannelOptions
+  readonly keepalive?: Keepalive
 }
 
 /**
@@ -140,6 +143,7 @@ export function createClient<D>(
     certificates,
     formatter,
     channel = {},
+    keepalive = KEEPALIVE,
   }: RpcClientOptions,
 ): RpcClient<D> {
   const checked = addressed(onlyPeer === true ? peer : null, () => {
@@ -160,7 +164,7 @@ export function createClient<D>(
         ...interceptors,
       ],
     })
-    endAttemptsOnClose(opened)
+    superviseConnections(opened, keepalive)
     onConnectTimeout(opened, () => (opened === client ? reconnect(0) : opened.close()))
     return opened
   }

@@ -221,8 +221,8 @@ test('pings on an idle connection are never too many: no GOAWAY, the next call n
   await using relay = await Relay.start(await freePort(), server.port)
   const identity = { log, node: 'n2', peer: 'n1', formatter: defaultFormatter }
   // A hundred times as often as the shipped interval: seconds stand for minutes of silence.
-  const channel = { 'grpc.keepalive_time_ms': 50 }
-  const pinging = createClient(service, `127.0.0.1:${relay.port}`, { ...identity, channel })
+  const keepalive = { timeMs: 50, timeoutMs: 10_000 }
+  const pinging = createClient(service, `127.0.0.1:${relay.port}`, { ...identity, keepalive })
   try {
     act = () => Promise.resolve()
     assert.equal((await pinging.unary('DecisionRequest', {}, { deadlineMs: 5000 })).nodeId, 'n1')

@@ -12,8 +12,13 @@ import { ownCertificates } from '../tls/own.ts'
 import { logRefusedCallers, serverCredentials } from '../tls/rpc.ts'
 import { authenticateSenders, type Senders } from '../tls/senders.ts'
 import { checkAddressee } from './addressee.ts'
-import { installAdmissionControl } from './admission-control.ts'
+import {
+  AdmissionControl,
+  type InboundLimits,
+  installAdmissionControl,
+} from './admission-control.ts'
 import { addHealth } from './health.ts'
+import { installKeepalive, type Keepalive } from './keepalive.ts'
 import { type LogFormatter, logReceived } from './logging.ts'
 import {
   ERROR_CODE,
@@ -111,7 +116,12 @@ export interface ServerOptions {
   readonly senders?: Senders
   /** Whether all calls of this caller are logged. If it is missing, all calls are. */
   readonly isKnownCaller?: (caller: string) => boolean
+  readonly keepalive?: Keepalive
+  readonly limits?: Partial<InboundLimits>
 }
+
+/** Closes the connection of a client that has vanished. */
+const KEEPALIVE: Keepalive = { timeMs: 30_000, timeoutMs: 10_000 }
 
 /** Starts a gRPC server, with health checks and reflection. Rejects if the port is not free. */
 export async function startServer(options: ServerOptions): Promise<RpcServer> {
@@ -131,9 +141,6 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
     'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
     'grpc.max_send_message_length': MAX_MESSAGE_BYTES + 64 * 1024,
     'grpc.max_concurrent_streams': 4096,
-    // Keepalive closes the connection of a client that has vanished.
-    'grpc.keepalive_time_ms': 30_000,
-    'grpc.keepalive_timeout_ms': 10_000,
   })
   const definitions = services.map(({ service }) => service.definition)
   const setServing = addHealth(server, definitions)
@@ -148,7 +155,8 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
       error === null ? resolve(at) : reject(cannotListen(host, port, error)),
     )
   })
-  installAdmissionControl(server, definitions)
+  installAdmissionControl(server, definitions, new AdmissionControl(options.limits))
+  installKeepalive(server, options.keepalive ?? KEEPALIVE)
   const sockets = openSockets(server)
   if (usesTls) logRefusedCallers(server, log)
   return {

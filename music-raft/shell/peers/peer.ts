@@ -79,11 +79,7 @@ export class Peer {
     this.#options = options
     // When a cable was cut or a container was taken off its network, TCP would wait for the other end for minutes,
     // even if the network works again.
-    const channel = {
-      'grpc.keepalive_time_ms': keepaliveMs,
-      'grpc.keepalive_timeout_ms': keepaliveMs,
-      'grpc.keepalive_permit_without_calls': 1,
-    }
+    const keepalive = { timeMs: keepaliveMs, timeoutMs: keepaliveMs }
     this.#identity = {
       log,
       node: String(membership.id),
@@ -91,7 +87,7 @@ export class Peer {
       certificate: certificateName(id),
       certificates: options.certificates,
       formatter,
-      channel,
+      keepalive,
       onWrongNode: () => {
         for (const client of [this.#elections, this.#entries]) client.reconnect()
       },
