@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import type { RequestListener, Server, ServerOptions, ServerResponse } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
+import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { listen } from '../process/listen-error.ts'
 import type { Logger } from '../process/logger.ts'
@@ -17,6 +18,8 @@ export interface HttpServerOptions {
   readonly maxConnections: number
   /** How long a request may take to arrive, milliseconds. */
   readonly requestTimeout: number
+  /** Called with each new connection. It may destroy it. */
+  readonly onConnection?: (socket: Socket) => void
 }
 
 const HEADERS_TIMEOUT_MS = 10_000
@@ -37,13 +40,14 @@ const IDLE_TIMEOUT_MS = 120_000
  * Browsers need no certificate. `close` ends it as `closer` says.
  */
 export async function startHttpServer(
-  { host, port, log, maxConnections, requestTimeout }: HttpServerOptions,
+  { host, port, log, maxConnections, requestTimeout, onConnection }: HttpServerOptions,
   listener: RequestListener,
 ): Promise<{ readonly port: number; close(graceMs: number): Promise<void> }> {
   const answer = serializePipelined(ignoreCacheDirectives(listener))
   const server = createHttpServer({ ...LIMITS, requestTimeout }, log, answer)
   const close = gracefulCloser(server)
   server.maxConnections = maxConnections
+  if (onConnection !== undefined) server.on('connection', onConnection)
   server.setTimeout(IDLE_TIMEOUT_MS)
   await listen(server, host, port)
   const address = server.address()
