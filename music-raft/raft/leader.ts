@@ -80,7 +80,7 @@ function proposalRefusal(
   if (command === NOOP || command === CONFIG) return 'reservedCommand'
   if (leader.transfer !== null) return 'transferring'
   if (data.length > options.maxEntryBytes) return 'entryTooLarge'
-  if (log.bytes >= options.maxLogBytes) return 'logFull'
+  if (options.limitsLog && log.bytes >= options.maxLogBytes) return 'logFull'
   const entries = log.lastIndex - commitIndex
   const bytes = leader.uncommittedBytes + data.length
   const full = entries >= options.maxUncommittedEntries || bytes > options.maxUncommittedBytes

@@ -4,6 +4,7 @@ import { countOwnVote, electionTimeout, retire, suspectLeader } from './election
 import { baselineOf, checkInvariants } from './invariants.ts'
 import { flushLeader, handlePropose, idleLeaderTicks, tickLeader } from './leader.ts'
 import type { RaftLog } from './log.ts'
+import { commitTo } from './log-writes.ts'
 import { handleChange } from './membership.ts'
 import { type Entry, type NodeId, unreachable } from './messages.ts'
 import { checkedOptions, type Options, type RequiredOptions, type RestartState } from './options.ts'
@@ -40,6 +41,10 @@ export class RaftNode {
   constructor(options: Pick<Options, RequiredOptions> & Partial<Options>, restart: RestartState) {
     this.#state = restartedState(checkedOptions(options), restart)
     this.log = this.#state.log
+    const { committed } = restart
+    if (committed !== undefined && this.log.term(committed.index) === committed.term) {
+      commitTo(this.#state, committed.index)
+    }
     resetElectionTimer(this.#state)
   }
 

@@ -1,4 +1,12 @@
-import type { Configuration, Entry, LogIndex, NodeId, SnapshotMetadata, Term } from './messages.ts'
+import type {
+  Configuration,
+  Entry,
+  LogIndex,
+  LogPosition,
+  NodeId,
+  SnapshotMetadata,
+  Term,
+} from './messages.ts'
 import type { HardState } from './ready.ts'
 
 /** How a node behaves. Times are in ticks, sizes in encoded bytes. */
@@ -35,6 +43,8 @@ export interface Options {
    * shorter. The shell takes a snapshot at half of this size.
    */
   readonly maxLogBytes: number
+  /** false: the log may outgrow `maxLogBytes`, which then only bounds the entries that stay before a snapshot. */
+  readonly limitsLog: boolean
   /** One Ready holds at most this much to apply. */
   readonly maxApplyBytes: number
   readonly maxApplyEntries: number
@@ -66,6 +76,7 @@ export const DEFAULTS: Omit<Options, RequiredOptions> = {
   maxUncommittedBytes: 16 * MIB,
   maxUncommittedEntries: 65_536,
   maxLogBytes: 128 * MIB,
+  limitsLog: true,
   maxApplyBytes: 64 * KIB,
   maxApplyEntries: 32,
   maxPendingReads: 10_000,
@@ -118,4 +129,6 @@ export interface RestartState {
    * have been used before. That costs only one more entry in the log.
    */
   readonly lostDisk?: boolean
+  /** An entry that this node has seen committed. If the log has it, it is applied without waiting for a leader. */
+  readonly committed?: LogPosition | undefined
 }

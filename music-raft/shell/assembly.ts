@@ -7,6 +7,7 @@ import { ClusterIdProposer } from './cluster-id.ts'
 import { NodeEndpoint } from './endpoint.ts'
 import { CHECK, entryKinds } from './entry-kinds.ts'
 import { EventLogger } from './event-logger.ts'
+import { Founding } from './founding.ts'
 import { Leadership, steppingDown } from './leadership.ts'
 import { Lifetime } from './lifetime.ts'
 import { checkNotForked, LostWriteDetector } from './lost-writes.ts'
@@ -15,6 +16,7 @@ import { MemberChanges } from './member-changes.ts'
 import { Membership } from './membership.ts'
 import { MembershipTracker } from './membership-tracker.ts'
 import type { Observer } from './observer.ts'
+import { PauseHandOver } from './pause.ts'
 import type { Platform } from './platform.ts'
 import { Proposer } from './proposer.ts'
 import { Readiness } from './readiness.ts'
@@ -164,6 +166,14 @@ async function assemble<Outcome>(
   observe(leadership, tracker, new ClusterIdProposer(member, platform.uuid), readiness, logger)
   observe(rollback, lostWrites, diskSpace, check, autoJoin)
   observe(new RemovalCheck(member, transport, electionTimeoutMs(settings), clock))
+  if (machine.streamsSnapshots) observe(new PauseHandOver(member, clock))
+  const founding = settings.guardsFounding
+    ? new Founding({ member, settings, disk, clock, log, fatal })
+    : null
+  if (founding !== null) {
+    observe(founding)
+    membership.noteCaller = (caller) => founding.called(caller)
+  }
 
   const startup: Startup<Outcome> = new Startup({
     settings,
@@ -176,6 +186,7 @@ async function assemble<Outcome>(
     tracker,
     rollback,
     lostWrites,
+    founding,
     recording,
     log,
     fatal,

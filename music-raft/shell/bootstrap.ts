@@ -41,6 +41,8 @@ export const NEW_CLUSTER: Discovery = { clusterId: '', term: 0, hadEntries: fals
  * This cannot recognize one case. Nodes 1 and 2 of three bootstrapped without node 3. Now node 1 loses its disk
  * while node 2 is unreachable: to nodes 1 and 3 the cluster looks new. So a disk may be lost only when a
  * majority of the other nodes knows the cluster's id.
+ *
+ * `isObsolete`: the caller has learned the answer in another way (founding.ts).
  */
 export async function discoverCluster(
   self: NodeId,
@@ -50,11 +52,12 @@ export async function discoverCluster(
   log: Logger,
   signal: AbortSignal,
   graceMs = 0,
+  isObsolete: () => boolean = () => false,
 ): Promise<Discovery> {
   const others = voters.filter(({ id }) => id !== self)
   const majority = Math.floor(voters.length / 2) + 1
   const graceEndsAt = clock.now() + graceMs
-  for (let round = 0; !signal.aborted; round += 1) {
+  for (let round = 0; !signal.aborted && !isObsolete(); round += 1) {
     const timeoutMs = Math.min(RPC_TIMEOUT_MS * 2 ** round, MAX_RPC_TIMEOUT_MS)
     const answers = await Promise.all(others.map(({ id }) => peers.position(id, timeoutMs)))
     const replies = answers.filter((answer) => answer !== null)

@@ -41,8 +41,8 @@ export class NodeEndpoint implements Endpoint {
   }
 
   /**
-   * Throws CodedError: STARTING while there is no core; STOPPING or DISK_FULL when the leader offers leadership and this
-   * node cannot take it.
+   * Throws CodedError: STARTING while there is no core; STOPPING, DISK_FULL or OVERLOADED when the leader offers
+   * leadership and this node cannot take it.
    */
   receive(message: Request): void {
     const { member, diskSpace, rollback } = this.#deps
@@ -50,6 +50,7 @@ export class NodeEndpoint implements Endpoint {
     if (message.type === 'TimeoutNow') {
       if (member.isDraining) throw new CodedError('STOPPING')
       if (diskSpace.isFull) throw new CodedError('DISK_FULL')
+      if (member.loop.isPaused) throw new CodedError('OVERLOADED')
     }
     rollback.afterCheck(message.from, () => this.submit({ kind: 'receive', message }))
   }

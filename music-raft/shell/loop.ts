@@ -94,9 +94,11 @@ export class ReadyLoop<Outcome> {
   #saving: { readonly group: readonly PendingSave[]; readonly since: number } | null = null
   /** The next write begins as soon as the sockets have sent the messages before it. */
   #isSaveScheduled = false
-  /** What remains to be applied, in order. While a snapshot is restored, the rest waits. */
+  /** What remains to be applied, in order. It waits while a snapshot is restored, and during a pause. */
   #pendingApplies: PendingApply[] = []
   #isRestoring = false
+  #pauses = 0
+  #pausedSince = 0
   /** The term that this node leads. null: it does not lead. */
   #leaderTerm: Term | null = null
   #hasNotifiedLeading = false
@@ -145,6 +147,25 @@ export class ReadyLoop<Outcome> {
   /** A snapshot is being restored. Until it is complete, reads show the state before it. */
   get isRestoring(): boolean {
     return this.#isRestoring
+  }
+
+  get isPaused(): boolean {
+    return this.#pauses > 0
+  }
+
+  /** 0: there is no pause. */
+  get pausedForMs(): number {
+    return this.isPaused ? this.#clock.now() - this.#pausedSince : 0
+  }
+
+  /** The state machine gets no entry until the result is called, once. All else goes on. */
+  pause(): () => void {
+    if (!this.isPaused) this.#pausedSince = this.#clock.now()
+    this.#pauses += 1
+    return () => {
+      this.#pauses -= 1
+      this.#schedule()
+    }
   }
 
   readonly submit = (input: Input): void => {
@@ -250,6 +271,7 @@ export class ReadyLoop<Outcome> {
     if (this.#isStopped) return
     try {
       this.#skipIdleTicks()
+      this.#applyPending()
       const inputs = this.#inbox
       this.#inbox = []
       for (const input of inputs) this.#step(input)
@@ -301,10 +323,13 @@ export class ReadyLoop<Outcome> {
     this.#queueSave(ready)
     // The file is opened now, because a newer snapshot may replace it before it is read.
     const state = ready.restore === null ? null : this.#storage.snapshot.read()
-    // Told at once, although entries before it may wait for a snapshot: from now on the request may take effect.
+    // Only a read needs the entries before it, which may have to wait for a snapshot.
+    let hasReads = false
     for (const answer of ready.answers) {
-      if (answer.kind === 'accepted') this.#requests.answer(answer)
+      if (answer.kind === 'read') hasReads = true
+      else this.#requests.answer(answer)
     }
+    if (!hasReads && state === null && ready.apply.length === 0) return
     this.#pendingApplies.push({ ready, state })
     this.#applyPending()
   }
@@ -389,8 +414,10 @@ export class ReadyLoop<Outcome> {
 
   #applyPending(): void {
     while (!this.#isRestoring && !this.#isStopped) {
-      const pending = this.#pendingApplies.shift()
+      const [pending] = this.#pendingApplies
       if (pending === undefined) return
+      if (this.isPaused && (pending.state !== null || pending.ready.apply.length > 0)) return
+      this.#pendingApplies.shift()
       if (pending.state === null) this.#apply(pending.ready)
       else this.#restore(pending.ready, pending.state)
     }
@@ -411,7 +438,7 @@ export class ReadyLoop<Outcome> {
       this.#core.step({ kind: 'applied', index: last.index })
     }
     for (const answer of ready.answers) {
-      if (answer.kind !== 'accepted') this.#requests.answer(answer)
+      if (answer.kind === 'read') this.#requests.answer(answer)
     }
   }
 

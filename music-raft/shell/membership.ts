@@ -2,7 +2,7 @@ import type { Logger } from '../../common/process/logger.ts'
 import { isMember, NO_CONFIGURATION } from '../raft/configuration.ts'
 import type { Configuration, Member, NodeId } from '../raft/messages.ts'
 import { type EntryKinds, entryKinds } from './entry-kinds.ts'
-import type { ClusterMembership } from './peers/membership-check.ts'
+import type { Caller, ClusterMembership } from './peers/membership-check.ts'
 import type { NodeSettings } from './settings.ts'
 import type { StateMachine } from './state-machine.ts'
 import type { RaftStorage } from './storage/raft-storage.ts'
@@ -29,6 +29,8 @@ export class Membership implements ClusterMembership {
    * Another node has a newer configuration without this one, and there was no contact with a leader since (removal.ts).
    */
   isReportedRemoved = false
+  /** See founding.ts. */
+  noteCaller: (caller: Caller) => void = () => undefined
   /** The newest version of the log that each member knows, as its last message said. */
   readonly #logVersions = new Map<NodeId, number>()
   /**
@@ -71,6 +73,12 @@ export class Membership implements ClusterMembership {
       (list) => list.find((member) => member.id === id)?.address,
     )
     return configured !== undefined && configured !== outdated
+  }
+
+  /** The address at which this node calls a member of the configuration. */
+  addressOf({ id, address }: Member): string {
+    const configured = this.#configured.find((member) => member.id === id)
+    return configured !== undefined && this.hasAddressOverride(id) ? configured.address : address
   }
 
   clusterId(): string {

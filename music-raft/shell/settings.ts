@@ -27,6 +27,12 @@ export interface NodeSettings extends Timing {
   readonly bootstrapGraceMs: number
   /** See peers/failure-detector.ts. */
   readonly fastFailover: boolean
+  /** The log may be as large as the state, and `maxLogBytes` refuses no write. See storage/compaction.ts. */
+  readonly logGrowsWithState?: boolean
+  /** A node that starts applies the entries that it has seen committed, without waiting for a leader. */
+  readonly appliesAtStart?: boolean
+  /** See founding.ts. */
+  readonly guardsFounding?: boolean
   /** Options of the Raft core that have no setting. */
   readonly core?: Partial<Options>
 }

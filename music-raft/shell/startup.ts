@@ -1,7 +1,9 @@
 import type { Logger } from '../../common/process/logger.ts'
+import { NO_CONFIGURATION } from '../raft/configuration.ts'
 import { RaftNode } from '../raft/node.ts'
-import { discoverCluster, NEW_CLUSTER } from './bootstrap.ts'
+import { type Discovery, discoverCluster, NEW_CLUSTER } from './bootstrap.ts'
 import { encodeEntry } from './entry-codec.ts'
+import type { Founding } from './founding.ts'
 import { ReadyLoop } from './loop.ts'
 import type { LostWriteDetector } from './lost-writes.ts'
 import type { ClusterMember } from './member.ts'
@@ -34,6 +36,7 @@ export interface StartupDependencies<Outcome> {
   readonly tracker: Pick<MembershipTracker, 'restored'>
   readonly rollback: Pick<RollbackDetector, 'checkAtStartup'>
   readonly lostWrites: Pick<LostWriteDetector, 'outgoing'>
+  readonly founding: Founding | null
   readonly recording: Recording | null
   readonly log: Logger
   fatal(error: unknown): void
@@ -68,15 +71,18 @@ export class Startup<Outcome> {
 
   /** A node with an empty disk asks the others whether the cluster is bootstrapped. False: it stops before that. */
   async #bootstrap(signal: AbortSignal): Promise<boolean> {
-    const { settings, platform, member, disk, identity, transport, log } = this.#deps
-    const { id, initialConfiguration, bootstrapGraceMs } = settings
+    const { settings, platform, member, disk, identity, founding } = this.#deps
+    const { id } = settings
     const { clock } = platform
-    const { voters } = initialConfiguration
-    const joins = voters.length === 0
-    const { clusterId, term, hadEntries } = joins
-      ? NEW_CLUSTER
-      : await discoverCluster(id, voters, transport, clock, log, signal, bootstrapGraceMs)
+    const found =
+      settings.initialConfiguration.voters.length === 0 ? NEW_CLUSTER : await this.#discover(signal)
     if (signal.aborted) return false
+    const { term, hadEntries } = found
+    // If only a stranger knows the cluster, the settings say nothing about the members that it began with.
+    const called = found.clusterId === '' ? (founding?.leadersCluster ?? '') : ''
+    const clusterId = found.clusterId || called
+    const initialConfiguration = called === '' ? settings.initialConfiguration : NO_CONFIGURATION
+    const joins = initialConfiguration.voters.length === 0
     this.hadEntries = hadEntries
     // A node that joins may have been a member with this id before. It may not vote until it has caught up.
     const lostDisk = joins || clusterId !== ''
@@ -86,6 +92,27 @@ export class Startup<Outcome> {
     identity.update({ hasBegun: true, initialConfiguration, lostDisk, cluster: clusterId })
     const options = { clock, fileSystem: platform.disk.fileSystem, signal }
     return writeIdentityWhenRoom(disk.directory, disk.identity, options)
+  }
+
+  async #discover(signal: AbortSignal): Promise<Discovery> {
+    const { settings, platform, transport, founding, log } = this.#deps
+    const { id, initialConfiguration, bootstrapGraceMs: graceMs } = settings
+    const { voters } = initialConfiguration
+    const { clock } = platform
+    founding?.begin()
+    const isCalled = () => Boolean(founding?.leadersCluster)
+    const found = await discoverCluster(
+      id,
+      voters,
+      transport,
+      clock,
+      log,
+      signal,
+      graceMs,
+      isCalled,
+    )
+    if (found.clusterId === '') await founding?.waitForCall(signal)
+    return found
   }
 
   #core(): RaftNode {
@@ -100,9 +127,11 @@ export class Startup<Outcome> {
       trailingEntries: Math.floor(settings.snapshotEntries / TRAILING_DIVISOR),
       maxPendingReads: settings.maxRequests,
       maxLogBytes: settings.maxLogBytes,
+      ...(settings.logGrowsWithState ? { limitsLog: false } : {}),
       ...settings.core,
     }
-    const restart = restartStateOf(disk, log)
+    const known = settings.appliesAtStart ? { committed: disk.identity.committed } : {}
+    const restart = { ...restartStateOf(disk, log), ...known }
     if (recording === null) return new RaftNode(options, restart)
     const time = { tickMs: settings.tickMs, clock: platform.clock }
     return recordedCore(recording, time, options, restart)
@@ -131,6 +160,7 @@ export class Startup<Outcome> {
     return new Compactor({
       policy: {
         maxLogBytes: settings.maxLogBytes,
+        growsWithState: settings.logGrowsWithState,
         entries: settings.snapshotEntries,
         growth: growthFor(settings.id),
         intervalMs: settings.snapshotIntervalMs,
@@ -146,6 +176,7 @@ export class Startup<Outcome> {
       machine,
       log,
       clock: platform.clock,
+      pause: () => member.loop?.pause(),
       onSnapshot: (snapshot) => member.loop?.submit({ kind: 'compact', snapshot }),
       fatal,
     })

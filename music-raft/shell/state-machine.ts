@@ -39,10 +39,20 @@ export interface StateMachine<Outcome> {
   respond(outcome: Outcome, write: Proposal): Uint8Array
   /** Equal on all nodes that have applied the same entries (state-check.ts). It has no spaces. */
   stateHash(): string
-  /** The current state, in chunks. They are read later, and entries that are applied meanwhile must not change them. */
+  /**
+   * The current state, in chunks, which are read later. Unless the machine `streamsSnapshots`, entries that are applied
+   * meanwhile must not change them. Reading them may throw StateNotSaved.
+   */
   snapshot(): Iterable<Uint8Array>
+  /** Each chunk is made from the state itself when it is read, so no entry is applied until the last one (pause.ts). */
+  readonly streamsSnapshots?: boolean
   /** Replaces the state by that of a snapshot. Rejects with CorruptLog, or with the error of `chunks`. */
   restore(chunks: AsyncIterable<Uint8Array>): Promise<void>
+}
+
+/** The state holds something that a snapshot cannot. The log still has it, so the node goes on. */
+export class StateNotSaved extends Error {
+  override readonly name = 'StateNotSaved'
 }
 
 /** The machine of a disk or a message that names none. It was the only one before machines had names. */

@@ -3,6 +3,13 @@ import type { NodeId } from '../../raft/messages.ts'
 import type { EntryKinds } from '../entry-kinds.ts'
 import type { Sender, WireEnvelope } from './wire.ts'
 
+/** A node that has sent this one a message. So its cluster lists this node. */
+export interface Caller {
+  readonly id: NodeId
+  readonly clusterId: string
+  readonly isLeader: boolean
+}
+
 /** Which cluster this node belongs to. */
 export interface ClusterMembership extends Sender {
   readonly kinds: EntryKinds
@@ -10,6 +17,8 @@ export interface ClusterMembership extends Sender {
   isMember(id: NodeId): boolean
   /** Takes the id that a leader sends. A leader sends it only when it is committed. */
   adoptCluster(clusterId: string): void
+  /** Called with every message for this node that names a cluster, before it is checked. May throw like the check. */
+  noteCaller?(caller: Caller): void
   /** Called with every message of the same cluster. */
   noteLogVersion(id: NodeId, logVersion: number): void
   /** Called with every message of a leader of the same cluster. */
@@ -47,6 +56,7 @@ export function checkMembership(
 ): void {
   checkRecipient(membership, envelope)
   const { clusterId, from, logVersion } = envelope
+  if (clusterId !== '') membership.noteCaller?.({ id: from, clusterId, isLeader: fromLeader })
   const own = membership.clusterId()
   if (own !== '' && clusterId === '' && !membership.isMember(from)) {
     throw new CodedError(

@@ -40,6 +40,7 @@ function compactor(rules: Partial<CompactionPolicy>, lastSize = 0) {
       },
     },
     machine: { snapshot: () => [] },
+    pause: () => undefined,
     log: createLogger({ node: '1', level: 'silent', format: 'json' }).log,
     clock: { ...systemClock, now: () => BEGAN },
     onSnapshot: ({ lastIncludedIndex }) => {
@@ -124,6 +125,16 @@ describe('the log is cut by entries, by bytes, or by time', () => {
     const { taken, apply } = compactor({ maxLogBytes: 20 * length, entries: 1 }, 1e9)
     await apply(35)
     assert.equal(taken.length, 3)
+  })
+
+  test('a log that grows with the state is cut when it is as large as a share of the snapshot', async () => {
+    const { length } = entry(1, 200).encoded
+    const policy = { maxLogBytes: 20 * length, growsWithState: true, growth: 2 }
+    const { taken, apply } = compactor(policy, 400 * length)
+    await apply(209)
+    assert.deepEqual(taken, [])
+    await apply(100)
+    assert.equal(taken.length, 1)
   })
 
   test('a snapshot is due by time where little is written, and never where nothing is', async () => {

@@ -1,15 +1,22 @@
 import type { Clock } from '../../../common/clock.ts'
 import { DiskFull } from '../../../common/disk/storage-errors.ts'
 import type { Logger } from '../../../common/process/logger.ts'
+import type { SnapshotPoint } from '../../raft/compaction.ts'
 import type { Entry, SnapshotMetadata } from '../../raft/messages.ts'
 import type { RaftNode } from '../../raft/node.ts'
-import type { StateMachine } from '../state-machine.ts'
+import { type StateMachine, StateNotSaved } from '../state-machine.ts'
 import type { RaftStorage } from './raft-storage.ts'
+import { readAhead } from './read-ahead.ts'
 
 /** When a snapshot is due. */
 export interface CompactionPolicy {
   /** The largest size of the log. A snapshot is due at the latest when the log has half of this size. */
   readonly maxLogBytes: number
+  /**
+   * The log may also have `growth` quarters of the size of the last snapshot. Then the cost of snapshots for each write
+   * does not grow with the state.
+   */
+  readonly growsWithState?: boolean | undefined
   /** It is due earlier after this many entries, if they are `growth` times as large as the last snapshot. */
   readonly entries: number
   readonly growth: number
@@ -35,19 +42,22 @@ export interface CompactorDependencies {
   }
   readonly log: Logger
   readonly clock: Clock
-  readonly machine: Pick<StateMachine<unknown>, 'snapshot'>
+  readonly machine: Pick<StateMachine<unknown>, 'snapshot' | 'streamsSnapshots'>
+  /** See `ReadyLoop.pause`. */
+  pause(): (() => void) | undefined
   /** Called when this snapshot is on disk. */
   onSnapshot(snapshot: SnapshotMetadata): void
   fatal(error: unknown): void
 }
 
-/** If the disk was full, the retry comes after this time, with exponential backoff. */
+/** If the disk was full or the state could not be saved, the retry comes after this time, with exponential backoff. */
 const RETRY_MS = 10_000
 const MAX_RETRY_MS = 300_000
 
 /** Takes snapshots of the state machine while it goes on serving. */
 export class Compactor {
   readonly #deps: CompactorDependencies
+  readonly #stopping = new AbortController()
   #entries = 0
   #bytes = 0
   #since: number
@@ -83,7 +93,9 @@ export class Compactor {
     )
   }
 
+  /** Waits for the snapshot under way. One that is streamed is given up, because it may take long. */
   async stop(): Promise<void> {
+    this.#stopping.abort()
     await this.#running
   }
 
@@ -91,15 +103,16 @@ export class Compactor {
     if (this.#isRequired) return true
     if (this.#entries === 0) return false
     const { policy, core, storage } = this.#deps
-    if (core.logBytes >= policy.maxLogBytes / 2 || now - this.#since >= policy.intervalMs)
-      return true
-    // A large state is not written again for a few entries.
     const lastSize = storage.snapshot.current?.size ?? 0
+    const extraBytes = policy.growsWithState ? (lastSize * policy.growth) / 4 : 0
+    if (core.logBytes >= policy.maxLogBytes / 2 + extraBytes) return true
+    if (now - this.#since >= policy.intervalMs) return true
+    // A large state is not written again for a few entries.
     return this.#entries >= policy.entries && this.#bytes >= lastSize * policy.growth
   }
 
   async #take(now: number): Promise<void> {
-    const { core, storage, machine, onSnapshot, log } = this.#deps
+    const { core, onSnapshot, log } = this.#deps
     const point = core.snapshotPoint()
     if (point === null) return
     this.#entries = 0
@@ -107,15 +120,30 @@ export class Compactor {
     this.#since = now
     this.#isRequired = false
     try {
-      const snapshot = await storage.takeSnapshot(point, machine.snapshot())
+      const snapshot = await this.#write(point)
       this.#retryMs = RETRY_MS
       if (snapshot !== null) onSnapshot(snapshot)
     } catch (error) {
-      if (!(error instanceof DiskFull)) throw error
-      log.error({ err: error }, 'the disk has no space for a snapshot: until it has, the log grows')
+      if (error === this.#stopping.signal.reason) return
+      if (error instanceof DiskFull) {
+        log.error(
+          { err: error },
+          'the disk has no space for a snapshot: until it has, the log grows',
+        )
+      } else if (error instanceof StateNotSaved) {
+        log.error({ err: error }, 'no snapshot was taken, so the log keeps the data and grows')
+      } else throw error
       this.#isRequired = true
       this.#notBefore = now + this.#retryMs
       this.#retryMs = Math.min(this.#retryMs * 2, MAX_RETRY_MS)
     }
+  }
+
+  #write(point: SnapshotPoint): Promise<SnapshotMetadata | null> {
+    const { storage, machine, clock, pause } = this.#deps
+    const chunks = machine.snapshot()
+    if (!machine.streamsSnapshots) return storage.takeSnapshot(point, chunks)
+    const options = { clock, onEnd: pause(), signal: this.#stopping.signal }
+    return readAhead(chunks, (made) => storage.takeSnapshot(point, made), options)
   }
 }

@@ -1,0 +1,43 @@
+import type { Clock } from '../../common/clock.ts'
+import { transferLeadership } from './leadership.ts'
+import type { ClusterMember } from './member.ts'
+import type { Observer } from './observer.ts'
+
+/** The snapshot of a small state is made sooner, and is not worth a change of the leader. */
+const HAND_OVER_AFTER_MS = 250
+const TRANSFER_TIMEOUT_MS = 1000
+/** If all others have refused, for example because they pause too, they are asked again after this time. */
+const RETRY_MS = 250
+
+/**
+ * While a node streams a snapshot, it applies no entries (`ReadyLoop.pause`). It still votes, stores entries and sends
+ * heartbeats, so a paused follower holds up only its own reads. A paused leader could answer no write of any node. So it
+ * hands leadership over when requests wait for it. A paused node refuses to take it (endpoint.ts).
+ */
+export class PauseHandOver implements Observer {
+  readonly #member: ClusterMember
+  readonly #clock: Clock
+  #nextAt = Number.NEGATIVE_INFINITY
+
+  constructor(member: ClusterMember, clock: Clock) {
+    this.#member = member
+    this.#clock = clock
+  }
+
+  ticked(): void {
+    const member = this.#member
+    const { loop, leadership, requests } = member
+    if ((loop?.pausedForMs ?? 0) < HAND_OVER_AFTER_MS || leadership.role !== 'leader') return
+    if (requests.size === 0 || this.#clock.now() < this.#nextAt) return
+    this.#nextAt = Number.POSITIVE_INFINITY
+    void transferLeadership(member, leadership, this.#clock, TRANSFER_TIMEOUT_MS).then(() => {
+      this.#nextAt = this.#clock.now() + RETRY_MS
+    })
+  }
+
+  /** The writes that this node has taken as the leader would wait until the pause ends. A retry is answered sooner. */
+  leaderChanged(): void {
+    const { loop, leadership, requests, log } = this.#member
+    if (loop?.isPaused && leadership.role !== 'leader') requests.covered(log.lastIndex)
+  }
+}
