@@ -9,7 +9,10 @@ import { renameDurably, writeNewFile } from '../../common/disk/durable-file.ts'
 // A backup is a snapshot, packed with gzip, whose checksum finds a file that is damaged or cut off.
 
 /** The file is replaced only when the new one is complete and on disk. */
-export async function writeBackup(file: string, snapshot: Iterable<Uint8Array>): Promise<void> {
+export async function writeBackup(
+  file: string,
+  snapshot: AsyncIterable<Uint8Array>,
+): Promise<void> {
   const path = resolve(file)
   const temporary = `${path}.${randomUUID()}.tmp`
   const chunks = pipeline(Readable.from(snapshot), createGzip(), ignore)

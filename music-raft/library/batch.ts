@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { asBuffer } from '../../common/as-buffer.ts'
 import type { NodeId } from '../raft/messages.ts'
-import type { Invocation, Result } from './command.ts'
+import { type Invocation, LOST, type Result } from './command.ts'
 
 // The entries that the library puts into the log, as JSON, and the leader's response to them.
 
@@ -67,20 +67,14 @@ export function isBatch(data: Uint8Array): boolean {
 }
 
 /**
- * One result for each write. `tooLarge`: they do not fit into a message, so the node takes them from its own copy of the
- * session. `noSession`: the session had expired, and the batch had no effect.
+ * One result for each write. `tooLarge`: they do not fit into a message, so the node takes them from its own run of the
+ * commands (results.ts). `noSession`: the session had expired, and the batch had no effect.
  */
 export type Response = readonly Result[] | 'tooLarge' | 'noSession'
 
-/** In UTF-16 code units. Even with three bytes for each, the response is far smaller than a message may be. */
-const MAX_RESPONSE_LENGTH = 256 * 1024
-
 export function encodeResponse(response: Response): Uint8Array {
   if (typeof response === 'string') return Buffer.from(response)
-  const length = response.reduce((sum, result) => sum + result.length, 0)
-  return length > MAX_RESPONSE_LENGTH
-    ? encodeResponse('tooLarge')
-    : Buffer.from(response.join('\n'))
+  return Buffer.from(response.includes(LOST) ? 'tooLarge' : response.join('\n'))
 }
 
 export function decodeResponse(bytes: Uint8Array): Response {

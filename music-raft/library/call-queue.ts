@@ -18,8 +18,25 @@ export interface Call<Request> {
   readonly request: Request
   readonly bytes: number
   readonly deadline: number
-  resolve(value: unknown): void
-  reject(error: unknown): void
+  resolve: (value: unknown) => void
+  reject: (error: unknown) => void
+}
+
+/** Lets go of a call that is settled. Until then its batch holds its promise, and with that its value. */
+export function forget(call: Call<unknown>): void {
+  call.resolve = ignore
+  call.reject = ignore
+}
+
+function ignore(): void {}
+
+/**
+ * Rejects in the next turn of the event loop. Otherwise a loop that repeats a failed call would keep all else from
+ * running, also what would end the failure.
+ */
+export async function rejectSoon(clock: Clock, error: unknown): Promise<never> {
+  await nextTurn(clock)
+  throw error
 }
 
 /**
@@ -53,9 +70,12 @@ export class CallQueue<Request> {
   /** `bytes` is at most MAX_BATCH_BYTES. */
   add(request: Request, bytes = 0): Promise<unknown> {
     const { signal } = this.#closing
-    if (signal.aborted) return Promise.reject(signal.reason)
+    if (signal.aborted) return rejectSoon(this.#clock, signal.reason)
     if (this.#waiting.length >= MAX_WAITING_CALLS || this.#bytes + bytes > MAX_WAITING_BYTES) {
-      return Promise.reject(new RaftError('NO_EFFECT', 'Too many calls are waiting at this node.'))
+      return rejectSoon(
+        this.#clock,
+        new RaftError('NO_EFFECT', 'Too many calls are waiting at this node.'),
+      )
     }
     return new Promise((resolve, reject) => {
       const deadline = this.#clock.now() + TIMEOUT_MS

@@ -1,12 +1,5 @@
 import { messageOf } from '../../common/errors.ts'
-import {
-  encodeInvocation,
-  execute,
-  type Invocation,
-  type Result,
-  reloaded,
-  savedRows,
-} from './command.ts'
+import { encodeInvocation, execute, type Invocation, type Result } from './command.ts'
 import { difference } from './difference.ts'
 import {
   type AnyMachine,
@@ -15,6 +8,7 @@ import {
   type InputOf,
   type Machine,
 } from './machine.ts'
+import { reloaded, rowsOf } from './rows.ts'
 import { watchTimeAndChance } from './time-and-chance.ts'
 
 /** The states are compared at most this often, so that a long list does not take quadratic time. */
@@ -90,7 +84,7 @@ class Check {
     const restarted = this.#saving(() => reloaded(this.#machine, third))
     this.#expect(INCOMPLETE, difference(first, restarted))
     // Private fields show only in the rows.
-    const rows = (state: unknown) => this.#saving(() => savedRows(this.#machine, state))
+    const rows = (state: unknown) => this.#saving(() => [...rowsOf(this.#machine, state)])
     const expected = rows(first)
     this.#expect(UNREPEATABLE, difference(expected, rows(second), 'rows'))
     this.#expect(INCOMPLETE, difference(expected, rows(restarted), 'rows'))

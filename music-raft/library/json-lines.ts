@@ -4,7 +4,7 @@ import { asBuffer } from '../../common/as-buffer.ts'
 const CHUNK_LENGTH = 256 * 1024
 
 /** Joins lines of JSON, which contain no line break, into chunks. Each chunk is made when it is asked for. */
-export function* chunksOf(...parts: readonly (readonly string[])[]): Generator<Uint8Array> {
+export function* chunksOf(...parts: readonly Iterable<string>[]): Generator<Uint8Array> {
   let text = ''
   for (const lines of parts) {
     for (const line of lines) {

@@ -4,17 +4,19 @@ import type { Logger } from '../../common/process/logger.ts'
 import { reworded } from './explain.ts'
 import type { RaftOptions } from './options.ts'
 
-/** A logger that writes nothing, and gives each line to the user's function, except those about single RPCs. */
+/** A logger that writes nothing, and gives each line to the user's function, except those about single RPCs and entries. */
 export function loggerFor(log: RaftOptions<unknown>['log']): Logger {
   const logMethod = ([first, second]: readonly unknown[], _method: unknown, value: number) => {
     const { values } = pino.levels
     const level =
       value >= (values['error'] ?? 0) ? 'error' : value === values['warn'] ? 'warn' : 'info'
-    const fields: { readonly rpc?: unknown; readonly err?: unknown } = Object(first)
-    if (level === 'info' && fields.rpc !== undefined) return
+    const fields: Partial<Record<'rpc' | 'command' | 'err', unknown>> = Object(first)
+    if (level === 'info' && (fields.rpc ?? fields.command) !== undefined) return
     const text = String(typeof first === 'string' ? first : second)
     try {
-      log?.(level, reworded(fields.err === undefined ? text : `${text}: ${messageOf(fields.err)}`))
+      const line = reworded(fields.err === undefined ? text : `${text}: ${messageOf(fields.err)}`)
+      const returned: unknown = log?.(level, line)
+      if (returned instanceof Promise) returned.catch(() => undefined)
     } catch {
       // A broken log function must not stop the node.
     }

@@ -1,12 +1,18 @@
-import { RaftError } from './error.ts'
+import { finalError, type RaftError } from './error.ts'
 
 /** The commands of a machine, by name. Each changes the state in place. Its input and its result are JSON. */
 export type Commands<State> = Readonly<Record<string, (state: State, input: never) => unknown>>
 
-/** What a caller passes after the name of a command: its input, or nothing. */
+/** What a caller passes after the name of a command: its input, or nothing. Further parameters never get a value. */
 export type InputOf<Command> = Command extends (state: never, ...input: infer Input) => unknown
-  ? Input
+  ? FirstOf<Input>
   : never
+
+type FirstOf<List extends unknown[]> = List extends []
+  ? []
+  : List extends [infer First, ...unknown[]]
+    ? [input: First]
+    : [input?: List[0]]
 
 /**
  * A state machine of which every node keeps a copy. Its functions are synchronous, and depend on nothing but their
@@ -15,10 +21,10 @@ export type InputOf<Command> = Command extends (state: never, ...input: infer In
 export interface Machine<State, C extends Commands<State>, Row> {
   /** Stored on each disk. A machine with another name refuses that disk. */
   readonly name: string
-  /** Makes the state of a new cluster. */
+  /** Makes the state of a new cluster. It must never change, because a node that replays the log begins with it. */
   readonly initial: () => State
   readonly commands: C
-  /** The whole state, as rows of JSON. */
+  /** The whole state, as rows of JSON. They are read over many turns of the event loop, while no command runs. */
   readonly save: (state: State) => Iterable<Row>
   /** Makes the state from the rows of `save`. */
   readonly load: (rows: Row[]) => State
@@ -53,5 +59,5 @@ function checkFunction(key: string, value: unknown): void {
 }
 
 function malformed(problem: string): RaftError {
-  return new RaftError('NO_EFFECT', `The machine is not valid: ${problem}.`)
+  return finalError(`The machine is not valid: ${problem}.`)
 }

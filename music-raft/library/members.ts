@@ -31,9 +31,15 @@ export async function addMember(
   id: number,
   address: string,
 ): Promise<void> {
-  const other = node.status().members.find((it) => (it.id === id) !== (it.address === address))
+  // A member that has moved has one address in the log, and another in `peers`.
+  const { membership } = node.member
+  const other = node.status().members.find((it) => {
+    const isThere = membership.addressOf(it) === address
+    return it.id === id ? !isThere && it.address !== address : isThere
+  })
   if (other !== undefined) {
-    throw new RaftError('NO_EFFECT', `Node ${other.id} is a member at ${other.address} already.`)
+    const message = `Node ${other.id} is a member at ${membership.addressOf(other)} already.`
+    throw new RaftError('NO_EFFECT', message)
   }
   await change(node, clock, { kind: 'addLearner', member: { id, address } }, TIMEOUT_MS)
   try {

@@ -1,17 +1,21 @@
 import { type DataDirectory, openDataDirectory } from '../../common/disk/data-directory.ts'
+import type { Logger } from '../../common/process/logger.ts'
 import { Certificates } from '../../common/tls/certificates.ts'
 import { openNode } from '../shell/assembly.ts'
 import { grpcNetwork } from '../shell/peers/grpc-network.ts'
+import { growthFor } from '../shell/storage/compaction.ts'
 import { systemPlatform } from '../shell/system-platform.ts'
-import { reloaded } from './command.ts'
 import { RaftError } from './error.ts'
 import { explain } from './explain.ts'
 import { loggerFor } from './logger.ts'
 import { type AnyMachine, type Commands, defineMachine, type Machine } from './machine.ts'
 import { checkOptions, listenAddress, type RaftOptions } from './options.ts'
+import { checkPeers } from './peers-check.ts'
 import type { RaftNode } from './raft-node.ts'
 import { Replica } from './replica.ts'
+import { reloaded, rowsOf } from './rows.ts'
 import { RunningNode } from './running-node.ts'
+import { Warnings } from './warnings.ts'
 
 const SETTINGS = {
   // The node shares its event loop with the user's program. With these times, that may block it for over a second.
@@ -27,8 +31,13 @@ const SETTINGS = {
   maxRequests: 10_000,
   maxLogBytes: 64 * 1024 * 1024,
   snapshotEntries: 10_000,
-  snapshotIntervalMs: 3_600_000,
+  logGrowsWithState: true,
+  appliesAtStart: true,
+  guardsFounding: true,
 }
+
+/** With `growthFor`, a snapshot by time comes after 30 to 60 minutes. So the nodes do not pause together. */
+const QUARTER_HOUR_MS = 900_000
 
 /**
  * Opens the data of a node and listens for its peers. The node finds its cluster in the background: see `ready`.
@@ -44,27 +53,44 @@ export async function openRaft<State, C extends Commands<State>, Row>(
   const log = loggerFor(options.log)
   let data: DataDirectory | undefined
   try {
-    reloaded(machine, machine.initial()) // or a mistake in these would stop all nodes at their first snapshot
+    const warnings = new Warnings((text) => log.warn(text))
+    checkInitialState(machine, warnings, log)
     const certificates =
       tls === undefined
         ? null
         : new Certificates({ TLS_CERT: tls.certFile, TLS_KEY: tls.keyFile, TLS_CA: tls.caFile })
     data = await openDataDirectory(dataDir, `node ${id}`, { warn: (text) => log.warn(text) })
-    const disk = { directory: data.path }
+    // A write on the event loop would be quicker, but a spike of the disk would block the user's program.
+    const disk = { directory: data.path, writeMode: 'threaded' } as const
     const platform = systemPlatform(disk, grpcNetwork({ ...address, certificates }))
     const initialConfiguration = { voters: join === true ? [] : members, learners: [] }
-    const settings = { ...SETTINGS, id, members, initialConfiguration }
-    const replica = new Replica(machine)
+    const snapshotIntervalMs = growthFor(id) * QUARTER_HOUR_MS
+    const settings = { ...SETTINGS, id, members, initialConfiguration, snapshotIntervalMs }
+    const replica = new Replica(machine, warnings)
     const node = await openNode({ machine: replica, platform, settings, log })
     const stopWatching = certificates?.watch(log)
-    const running = new RunningNode(node, replica, platform, async () => {
+    node.observe({ started: () => checkPeers(members, running.status(), warnings, true) })
+    const running: RunningNode = new RunningNode(node, replica, { ...platform, log }, async () => {
       stopWatching?.()
       await data?.close()
+    })
+    running.onStatus((status) => {
+      if (status.ready) checkPeers(members, status, warnings, false)
     })
     running.stopped.catch((error: unknown) => log.error(explain(error)))
     return running as RaftNode<State, C>
   } catch (cause) {
     await data?.close()
     throw new RaftError('NO_EFFECT', `Node ${id} cannot start: ${explain(cause)}`, { cause })
+  }
+}
+
+/** Throws if `save` or `load` do not work at all. Data that JSON drops only keep the node from taking snapshots. */
+function checkInitialState(machine: AnyMachine, warnings: Warnings, log: Logger): void {
+  reloaded(machine, machine.initial())
+  try {
+    for (const _ of rowsOf(machine, machine.initial(), warnings));
+  } catch (error) {
+    log.error({ err: error }, 'no snapshot or backup of the initial state can be taken')
   }
 }

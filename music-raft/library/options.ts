@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net'
-import { RaftError } from './error.ts'
+import { finalError, type RaftError } from './error.ts'
 
 export interface RaftOptions<M> {
   /** This node: one of the keys of `peers`. */
@@ -91,5 +91,5 @@ export function listenAddress({ id, peers, tls, host }: RaftOptions<unknown>): {
 }
 
 function invalid(problem: string): RaftError {
-  return new RaftError('NO_EFFECT', `${problem}.`)
+  return finalError(`${problem}.`)
 }

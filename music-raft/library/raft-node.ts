@@ -1,8 +1,23 @@
 import type { Commands, InputOf } from './machine.ts'
 
+/** The node of a machine: `NodeOf<typeof machine>`. */
+export type NodeOf<M> = M extends {
+  readonly initial: () => infer State
+  readonly commands: infer C
+}
+  ? C extends Commands<State>
+    ? RaftNode<State, C>
+    : never
+  : never
+
+export interface ReadOptions {
+  /** Asks no other node, and so needs no majority. The state may lack the latest writes. */
+  readonly stale?: boolean | undefined
+}
+
 /** A running node. Its calls reject with RaftError. */
 export interface RaftNode<State, C extends Commands<State>> {
-  /** Resolves when this node has a leader and has caught up with it. Waits as long as that takes. */
+  /** Resolves when this node has a leader and has caught up with it. Waits as long as that takes; `status()` says why. */
   ready(): Promise<void>
   /**
    * Runs a command once on every node, and resolves with its result when a majority has it on disk. The writes of one
@@ -16,15 +31,22 @@ export interface RaftNode<State, C extends Commands<State>> {
    * Calls `query` with a state that includes every write that was acknowledged before, on any node. `query` must not
    * change the state. What it returns is not copied, and what it throws is passed on.
    */
-  read<Value>(query: (state: State) => Value): Promise<Value>
+  read<Value>(query: (state: State) => Value, options?: ReadOptions): Promise<Value>
   /** What this node knows now. It asks no other node. */
   status(): RaftStatus
+  /**
+   * Calls `listener` after writes or a snapshot have changed the state of this node. One call may stand for many
+   * changes, and one always follows the last. Returns a function that ends the calls.
+   */
+  onChange(listener: () => unknown): () => void
+  /** Like `onChange`, when `role`, `leader`, `ready`, `members` or `diverged` have changed. */
+  onStatus(listener: (status: RaftStatus) => unknown): () => void
   /** On the leader: adds a node that was opened with `join`. Resolves when it has caught up and votes. */
   addMember(id: number, address: string): Promise<void>
   /** On the leader: removes a node, which may be the leader itself. */
   removeMember(id: number): Promise<void>
-  /** Writes the state, as `read` would see it, into a file for `restoreBackup`. */
-  backup(file: string): Promise<void>
+  /** Writes the state, as `read` would see it, into a file for `restoreBackup`. With `stale`: all that this node holds. */
+  backup(file: string, options?: ReadOptions): Promise<void>
   /** Gives writes under way a moment to finish, hands over leadership, and stops. Never rejects. */
   close(): Promise<void>
   /** Resolves after `close`. Rejects with the reason if the node stopped by itself, for example because its disk failed. */
@@ -39,6 +61,8 @@ export interface RaftStatus {
   readonly term: number
   /** Whether this node has a leader and has caught up with it. */
   readonly ready: boolean
+  /** A sentence for people. It is missing while the node is ready. */
+  readonly notReadyBecause?: string
   /** The index of the last entry that its state includes. An entry holds one or more writes. */
   readonly appliedIndex: number
   /** `voter` is false while a new member catches up. */

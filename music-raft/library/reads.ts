@@ -1,7 +1,7 @@
 import type { Clock } from '../../common/clock.ts'
 import type { ReplicatedNode } from '../shell/assembly.ts'
 import { Refused } from '../shell/pending-requests.ts'
-import type { Call } from './call-queue.ts'
+import type { Call, Serve } from './call-queue.ts'
 
 export type Query = (state: unknown) => unknown
 
@@ -13,6 +13,29 @@ export function catchUp(node: ReplicatedNode, clock: Clock, until: number): Prom
     )
     void node.read().then(resolve, reject).then(cancel)
   })
+}
+
+/**
+ * Serves reads from this node's state alone. After a start they wait until it has replayed the entries that it knows to be
+ * committed. Call it before the node starts.
+ */
+export function staleReads(
+  node: ReplicatedNode,
+  replica: { readonly state: unknown },
+): Serve<Query> {
+  const { member, disk } = node
+  let replayTo = Number.POSITIVE_INFINITY
+  node.observe({
+    started: () => {
+      replayTo = member.raft.commitIndex
+    },
+  })
+  return async (batch) => {
+    if (disk.identity.hasBegun && (member.loop?.lastApplied ?? 0) < replayTo) {
+      throw new Error('this node is still replaying its log')
+    }
+    answerReads(batch, replica.state)
+  }
 }
 
 export function answerReads(batch: readonly Call<Query>[], state: unknown): void {

@@ -75,13 +75,11 @@ test('a snapshot is the state of its moment, with the sessions, however it is cu
   const texts = ['line\nbreak', '€😀\u2028', '\ud800']
   const results = apply(replica, notes(2, ...texts))
   const hash = replica.stateHash()
-  const snapshot = replica.snapshot()
+  const snapshot = [...replica.snapshot()]
   apply(replica, notes(3, 'after'))
 
   const other = new Replica(machine)
-  await other.restore(
-    Readable.from([...Buffer.concat([...snapshot])].map((byte) => Buffer.of(byte))),
-  )
+  await other.restore(Readable.from([...Buffer.concat(snapshot)].map((byte) => Buffer.of(byte))))
   assert.deepEqual(notesOf(other), texts)
   assert.equal(other.stateHash(), hash)
   assert.deepEqual([other.lacks(1, 'note'), other.lacks(1, 'newer')], [false, true])

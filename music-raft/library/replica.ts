@@ -14,9 +14,12 @@ import {
   RETRY,
   type Response,
 } from './batch.ts'
-import { execute, hasThrown, type Result, savedRows } from './command.ts'
+import { execute, hasThrown, type Result } from './command.ts'
 import type { AnyMachine } from './machine.ts'
+import { KeptResults, type OwnResults } from './results.ts'
+import { rowsOf } from './rows.ts'
 import { decodeSnapshot, encodeSnapshot } from './snapshot.ts'
+import { Warnings } from './warnings.ts'
 
 /**
  * A node has one session from its start to its stop, which keeps the results of its last batch. All nodes must have the
@@ -31,16 +34,23 @@ type Outcome = Response | null
 export class Replica implements StateMachine<Outcome> {
   readonly name: string
   readonly kinds = { [BATCH]: 1, [RETRY]: 1 }
+  readonly streamsSnapshots = true
   readonly machine: AnyMachine
+  readonly warnings: Warnings
+  /** The session of this node. null: it has none yet. */
+  own: OwnResults | null = null
+  /** Called when writes or a snapshot change the state, which may not be complete yet. */
+  onChange: () => void = () => undefined
   #state: unknown
   #sessions = new Sessions<readonly Result[]>()
   #commands = new Map<NodeId, readonly string[]>()
   #hash = 0
 
-  constructor(machine: AnyMachine) {
+  constructor(machine: AnyMachine, warnings = new Warnings()) {
     // With the prefix, no name of a user is that of a machine of this project.
     this.name = `user/${machine.name}`
     this.machine = machine
+    this.warnings = warnings
     this.#state = machine.initial()
   }
 
@@ -53,7 +63,7 @@ export class Replica implements StateMachine<Outcome> {
     return this.#commands.get(node)?.includes(command) === false
   }
 
-  /** The results of a batch, while it is the last one of its session. */
+  /** The results of a batch that were kept, while it is the last one of its session. */
   resultsOf(client: string, request: number): readonly Result[] | null {
     const session = this.#sessions.list().find(({ clientId }) => clientId === client)
     return session?.requestId === request ? session.answer : null
@@ -103,13 +113,13 @@ export class Replica implements StateMachine<Outcome> {
       commands: [...this.#commands],
       sessions: this.#sessions.list(),
     }
-    return encodeSnapshot(books, savedRows(this.machine, this.#state))
+    return encodeSnapshot(books, rowsOf(this.machine, this.#state, this.warnings))
   }
 
   /** A snapshot with which a new cluster can begin: it says nothing about the nodes of this one. */
   backup(): Iterable<Uint8Array> {
     const books = { machine: this.machine.name, hash: 0, commands: [], sessions: [] }
-    return encodeSnapshot(books, savedRows(this.machine, this.#state))
+    return encodeSnapshot(books, rowsOf(this.machine, this.#state, this.warnings))
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -121,6 +131,7 @@ export class Replica implements StateMachine<Outcome> {
     this.#sessions = new Sessions(sessions)
     this.#commands = new Map(commands)
     this.#hash = hash
+    this.onChange()
   }
 
   #execute(batch: Batch): readonly Result[] {
@@ -135,11 +146,17 @@ export class Replica implements StateMachine<Outcome> {
         `The log holds the command "${unknown}", which this version of "${machine.name}" does not have. Start a version that has it.`,
       ])
     }
-    return batch.writes.map((write) => {
-      const result = execute(machine, this.#state, write)
+    const own = this.own?.client === batch.client ? this.own : undefined
+    own?.begin(batch.request)
+    const kept = new KeptResults()
+    for (const write of batch.writes) {
+      const result = execute(machine, this.#state, write, own)
       // The text of an error can differ between versions of Node.js.
       this.#hash = crc32c(hasThrown(result) ? '"' : result, this.#hash)
-      return result
-    })
+      kept.add(result)
+      own?.add(result)
+    }
+    this.onChange()
+    return kept.list
   }
 }

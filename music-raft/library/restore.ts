@@ -1,6 +1,7 @@
 import { createHash, type Hash } from 'node:crypto'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
 import { writeNewCluster } from '../operator/new-cluster.ts'
+import { restoredDiskId } from '../shell/founding.ts'
 import { dataFolder, switchDataFolder, unusedDataFolder } from '../shell/storage/data-folder.ts'
 import { readIdentity } from '../shell/storage/identity.ts'
 import { readBackup } from './backup-file.ts'
@@ -28,14 +29,14 @@ export async function restoreBackup<State, C extends Commands<State>, Row>(
     const hash = createHash('sha256').update(voters.map(({ id }) => id).join())
     await replica.restore(hashed(readBackup(file), hash))
     const cluster = hash.digest('hex').slice(0, 32)
-    const identity = () => ({ cluster, disk: `${cluster.slice(0, 8)}-${nodeId}` })
+    const identity = () => ({ cluster, disk: restoredDiskId(cluster, nodeId) })
 
     await using data = await openDataDirectory(dataDir, `the restore of node ${nodeId}`)
     if ((await readIdentity(await dataFolder(data.path))) !== null) {
       throw new Error(`${data.path} holds the data of a node, and must be empty.`)
     }
     const folder = await unusedDataFolder(data.path)
-    const origin = { term: 1, last: { term: 1, index: 1 }, state: replica.backup() }
+    const origin = { term: 1, last: { term: 1, index: 1 }, state: readBackup(file) }
     await writeNewCluster(folder, origin, { nodeId, voters, identity, machine: replica.name })
     await switchDataFolder(folder)
   } catch (cause) {

@@ -1,21 +1,25 @@
 import { sleep } from '../../common/clock.ts'
+import type { Logger } from '../../common/process/logger.ts'
 import type { ReplicatedNode } from '../shell/assembly.ts'
+import { INTERNAL_KINDS } from '../shell/entry-kinds.ts'
 import type { Platform } from '../shell/platform.ts'
-import { writeBackup } from './backup-file.ts'
-import { CallQueue, MAX_BATCH_BYTES, type Serve } from './call-queue.ts'
+import { backUp, backUpAlone } from './backup.ts'
+import { CallQueue, MAX_BATCH_BYTES, rejectSoon, type Serve } from './call-queue.ts'
 import { encodeInvocation } from './command.ts'
-import { RaftError } from './error.ts'
-import { explain } from './explain.ts'
+import { finalError, RaftError } from './error.ts'
+import { explain, reworded } from './explain.ts'
+import { Listeners } from './listeners.ts'
 import { addMember, removeMember } from './members.ts'
 import { checkId, checkText, splitAddress } from './options.ts'
-import type { RaftStatus } from './raft-node.ts'
-import { answerReads, catchUp, type Query } from './reads.ts'
+import type { RaftStatus, ReadOptions } from './raft-node.ts'
+import { answerReads, catchUp, type Query, staleReads } from './reads.ts'
 import type { Replica } from './replica.ts'
 import { Session, type Write } from './session.ts'
 
 /** When a node is closed, the writes that it has taken get this long to finish. */
 const GRACE_MS = 3000
 const POLL_MS = 10
+const MAX_POLL_MS = 100
 
 /** The RaftNode that a user gets, without the types of the machine. It has no clock, disk or network of its own. */
 export class RunningNode {
@@ -26,6 +30,9 @@ export class RunningNode {
   readonly #session: Session
   readonly #writes: CallQueue<Write | null>
   readonly #reads: CallQueue<Query>
+  readonly #staleReads: CallQueue<Query>
+  readonly #changes: Listeners
+  readonly #statuses: Listeners
   /** Why it takes no more calls. null: it takes them. */
   #refusal: RaftError | null = null
   #closed: Promise<void> | null = null
@@ -35,7 +42,7 @@ export class RunningNode {
   constructor(
     node: ReplicatedNode,
     replica: Replica,
-    platform: Pick<Platform, 'clock' | 'uuid'>,
+    platform: Pick<Platform, 'clock' | 'uuid'> & { readonly log?: Pick<Logger, 'error'> },
     release: () => Promise<void>,
   ) {
     const { clock } = platform
@@ -49,6 +56,12 @@ export class RunningNode {
       answerReads(batch, replica.state)
     }
     this.#reads = new CallQueue(clock, serveReads)
+    this.#staleReads = new CallQueue(clock, staleReads(node, replica))
+    const onError = (message: string) => platform.log?.error(message)
+    this.#changes = new Listeners('onChange', clock, onError)
+    this.#statuses = new Listeners('onStatus', clock, onError)
+    replica.onChange = this.#changes.notify
+    this.#watchStatus()
     this.stopped = this.#untilStopped(release)
     this.stopped.catch(() => undefined) // a failure must not end the process of a user who does not wait for it
     node.start()
@@ -57,74 +70,114 @@ export class RunningNode {
   }
 
   async ready(): Promise<void> {
-    for (;;) {
-      this.#checkOpen()
+    const { clock } = this.#platform
+    for (let waitMs = POLL_MS; ; waitMs = Math.min(2 * waitMs, MAX_POLL_MS)) {
+      if (this.#refusal !== null) return rejectSoon(clock, this.#refusal)
       try {
         if (!this.#session.isRegistered) await this.#writes.add(null)
         await this.#reads.add(() => undefined)
-        if (this.status().ready) return
+        // A node that began with an empty disk has no vote yet. Whoever waits for it may stop another one next.
+        if (this.status().ready && !this.#node.member.raft.recovering) return
       } catch {
         // The calls have timed out, or the node has stopped.
       }
-      await sleep(this.#platform.clock, POLL_MS)
+      if (this.#refusal === null) await sleep(clock, waitMs)
     }
   }
 
-  write(name: string, input?: unknown): Promise<unknown> {
+  write(name: string, input?: unknown, ...more: readonly unknown[]): Promise<unknown> {
     try {
       this.#checkOpen()
-      const invocation = encodeInvocation(this.#replica.machine, name, input)
+      const { machine, warnings } = this.#replica
+      const invocation = encodeInvocation(machine, name, input, warnings)
+      if (more.length > 0) {
+        warnings.once(
+          `A write of "${name}"`,
+          'has several inputs, and only the first one counts: pass an object',
+        )
+      }
       const bytes = Buffer.byteLength(invocation)
       if (bytes <= MAX_BATCH_BYTES) return this.#writes.add({ name, invocation }, bytes)
-      const message = `The write has ${bytes} bytes as JSON, and at most ${MAX_BATCH_BYTES} are allowed.`
-      throw new RaftError('NO_EFFECT', message)
+      throw finalError(
+        `The write has ${bytes} bytes as JSON, and at most ${MAX_BATCH_BYTES} are allowed.`,
+      )
     } catch (error) {
-      return Promise.reject(error)
+      return rejectSoon(this.#platform.clock, error)
     }
   }
 
-  read(query: Query): Promise<unknown> {
-    if (this.#refusal !== null) return Promise.reject(this.#refusal)
-    if (typeof query === 'function') return this.#reads.add(query)
-    return Promise.reject(new RaftError('NO_EFFECT', 'read takes a function of the state.'))
+  read(query: Query, options?: ReadOptions): Promise<unknown> {
+    if (this.#refusal === null && typeof query === 'function') {
+      return (options?.stale === true ? this.#staleReads : this.#reads).add(query)
+    }
+    const error = this.#refusal ?? finalError('read takes a function of the state.')
+    return rejectSoon(this.#platform.clock, error)
   }
 
   status(): RaftStatus {
-    const { raft, ready, members, diverged } = this.#node.status()
+    const { raft, notReadyBecause, members, diverged } = this.#node.status()
+    const { membership, currentLeader } = this.#node.member
     const role = raft.role === 'preCandidate' ? 'candidate' : raft.role
+    const why = this.#refusal?.message ?? reworded(notReadyBecause)
     return {
       id: raft.id,
       role: this.#hasStopped ? 'stopped' : role,
-      leader: this.#hasStopped ? null : this.#node.member.currentLeader,
+      leader: this.#hasStopped ? null : currentLeader,
       term: raft.currentTerm,
-      ready: ready && this.#refusal === null,
-      appliedIndex: raft.lastApplied,
-      members: members.map(({ id, address, voter }) => ({ id, address, voter })),
+      ready: why === '',
+      ...(why === '' ? {} : { notReadyBecause: why }),
+      appliedIndex: this.#node.member.loop?.lastApplied ?? raft.lastApplied,
+      members: members.map((it) => ({
+        id: it.id,
+        address: membership.addressOf(it),
+        voter: it.voter,
+      })),
       diverged,
     }
   }
 
-  async addMember(id: number, address: string): Promise<void> {
-    this.#checkOpen()
-    checkId(id)
-    splitAddress(address)
-    await addMember(this.#node, this.#platform.clock, id, address)
+  onChange(listener: () => unknown): () => void {
+    return this.#changes.add(listener, () => listener())
   }
 
-  async removeMember(id: number): Promise<void> {
-    this.#checkOpen()
-    checkId(id)
-    await removeMember(this.#node, this.#platform.clock, id)
+  onStatus(listener: (status: RaftStatus) => unknown): () => void {
+    let known = essenceOf(this.status())
+    return this.#statuses.add(listener, () => {
+      const [before, status] = [known, this.status()]
+      known = essenceOf(status)
+      return known === before ? undefined : listener(status)
+    })
   }
 
-  async backup(file: string): Promise<void> {
-    checkText('file', file)
-    try {
-      const chunks = await this.read(() => this.#replica.backup())
-      await writeBackup(file, chunks as Iterable<Uint8Array>)
-    } catch (cause) {
-      throw new RaftError('NO_EFFECT', `No backup was written: ${explain(cause)}`, { cause })
-    }
+  addMember(id: number, address: string): Promise<void> {
+    return this.#call(() => {
+      checkId(id)
+      splitAddress(address)
+      return addMember(this.#node, this.#platform.clock, id, address)
+    })
+  }
+
+  removeMember(id: number): Promise<void> {
+    return this.#call(() => {
+      checkId(id)
+      return removeMember(this.#node, this.#platform.clock, id)
+    })
+  }
+
+  backup(file: string, options?: ReadOptions): Promise<void> {
+    const write = options?.stale === true ? backUpAlone : backUp
+    return this.#call(async () => {
+      checkText('file', file)
+      try {
+        await this.read(() => write(this.#node, this.#replica, this.#platform.clock, file), options)
+      } catch (cause) {
+        const final = cause instanceof RaftError && cause.final
+        throw new RaftError('NO_EFFECT', `No backup was written: ${explain(cause)}`, {
+          cause,
+          final,
+        })
+      }
+    })
   }
 
   close(): Promise<void> {
@@ -134,7 +187,8 @@ export class RunningNode {
 
   async #close(): Promise<void> {
     const { clock } = this.#platform
-    this.#refusal ??= new RaftError('NO_EFFECT', 'The node is closed.')
+    this.#refusal ??= finalError('The node is closed.')
+    this.#statuses.notify()
     const until = clock.now() + GRACE_MS
     while (this.#writes.bytes > 0 && clock.now() < until) await sleep(clock, POLL_MS)
     this.#writes.close(this.#refusal)
@@ -147,18 +201,46 @@ export class RunningNode {
       await this.#node.stopped
     } catch (cause) {
       const message = `The node has stopped: ${explain(cause)}`
-      this.#refusal = new RaftError('NO_EFFECT', message, { cause })
+      this.#refusal = finalError(message, { cause })
       throw this.#refusal
     } finally {
       this.#hasStopped = true
-      this.#refusal ??= new RaftError('NO_EFFECT', 'The node is closed.')
+      this.#refusal ??= finalError('The node is closed.')
       this.#writes.close(this.#refusal)
       this.#reads.close(this.#refusal)
+      this.#staleReads.close(this.#refusal)
+      this.#statuses.notify()
       await release()
+    }
+  }
+
+  /** The listeners look at the status whenever it may have changed. */
+  #watchStatus(): void {
+    const { notify } = this.#statuses
+    this.#node.onReady(notify)
+    this.#node.observe({
+      started: notify,
+      ticked: notify,
+      event: ({ kind }) => kind !== 'committed' && notify(),
+      applied: ({ command }) => INTERNAL_KINDS.has(command) && notify(),
+    })
+  }
+
+  async #call(work: () => Promise<void>): Promise<void> {
+    try {
+      this.#checkOpen()
+      await work()
+    } catch (error) {
+      await rejectSoon(this.#platform.clock, error)
     }
   }
 
   #checkOpen(): void {
     if (this.#refusal !== null) throw this.#refusal
   }
+}
+
+/** What `onStatus` tells of. */
+function essenceOf({ role, leader, ready, members, diverged }: RaftStatus): string {
+  return JSON.stringify([role, leader, ready, members, diverged])
 }

@@ -1,13 +1,19 @@
+import { nextTurn, sleep } from '../../common/clock.ts'
 import type { NodeId } from '../raft/messages.ts'
 import type { ReplicatedNode } from '../shell/assembly.ts'
 import type { Platform } from '../shell/platform.ts'
 import { BATCH, decodeResponse, encodeRegistration, encodeWrites, type Response } from './batch.ts'
-import type { Call } from './call-queue.ts'
-import { type Result, returnedValue } from './command.ts'
+import { type Call, forget, TIMEOUT_MS } from './call-queue.ts'
+import { hasThrown, LOST, type Result, returnedValue } from './command.ts'
 import { RaftError } from './error.ts'
 import { explain, mayHaveEffect } from './explain.ts'
 import { catchUp } from './reads.ts'
 import type { Replica } from './replica.ts'
+import { OwnResults, type Results } from './results.ts'
+
+const STACK_WAIT_MS = 1000
+const RETRY_MS = 100
+const LARGE_BYTES = 4096
 
 export interface Write {
   readonly name: string
@@ -23,8 +29,6 @@ export class Session {
   readonly #node: ReplicatedNode
   readonly #replica: Replica
   readonly #platform: Pick<Platform, 'clock' | 'uuid'>
-  /** null until the session is registered. */
-  #client: string | null = null
   #request = 0
 
   constructor(node: ReplicatedNode, replica: Replica, platform: Pick<Platform, 'clock' | 'uuid'>) {
@@ -34,32 +38,35 @@ export class Session {
   }
 
   get isRegistered(): boolean {
-    return this.#client !== null
+    return this.#replica.own !== null
   }
 
   /** See `Serve`. A call without a write only waits for the registration. */
   async serve(batch: readonly Call<Write | null>[], until: number): Promise<void> {
-    const client = this.#client ?? (await this.#register(until))
+    const own = this.#replica.own ?? (await this.#register(until))
     const writes = batch.filter((call): call is Call<Write> => call.request !== null)
     const refusals = await this.#refusals(writes, until)
     const sent = writes.filter(({ request }) => !refusals.has(request.name))
-    const results = sent.length === 0 ? [] : await this.#write(client, sent, until)
+    const outcome: Results | RaftError =
+      sent.length === 0 ? { results: [] } : await this.#write(own, sent, until)
     let next = 0
-    for (const { request, resolve, reject } of batch) {
-      if (request === null) resolve(undefined)
-      else if (refusals.has(request.name)) reject(refusals.get(request.name))
+    for (const call of batch) {
+      const { request } = call
+      if (request === null) call.resolve(undefined)
+      else if (refusals.has(request.name)) call.reject(refusals.get(request.name))
+      else if (outcome instanceof RaftError) call.reject(outcome)
       else {
-        try {
-          if (results instanceof RaftError) throw results
-          resolve(returnedValue(request.name, results[next++] ?? '[]'))
-        } catch (error) {
-          reject(error)
-        }
+        const result = outcome.results[next] ?? '[]'
+        answer(call, request.name, result.toString(), outcome.stacks?.get(next))
+        outcome.results[next++] = LOST
+        // The heap may have no room for all results at once, so the caller gets the time to use this one.
+        if (typeof result !== 'string' && result.length > LARGE_BYTES)
+          await nextTurn(this.#platform.clock)
       }
     }
   }
 
-  async #register(until: number): Promise<string> {
+  async #register(until: number): Promise<OwnResults> {
     // First the whole log: if this node lacks a command in it, it stops before it tells the others anything.
     await catchUp(this.#node, this.#platform.clock, until)
     const client = this.#platform.uuid()
@@ -67,8 +74,8 @@ export class Session {
     this.#request = 1
     const registration = { client, request: this.#request, node: this.#node.member.id, commands }
     await this.#send(encodeRegistration(registration), until)
-    this.#client = client
-    return client
+    this.#replica.own = new OwnResults(client, this.#replica.warnings)
+    return this.#replica.own
   }
 
   /**
@@ -101,35 +108,59 @@ export class Session {
 
   /** Resolves with an error if the outcome is unknown. Rejects only if the writes had no effect. */
   async #write(
-    client: string,
+    own: OwnResults,
     calls: readonly Call<Write>[],
     until: number,
-  ): Promise<readonly Result[] | RaftError> {
+  ): Promise<Results | RaftError> {
     this.#request += 1
     const invocations = calls.map(({ request }) => request.invocation)
-    let response: Response
+    own.await(this.#request)
     try {
-      response = await this.#send(encodeWrites(client, this.#request, invocations), until)
+      const response = await this.#send(encodeWrites(own.client, this.#request, invocations), until)
+      if (response === 'tooLarge') return await this.#largeResults(own, until)
+      if (response !== 'noSession') return await this.#withStacks(own, response)
     } catch (cause) {
       if (!mayHaveEffect(cause)) throw cause
       const message =
         'No leader has confirmed the write. It may have taken effect, or may do so later.'
       return new RaftError('OUTCOME_UNKNOWN', message, { cause })
+    } finally {
+      own.await(0)
     }
-    if (response === 'tooLarge') return this.#ownResults(client, until)
-    if (response !== 'noSession') return response
-    this.#client = null
+    this.#replica.own = null
     throw new Error('the session of this node had expired')
   }
 
-  async #ownResults(client: string, until: number): Promise<readonly Result[] | RaftError> {
-    const why = await catchUp(this.#node, this.#platform.clock, until).then(
-      () => 'the session has expired',
-      explain,
-    )
-    return (
-      this.#replica.resultsOf(client, this.#request) ??
-      new RaftError('OUTCOME_UNKNOWN', `The write has taken effect, but its result is lost: ${why}`)
+  /** The stack of an error is known once this node has run the command too. That is worth only a short wait. */
+  async #withStacks(own: OwnResults, results: readonly Result[]): Promise<Results> {
+    if (!results.some(hasThrown)) return { results: [...results] }
+    const { clock } = this.#platform
+    if (own.collected === null && !this.#node.member.loop?.isPaused) {
+      await catchUp(this.#node, clock, clock.now() + STACK_WAIT_MS).catch(() => undefined)
+    }
+    return { ...own.collected, results: [...results] }
+  }
+
+  async #largeResults(own: OwnResults, until: number): Promise<Results | RaftError> {
+    const { clock } = this.#platform
+    let why = 'the session has expired'
+    const end = Math.max(until, clock.now() + TIMEOUT_MS)
+    while (own.collected === null && !this.#node.member.isEnded && clock.now() < end) {
+      try {
+        await catchUp(this.#node, clock, end)
+        break
+      } catch (error) {
+        why = explain(error)
+        await sleep(clock, RETRY_MS)
+      }
+    }
+    if (own.collected !== null) return own.collected
+    // The batch came to this node in a snapshot.
+    const kept = this.#replica.resultsOf(own.client, this.#request)
+    if (kept !== null) return { results: [...kept] }
+    return new RaftError(
+      'OUTCOME_UNKNOWN',
+      `The write has taken effect, but its result is lost: ${why}`,
     )
   }
 
@@ -145,4 +176,18 @@ export class Session {
     }
     return decodeResponse(await this.#node.write(write, until - this.#platform.clock.now()))
   }
+}
+
+function answer(
+  call: Call<unknown>,
+  name: string,
+  result: Result,
+  stack: string | undefined,
+): void {
+  try {
+    call.resolve(returnedValue(name, result, stack))
+  } catch (error) {
+    call.reject(error)
+  }
+  forget(call)
 }

@@ -3,6 +3,7 @@ import type { NodeId } from '../raft/messages.ts'
 import type { Session } from '../raft/sessions.ts'
 import type { Result } from './command.ts'
 import { chunksOf, linesOf } from './json-lines.ts'
+import { KeptResults } from './results.ts'
 
 // A snapshot, and a backup, is one line of JSON each for the header, the results of each session, and the rows of the
 // machine, in this order.
@@ -25,7 +26,7 @@ interface Header extends Omit<Bookkeeping, 'sessions'> {
   readonly sessions: readonly Session<number>[]
 }
 
-export function encodeSnapshot(books: Bookkeeping, rows: readonly string[]): Iterable<Uint8Array> {
+export function encodeSnapshot(books: Bookkeeping, rows: Iterable<string>): Iterable<Uint8Array> {
   const sessions = books.sessions.map((session) => ({ ...session, answer: session.answer.length }))
   const header: Header = { format: FORMAT, ...books, sessions }
   return chunksOf([JSON.stringify(header)], ...books.sessions.map(({ answer }) => answer), rows)
@@ -36,8 +37,10 @@ export async function decodeSnapshot(
   chunks: AsyncIterable<Uint8Array>,
 ): Promise<Bookkeeping & { readonly rows: unknown[] }> {
   let header: Header | null = null
+  /** For each line of results, its session. An older release has kept results of any size. */
+  let owners: KeptResults[] = []
+  let answers: KeptResults[] = []
   let resultCount = 0
-  const results: Result[] = []
   const rows: unknown[] = []
   const errors: unknown[] = []
   for await (const lines of linesOf(chunks)) {
@@ -47,8 +50,9 @@ export async function decodeSnapshot(
       for (const line of lines) {
         if (header === null) {
           header = decodeHeader(line)
-          resultCount = header.sessions.reduce((sum, { answer }) => sum + answer, 0)
-        } else if (results.length < resultCount) results.push(line)
+          answers = header.sessions.map(() => new KeptResults())
+          owners = header.sessions.flatMap(({ answer }, at) => Array(answer).fill(answers[at]))
+        } else if (resultCount < owners.length) owners[resultCount++]?.add(line)
         else rows.push(JSON.parse(line))
       }
     } catch (error) {
@@ -57,10 +61,7 @@ export async function decodeSnapshot(
   }
   if (errors.length > 0) throw errors[0]
   if (header === null) throw new SyntaxError('it has no header')
-  const sessions = header.sessions.map((each) => ({
-    ...each,
-    answer: results.splice(0, each.answer),
-  }))
+  const sessions = header.sessions.map((each, at) => ({ ...each, answer: answers[at]?.list ?? [] }))
   return { ...header, sessions, rows }
 }
 

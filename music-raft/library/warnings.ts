@@ -1,0 +1,27 @@
+import type { JsonCheck } from './json-check.ts'
+
+/** Tells the user of mistakes that fail no call. Each is told once, because it usually recurs with every call. */
+export class Warnings {
+  readonly #warn: (message: string) => void
+  readonly #told = new Set<string>()
+
+  constructor(warn: (message: string) => void = () => undefined) {
+    this.#warn = warn
+  }
+
+  has(subject: string): boolean {
+    return this.#told.has(subject)
+  }
+
+  once(subject: string, problem: string): void {
+    if (this.#told.has(subject)) return
+    this.#told.add(subject)
+    this.#warn(`${subject} ${problem}.`)
+  }
+
+  losses(subject: string, { dropped, nulled }: JsonCheck): void {
+    if (dropped !== null) this.once(subject, `loses data: ${dropped}, which JSON turns into {}`)
+    else if (nulled !== null)
+      this.once(subject, `loses data: ${nulled}, which JSON turns into null`)
+  }
+}
