@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import promises, { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
 import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
@@ -19,6 +20,20 @@ test('creates the directory with its parents, and can be opened again after clos
     await directory.close()
     await directory.close()
   }
+})
+
+test('the first start ends also where mkdir spells the path in another way, as on Windows', async (t) => {
+  const real = promises.mkdir
+  t.mock.method(promises, 'mkdir', async (...args: Parameters<typeof real>) => {
+    const first = await real(...args)
+    return first && `\\\\?\\${first}`
+  })
+  syncBuiltinESMExports()
+  t.after(() => {
+    t.mock.restoreAll()
+    syncBuiltinESMExports()
+  })
+  await (await openDataDirectory(join(root, 'windows', 'data'), 'node-1')).close()
 })
 
 test('the same process cannot open it twice', async () => {

@@ -1,4 +1,4 @@
-import { constants } from 'node:fs'
+import { constants, existsSync } from 'node:fs'
 import { type FileHandle, mkdir, open, readdir, readFile } from 'node:fs/promises'
 import { constants as system } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
@@ -107,11 +107,13 @@ async function checkPathSpelling(
 }
 
 async function createDurably(directory: string): Promise<void> {
-  const first = await mkdir(directory, { recursive: true })
-  if (first === undefined) return
-  for (let made = directory; made !== dirname(first); made = dirname(made)) {
-    await syncDirectory(dirname(made))
+  // What `mkdir` returns is not used: Windows spells that path in another way.
+  const missing: string[] = []
+  for (let path = directory; path !== dirname(path) && !existsSync(path); path = dirname(path)) {
+    missing.push(path)
   }
+  await mkdir(directory, { recursive: true })
+  for (const made of missing) await syncDirectory(dirname(made))
 }
 
 /** The error for a DATA_DIR that this process cannot use. Null if the problem is another one. */
