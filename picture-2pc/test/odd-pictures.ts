@@ -80,8 +80,13 @@ const WIDE = chunk('cHRM', words(31270, 32900, 70800, 29200, 17000, 79700, 13100
 
 type Pictures = Readonly<Record<string, Buffer>>
 
-/** By their names: the pictures that get a thumbnail, and those that are shown themselves. All have 96 by 64 pixels. */
-export async function oddPictures(): Promise<{ matched: Pictures; unmatched: Pictures }> {
+/**
+ * By their names: the pictures that get a thumbnail, and those that are shown themselves. The `disputed` ones get a thumbnail
+ * too, but browsers differ in how they draw the original. All have 96 by 64 pixels.
+ */
+export async function oddPictures(): Promise<
+  Record<'matched' | 'unmatched' | 'disputed', Pictures>
+> {
   const image = () => sharp(png())
   const [jpeg, gif, avif] = [
     await image().toFormat('jpeg', { quality: 95 }).toBuffer(),
@@ -111,12 +116,14 @@ export async function oddPictures(): Promise<{ matched: Pictures; unmatched: Pic
     'wide.png': png(gamma(45455), WIDE),
     'hdr.png': png(codes(9, 16)),
     'p3.png': png(codes(12, 13)),
-    'cmyk.jpg': await image().toColourspace('cmyk').toFormat('jpeg').toBuffer(),
-    'turned.webp': await image().withMetadata({ orientation: 3 }).toFormat('webp').toBuffer(),
     'half-filled.gif': Buffer.concat([half.subarray(0, 6), Buffer.of(WIDTH), half.subarray(7)]),
     'pq.avif': withCodes(avif, 9, 16),
     'hlg.avif': withCodes(avif, 9, 18),
     'p3.avif': withCodes(avif, 12, 13),
   }
-  return { matched, unmatched }
+  const disputed = {
+    'cmyk.jpg': await image().toColourspace('cmyk').toFormat('jpeg').toBuffer(),
+    'turned.webp': await image().withMetadata({ orientation: 3 }).toFormat('webp').toBuffer(),
+  }
+  return { matched, unmatched, disputed }
 }

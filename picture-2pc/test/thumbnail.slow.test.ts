@@ -84,9 +84,9 @@ async function answerTo(name: string, bytes: Buffer): Promise<string | number> {
 }
 
 test('a picture that the decoder cannot match is shown itself', NEEDS_SHARP, async () => {
-  const { matched, unmatched } = await oddPictures()
-  for (const [name, bytes] of Object.entries({ ...matched, ...unmatched })) {
-    assert.equal(await answerTo(name, bytes), name in matched ? 200 : `../picture/${name}`, name)
+  const { matched, unmatched, disputed } = await oddPictures()
+  for (const [name, bytes] of Object.entries({ ...matched, ...unmatched, ...disputed })) {
+    assert.equal(await answerTo(name, bytes), name in unmatched ? `../picture/${name}` : 200, name)
   }
 })
 

@@ -16,7 +16,7 @@ const properties = (...boxes: readonly Buffer[]) =>
   box('meta', 0, box('iprp', box('ipco', ...boxes)))
 const track = (width: number, height: number) =>
   box('moov', box('trak', box('tkhd', 0, 0, width * 65536, height * 65536)))
-const SEEN: Metadata = { format: 'heif', space: 'srgb', autoOrient: { width: 4, height: 3 } }
+const SEEN: Metadata = { space: 'srgb', autoOrient: { width: 4, height: 3 } }
 
 test('the size of an AVIF is the largest that an image or an animation in it names', () => {
   const still = properties(box('ispe', 0, 40, 30))

@@ -12,10 +12,7 @@ export function inspect(picture: Buffer, metadata: Metadata | null): Headers {
   }
 }
 
-function unsupportedIn({ format, space, icc, orientation = 1 }: Metadata): string | null {
-  if (space === 'cmyk') return 'CMYK'
-  // Browsers differ in whether they follow it.
-  if (format === 'webp' && orientation !== 1) return 'the orientation of a WebP'
+function unsupportedIn({ space, icc }: Metadata): string | null {
   if (icc === undefined) return null
   const isForGrey = icc.toString('latin1', 16, 20) === 'GRAY'
   if (space === 'grey16' || isForGrey !== (space === 'b-w')) return 'its profile for grey'

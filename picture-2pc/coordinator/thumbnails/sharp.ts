@@ -16,13 +16,11 @@ export interface Dimensions {
 }
 
 export interface Metadata {
-  readonly format: string
   /** Such as `srgb`, `b-w`, `grey16` or `cmyk`. */
   readonly space: string
   /** The size after the picture is turned upright. */
   readonly autoOrient: Dimensions
   readonly bitsPerSample?: number
-  readonly orientation?: number
   readonly icc?: Buffer
 }
 
