@@ -192,6 +192,18 @@ test('--json: every command prints JSON, failures too', async () => {
   assert.match(clientId, /^[0-9a-f-]{36}$/)
 })
 
+test('no control character of a name reaches the terminal', async () => {
+  const name = 'a\u001b[2J\u009b\u202e\u0007b'
+  await cli(`add --id ${name} --title ${name}`)
+  const lines = ['load NAME', 'load a NAME', 'NAME', 'metadata --id NAMEx', 'queue --json']
+  for (const line of [...lines, 'metadata --id NAME --json']) {
+    const { stdout, stderr } = await cli(line.replace('NAME', name))
+    assert.doesNotMatch((stdout + stderr).replaceAll('\n', ''), /[\p{Cc}\u202e]/u, line)
+    if (line.endsWith('--json'))
+      assert.ok(JSON.stringify(JSON.parse(stdout)).includes(JSON.stringify(name)))
+  }
+})
+
 test('queue --all follows the pages; without it the cut is told', async () => {
   for (const id of ['a', 'b', 'c']) await cli(`add --id ${id}`)
   const cut = await cli('queue --limit 2 -q')

@@ -7,6 +7,7 @@ import { DEFAULT_ENDPOINTS, parseEndpoints } from './endpoints.ts'
 import { clientId, duration, type GlobalOptions, wholeNumber } from './options.ts'
 import { OutputFailed } from './output.ts'
 import { inSession, type Perform } from './session.ts'
+import { visible } from './table.ts'
 import { type Environment, EXIT, type Terminal, UsageError } from './terminal.ts'
 import { refuseOptionsTakenByNpm } from './under-npm.ts'
 
@@ -57,9 +58,16 @@ export async function run(
     if (error instanceof OutputFailed) return outputFailed(terminal, error)
     const fromSystem = error instanceof Error && 'syscall' in error
     if (!(error instanceof UsageError) && !fromSystem) throw error
-    terminal.err(`music-queue: ${error.message}\n`)
+    terminal.err(
+      `music-queue: ${fromSystem ? visible(error.message) : visibleLines(error.message)}\n`,
+    )
     return fromSystem ? EXIT.refused : EXIT.usage
   }
+}
+
+/** For a message of several lines that may quote the command line. */
+function visibleLines(text: string): string {
+  return text.split('\n').map(visible).join('\n')
 }
 
 /**
@@ -109,7 +117,7 @@ function createProgram(
     .configureHelp({ showGlobalOptions: true })
     .configureOutput({
       writeOut: help,
-      writeErr: (text) => terminal.err(text),
+      writeErr: (text) => terminal.err(visibleLines(text)),
     })
     .addHelpText('after', EXAMPLES)
     .showHelpAfterError('(--help shows what is allowed)')

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { Command } from 'commander'
+import { escapeControls } from '../../common/escape-controls.ts'
 import { type ClientOptions, QueueClient, type RequestIdentity } from './client.ts'
 import type { GlobalOptions } from './options.ts'
 import { CallFailed } from './retry.ts'
@@ -68,7 +69,7 @@ export function ageOf(id: string, now: number = Date.now()): number {
 }
 
 export function printJson({ terminal }: Pick<Session, 'terminal'>, value: unknown): Promise<void> {
-  return terminal.out(`${JSON.stringify(value)}\n`)
+  return terminal.out(`${escapeControls(JSON.stringify(value))}\n`)
 }
 
 /** The replies of these RPCs have a message, which also says when there is no leader. Scripts look for it. */

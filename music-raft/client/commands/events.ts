@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { escapeControls } from '../../../common/escape-controls.ts'
 import type { WatchReply__Output } from '../../../protos/types/admin/WatchReply.ts'
 import type { NodeChannels } from '../cluster.ts'
 import type { Session } from '../session.ts'
@@ -101,7 +102,7 @@ class Printer {
   async print(text: string): Promise<void> {
     if (this.isDone || this.#session.terminal.signal.aborted) return
     const { terminal, json } = this.#session
-    const line = json ? text : lineOf(text, this.#options.verbose)
+    const line = json ? escapeControls(text) : lineOf(text, this.#options.verbose)
     if (line === null) return
     this.printed += 1
     await terminal.out(`${line}\n`)

@@ -7,6 +7,7 @@ import { type LoadOptions, load } from '../load/load.ts'
 import { column, rowNumber, seconds, trueOrFalse, wholeNumber } from '../options.ts'
 import type { CallResult } from '../retry.ts'
 import { type Perform, printJson, type Session } from '../session.ts'
+import { visible } from '../table.ts'
 import { type Environment, EXIT } from '../terminal.ts'
 import { queueResponseText, tracksText, trackText } from '../text-format.ts'
 import { fileOfUser } from '../under-npm.ts'
@@ -193,7 +194,7 @@ async function metadata({ client, json, terminal }: Session, id: string): Promis
   const ok = track.id !== ''
   if (json) await printJson({ terminal }, { ok, rpc: 'GetMetadata', track, leader, term })
   else await terminal.out(`Track Metadata:\n${trackText(track, terminal.outIsTerminal)}`)
-  if (!ok) terminal.err(`music-queue: no track ${JSON.stringify(id)} is queued\n`)
+  if (!ok) terminal.err(`music-queue: no track ${visible(JSON.stringify(id))} is queued\n`)
   return ok ? EXIT.done : EXIT.refused
 }
 
@@ -250,7 +251,7 @@ async function loadFile(session: Session, options: LoadOptions): Promise<number>
   const { reason, next, isUnsure } = stopped
   const unsure = isUnsure ? ' Whether some of the next rows were added is not known.' : ''
   terminal.err(
-    `music-queue: stopped before row ${next} · ${reason}\n` +
+    `music-queue: stopped before row ${next} · ${visible(reason)}\n` +
       `${added} rows were added.${unsure} Go on with --from ${next}: a row that is already queued changes nothing.\n`,
   )
   return isUnsure ? EXIT.unknown : EXIT.refused

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { escapeControls } from '../../../common/escape-controls.ts'
 import type { QueueList__Output } from '../../../protos/types/queue/QueueList.ts'
 import { printJson, type Session } from '../session.ts'
 import { diverged, fetchStatus, type NodeStatus, statusTable } from '../status.ts'
@@ -34,7 +35,7 @@ export async function watch(session: Session, options: WatchOptions): Promise<nu
   let before = ''
   for (let shown = 0; !terminal.signal.aborted; ) {
     const view = await fetchView(session, limitOf(session, options))
-    const text = json ? JSON.stringify(view) : draw(view)
+    const text = json ? escapeControls(JSON.stringify(view)) : draw(view)
     if (terminal.outIsTerminal && !json) {
       await terminal.out(`\u001b[H\u001b[2J${text}`)
     } else if (fingerprint(view) !== before) {
