@@ -71,7 +71,7 @@ function indexOf(said: Column, field: Field, sample: Sample): number {
   const at = typeof said === 'number' ? said - 1 : findHeading(headings, said)
   if (headings[at] !== undefined) return at
   throw new ListRefused(
-    `the list has no column ${JSON.stringify(said)}. ${columnsText(sample)}`,
+    `the list has no column ${JSON.stringify(said)}. It has ${columnsText(sample)}`,
     fixesFor(field, sample, {}),
     headings,
   )

@@ -53,6 +53,12 @@ const HINTS: Readonly<Record<Field, RegExp>> = {
   duration: /\bdur|length|dauer|duur|lang[de]|time\b/,
 }
 
+/** Headings in more languages. Only advice uses them, because the readings of lists never change. */
+const FOREIGN_NAMES: Readonly<Partial<Record<Field, readonly string[]>>> = {
+  title: listed('piosenka, tytuł, utwór, kappale, skladba, şarkı, песня, 곡명, 제목, 曲名, 歌名'),
+  artist: listed('wykonawca, esittäjä, laulaja, sanatçı, 가수, 아티스트, 歌手, アーティスト'),
+}
+
 /** A column with such a word is about something else, whatever it holds. */
 const OTHER =
   /album|genre|\b(?:ur[il]s?|link|year|date|bpm|tempo|key|label|start\w*|begin\w*|ende?|stop|played|added|position|offset|cue|intro|outro|fade|at|timestamp|uhrzeit|heure|hora|popularity|plays|count|size|bit ?rate|comments?|notes?)\b/
@@ -94,7 +100,12 @@ export function matchOf(heading: string, field: Field): Match | null {
 }
 
 export function hintsAt(heading: string, field: Field): boolean {
-  return HINTS[field].test(plainName(heading))
+  const name = plainName(heading)
+  return HINTS[field].test(name) || FOREIGN_NAMES[field]?.includes(name) === true
+}
+
+export function isForeignHeading(text: string): boolean {
+  return Object.values(FOREIGN_NAMES).some((names) => names.includes(plainName(text)))
 }
 
 export function isAboutOther(heading: string): boolean {

@@ -3,7 +3,14 @@ import { most } from './content.ts'
 import { type ListOptions, type Order, short } from './decision.ts'
 import { durationsLike } from './duration.ts'
 import { matchOf } from './headings.ts'
-import { divided, doubtAboutOrder, hasDash, orderHinted, orderText } from './names.ts'
+import {
+  addressesAsArtists,
+  divided,
+  doubtAboutOrder,
+  hasDash,
+  orderHinted,
+  orderText,
+} from './names.ts'
 import { doubtsAboutNumbers, numberRemover, OF_LINE, withNext } from './numbers.ts'
 import { type ListText, linesOf, sampleLines } from './text.ts'
 import type { Entry, Reading } from './track.ts'
@@ -81,6 +88,7 @@ export function readLines(text: ListText, options: ListOptions): Reading {
       warnings: [
         ...(isSure ? [] : [doubtAboutOrder(hinted)]),
         ...doubtsAboutNumbers(written, names),
+        ...addressesAsArtists(names.map((name) => divided(name, order).artist)),
       ],
     },
     durations,

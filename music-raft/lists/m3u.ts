@@ -3,7 +3,7 @@ import { most } from './content.ts'
 import { type ListOptions, ListRefused } from './decision.ts'
 import { durationsLike } from './duration.ts'
 import { AUDIO, type M3uEntry, m3uEntries } from './m3u-entries.ts'
-import { divided, hasDash, orderText, type Song } from './names.ts'
+import { addressesAsArtists, divided, hasDash, orderText, type Song } from './names.ts'
 import {
   doubtsAboutNumbers,
   INSIDE_FILE,
@@ -75,7 +75,11 @@ export async function readPlaylist(text: ListText, options: ListOptions): Promis
           ? []
           : [`no artist is named in ${bare} of the first ${named.length} entries`]),
       ],
-      warnings: [...warnings, ...doubtsAboutNumbers(names(sample), names(named))],
+      warnings: [
+        ...warnings,
+        ...doubtsAboutNumbers(names(sample), names(named)),
+        ...addressesAsArtists(named.map((entry) => songOf(entry).artist)),
+      ],
     },
     durations,
     entries: entries(),

@@ -1,6 +1,6 @@
 // Texts of the form `A - B`: which part is the artist?
 import { most } from './content.ts'
-import { type Advice, ORDERS, type Order } from './decision.ts'
+import { type Advice, ORDERS, type Order, short } from './decision.ts'
 
 export interface Song {
   readonly artist: string
@@ -11,6 +11,7 @@ const DASH = /\s(?:--?|[–—])\s/g
 /** What follows a title, and hardly ever an artist. */
 const VERSION =
   /[([](?:[^)\]]{0,80}\b)?(?:live|remix|mix|edit|version|remaster\w*|feat|acoustic)\b/i
+const WEB_ADDRESS = /\b(?:https?:\/\/|www\.)\S|^(?:[\w-]+\.)+[a-z]{2,}\/\S/i
 /** Fewer hints than these can be chance. */
 const ENOUGH_HINTS = 3
 
@@ -52,6 +53,14 @@ export function orderHinted(names: readonly string[]): Order | null {
 
 export function orderText(order: Order): string {
   return order === 'artist-title' ? '"Artist - Title"' : '"Title - Artist"'
+}
+
+/** Lists of videos often have a link where the artist would be. It is read as the artist all the same. */
+export function addressesAsArtists(artists: readonly string[]): Advice[] {
+  const [first, ...more] = artists.filter((artist) => WEB_ADDRESS.test(artist))
+  if (first === undefined) return []
+  const which = more.length === 0 ? 'an artist is a web address' : 'artists are web addresses'
+  return [{ reason: `${which}, such as ${JSON.stringify(short(first))}`, fixes: [] }]
 }
 
 /** The list is read plainly, although nothing proves that. The first fix leaves it so. */

@@ -3,6 +3,9 @@ import { isMissing } from './content.ts'
 import { type Column, type Field, short } from './decision.ts'
 import type { CsvRecord } from './records.ts'
 
+/** A message shows at most this many columns. */
+const MAX_SHOWN = 12
+
 /** The column of each field, from 0. */
 export type Indexes = Partial<Record<Field, number>>
 
@@ -45,9 +48,16 @@ export function columnName(at: number, { headings }: Sample): string {
   return headings[at] ? JSON.stringify(short(headings[at])) : `column ${at + 1}`
 }
 
-export function columnsText({ headings, values }: Sample): string {
-  const names = headings.map(
-    (name, at) => `${at + 1} ${JSON.stringify(name || (values[at]?.[0] ?? ''))}`,
-  )
-  return `The columns are ${short(names.join(', '), 300)}`
+/** These columns, each with its number, its heading and its first values, so that a person can tell what it holds. */
+export function columnsText(
+  { headings, values }: Sample,
+  columns: readonly number[] = [...headings.keys()],
+): string {
+  const quoted = (text: string) => JSON.stringify(short(text, 30))
+  const shown = columns.slice(0, MAX_SHOWN).map((at) => {
+    const heading = headings[at] ? ` ${quoted(headings[at])}` : ''
+    return `column ${at + 1}${heading} (${values[at]?.slice(0, 2).map(quoted).join(', ') || 'empty'})`
+  })
+  const more = columns.length - shown.length
+  return [...shown, ...(more > 0 ? [`and ${more} more`] : [])].join(', ')
 }

@@ -1,6 +1,6 @@
 // Lists with columns.
 import { chooseColumns } from './columns.ts'
-import { areRowNumbers, isMissing, most } from './content.ts'
+import { areRowNumbers, most } from './content.ts'
 import { type Advice, FIELDS, type ListOptions, ListRefused, ORDERS, short } from './decision.ts'
 import {
   checkPlausible,
@@ -10,9 +10,9 @@ import {
   warningsAbout,
 } from './duration.ts'
 import { guessedOptions, missingColumns } from './guesses.ts'
-import { matchOf, unitIn } from './headings.ts'
+import { isForeignHeading, matchOf, unitIn } from './headings.ts'
 import { type Layout, usualWidth } from './layout.ts'
-import { divided, hasDash, orderText } from './names.ts'
+import { addressesAsArtists, divided, hasDash, orderText } from './names.ts'
 import {
   columnName,
   columnOption,
@@ -54,6 +54,10 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
     }
   }
   const ids = indexes.id ?? headings.findIndex((heading) => matchOf(heading, 'id') !== null)
+  const artists =
+    order === null
+      ? valuesAt(sample, indexes.artist)
+      : valuesAt(sample, indexes.title).map((name) => divided(name, order).artist)
   const leftOut = unused(sample, indexes).map((at) => headings[at] || `column ${at + 1}`)
   return {
     decision: {
@@ -76,6 +80,7 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
       warnings: [
         ...doubtsAbout(layout, sample, indexes, options),
         ...doubts,
+        ...addressesAsArtists(artists),
         ...missingColumns(sample, indexes, options),
         ...(durations.isNative ? warningsAbout(valuesAt(sample, indexes.duration)) : []),
       ],
@@ -108,7 +113,7 @@ function checkTitles(layout: Layout, sample: Sample, indexes: Indexes, options: 
   if (heading === 'known' || heading === 'likely') {
     const fixes = guessedOptions(sample, others)
     throw new ListRefused(
-      `no heading says which column has the titles. ${columnsText(sample)}`,
+      `no heading says which column has the titles${openOrder(fixes)}. It has ${columnsText(sample)}`,
       fixes,
       headings,
     )
@@ -122,17 +127,22 @@ function checkTitles(layout: Layout, sample: Sample, indexes: Indexes, options: 
   // With the numbers of the columns, the next load warns that it has left out the first line.
   const asHeading =
     heading === 'unsure' ? guessedOptions(sample, {}).map((fix) => byNumbers(fix, headings)) : []
-  // A heading does not come again among the values below it, but an artist does. And no column is called NULL.
-  const isSong = headings.some(
-    (name, at) => valuesAt(sample, at).includes(name) || (name !== '' && isMissing(name)),
-  )
-  const fixes = isSong ? [...asSong, ...asHeading] : [...asHeading, ...asSong]
+  // A heading that is taken for a song can be seen and removed. A song that is taken for a heading is lost.
+  const [first, second] = headings.some(isForeignHeading)
+    ? [asHeading, asSong]
+    : [asSong, asHeading]
   const doubt = heading === 'unsure' ? 'missing or unknown' : 'missing'
   throw new ListRefused(
-    `no line of the file names its columns: the heading is ${doubt}. ${columnsText(unnamed)}`,
-    fixes,
+    `no line of the file names its columns: the heading is ${doubt}${openOrder(first)}. It has ${columnsText(unnamed)}`,
+    [...first, ...second.slice(0, 1)],
     headings,
   )
+}
+
+function openOrder(guesses: readonly ListOptions[]): string {
+  return guesses.length > 1
+    ? ', and the order of the columns for title and artist is not known'
+    : ''
 }
 
 function byNumbers(options: ListOptions, headings: readonly string[]): ListOptions {

@@ -99,15 +99,20 @@ for (const [what, list, said, ...expected] of [
     'Blue / Me / 0',
   ],
   [
-    'unknown seconds',
+    'numbers that may be anything',
     'Title,Artist,BPM,Year,Kesto\nBlue,Me,120,2004,225',
-    /--duration-column Kesto or/,
+    /column 5 "Kesto" \("225"\)\. Say --duration-column 0$/,
+    'Blue / Me / 0',
+  ],
+  [
+    'two columns of clocks',
+    'Title,Artist,A,B\nBlue,Me,3:45,1:00',
+    /Say --duration-column A or --duration-column B or/,
     BLUE,
   ],
-  ['two columns of clocks', 'Title,Artist,A,B\nBlue,Me,3:45,1:00', /may be "A" or "B"/, BLUE],
   [
     'a heading that a shell would expand',
-    'Title,Artist,$x\nBlue,Me,225',
+    'Title,Artist,$x,y\nBlue,Me,3:45,1:00',
     /--duration-column 3 /,
     BLUE,
   ],
@@ -121,9 +126,8 @@ for (const [what, list, said, ...expected] of [
   [
     'no heading',
     'a1,Blue,Me,225\na2,Red,You,183',
-    /heading is missing\. .* --no-heading --title-column 2 --artist-column 3 --duration-column 4$/,
-    BLUE,
-    RED,
+    /heading is missing, .* Say --no-heading --title-column 2 --artist-column 3 or --no-heading --title-column 3 --artist-column 2$/,
+    ...UNTIMED,
   ],
   [
     'no heading, but an artist who comes again',
@@ -132,9 +136,21 @@ for (const [what, list, said, ...expected] of [
     'Blue / Me / 0',
     'Red / Me / 0',
   ],
-  ['no heading, but NULL', 'Blue,Me,NULL\nRed,You,183', /Say --no-heading/, 'Blue / Me / 0', RED],
+  ['no heading, but NULL', 'Blue,Me,NULL\nRed,You,183', /Say --no-heading/, ...UNTIMED],
   [
-    'a first line that may be a heading',
+    'a first line that may be a song',
+    'Blue, Me\nRed, You',
+    /order of the columns .* is not known\. It has column 1 \("Blue", "Red"\), .* Say --no-heading/,
+    ...UNTIMED,
+  ],
+  [
+    'a catalogue number',
+    'piosenka;wykonawca;numer\nBlue;Me;203114\nRed;You;210870',
+    /Say --title-column piosenka --artist-column wykonawca$/,
+    ...UNTIMED,
+  ],
+  [
+    'a first line that is a heading in another language',
     'Kappale\tLaulaja\nBlue\tMe\nRed\tYou',
     /Say --title-column 1 --artist-column 2 or --no-heading/,
     ...UNTIMED,
@@ -189,8 +205,30 @@ test('places in a mix and times of day are not taken for durations', async () =>
   ]) {
     const list = `Title,Artist,Aika\n${times.map((time) => `Blue,Me,${time}\n`).join('')}`
     assert.equal((await songs(list)).at(-1), 'Blue / Me / 0')
-    assert.deepEqual((await adviceOn(list))?.fixes, [{ duration: 0 }, { duration: 'Aika' }])
+    assert.deepEqual((await adviceOn(list))?.fixes, [{ duration: 0 }])
   }
+})
+
+test('an artist that is a web address is read as it stands, with a warning', async () => {
+  for (const address of [
+    'https://video.example/watch?v=a',
+    'www.video.example',
+    'video.example/a',
+  ]) {
+    for (const list of [
+      `${address} - Blue`,
+      `title,artist\nBlue,${address}`,
+      m3u(`#EXTINF:0,${address} - Blue`, 'a.mp3'),
+    ]) {
+      assert.deepEqual(await songs(list), [`Blue / ${address} / 0`])
+      const { warnings } = (await open(list)).decision
+      assert.match(warnings.map(adviceText).join(), /an artist is a web address/, list)
+    }
+  }
+  assert.equal(
+    await adviceOn('title,artist\nBlue,will.i.am\nRed,AC/DC\nGrey,Mr. Me/You'),
+    undefined,
+  )
 })
 
 test('what the user says counts more than the list', async () => {
@@ -201,7 +239,10 @@ test('what the user says counts more than the list', async () => {
   assert.deepEqual(await songs(playlist, { order: 'title-artist' }), [BLUE])
   await assert.rejects(open(playlist, { title: 1 }), /has no columns/)
   for (const artist of ['Band', 6, -1, 1.5]) {
-    await assert.rejects(open(list, { artist }), /has no column .* The columns are 1 "id", 2 /)
+    await assert.rejects(
+      open(list, { artist }),
+      /has no column .* It has column 1 "id" \("7"\), column 2 /,
+    )
   }
 })
 

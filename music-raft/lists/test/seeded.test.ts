@@ -42,6 +42,8 @@ const NO_DURATIONS: Readonly<Record<string, (at: number) => number | string>> = 
   'numbers of rows': (at) => at + 1,
   'numbers of rows from 201': (at) => at + 201,
   'ids with gaps': (at) => 150_000 + 7 * at,
+  'catalogue numbers': (at) => 203_114 + ((at * 7919) % 9000),
+  'numbers of pages': (at) => 180 + ((at * 17) % 90),
   ranks: (at) => 300 - at,
   'numbers of tracks': (at) => (at % 14) + 1,
   tempos: (at) => 90 + ((at * 17) % 50),
