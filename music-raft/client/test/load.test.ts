@@ -127,7 +127,7 @@ test('a load first says how it understands the list; a dry run stops there', asy
     'line 2: Blue / Me / 0:00',
     'line 3: no song: it has no title',
     'line 4: Red / You / 0:00',
-    'warning: no column was found for the duration, so the songs have none. No other column looks like it. Say --duration-column 0\n',
+    'warning: no column was found for the duration, so the songs have none. Left out: column 3 "Album" ("First", "Second"). Say --duration-column 0\n',
   ]
   const dry = await load('--dry-run')
   assert.deepEqual([dry.code, dry.stderr], [0, expected.join('\n')])
