@@ -58,6 +58,7 @@ services:
       PARTICIPANTS: *participants
       VOTE_TIMEOUT_MS: ${VOTE_TIMEOUT_MS:-2000}
       ACK_TIMEOUT_MS: ${ACK_TIMEOUT_MS:-2000}
+      UPLOAD_TIMEOUT_MS: ${UPLOAD_TIMEOUT_MS:-300000}
       PAGE: http://localhost:5001/
     ports: ['127.0.0.1:5001:5000']
     volumes: ['http-node1:/data']

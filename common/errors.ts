@@ -218,6 +218,7 @@ export const catalogue = {
     'Another node answers at this address; nothing was done. Try again in a moment.',
   ),
   UNREACHABLE: row(status.UNAVAILABLE, 503, 'A node that is needed for this does not answer.'),
+  NODE_TOO_SLOW: row(status.UNAVAILABLE, 503, 'The upload took too long; nothing was stored.'),
   CALLER_GONE: row(status.CANCELLED, 499, 'The caller gave up before the answer.'),
   STARTING: row(status.UNAVAILABLE, 503, 'This node is starting; try again in a moment.'),
   STOPPING: row(status.UNAVAILABLE, 503, 'This server is stopping; nothing was begun.'),

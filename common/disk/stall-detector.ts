@@ -67,6 +67,12 @@ export class StallDetector {
     })
   }
 
+  /** The same, but on a disk that is stalled already nothing is begun, and the code is DISK_STALLED. */
+  ifWorking<T>(begin: () => Promise<T>, code?: 'DISK_STALLED' | 'OUTCOME_UNKNOWN'): Promise<T> {
+    if (this.#isStalled) return Promise.reject(new CodedError('DISK_STALLED'))
+    return this.unlessStalled(begin(), code)
+  }
+
   #checkLater(): void {
     this.#cancelCheck ??= this.#clock.after(CHECK_MS, () => {
       this.#cancelCheck = null

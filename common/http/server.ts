@@ -23,12 +23,10 @@ export interface HttpServerOptions {
 }
 
 const HEADERS_TIMEOUT_MS = 10_000
+/** Longer than the 60 s for which nginx and most load balancers keep an idle connection, whatever we announce. */
+const KEEP_ALIVE_MS = 75_000
 const LIMITS = {
   headersTimeout: HEADERS_TIMEOUT_MS,
-  // Node.js accepts one connection in each turn of its event loop, so under load a new one can wait for seconds. If the
-  // other connections of its client expire meanwhile, that client has to wait again in every round. So this is long.
-  // But fetch() keeps an unused connection for as long, and after the headers timeout that one would answer 408.
-  keepAliveTimeout: HEADERS_TIMEOUT_MS,
   connectionsCheckingInterval: 5_000,
   maxHeaderSize: 16 * 1024,
 }
@@ -48,10 +46,33 @@ export async function startHttpServer(
   const close = gracefulCloser(server)
   server.maxConnections = maxConnections
   if (onConnection !== undefined) server.on('connection', onConnection)
+  keepIdleConnections(server)
   server.setTimeout(IDLE_TIMEOUT_MS)
   await listen(server, host, port)
   const address = server.address()
   return { port: typeof address === 'object' && address !== null ? address.port : 0, close }
+}
+
+/**
+ * A connection that has carried a request may stay idle for long, unless half of all connections are taken. Responses
+ * announce only the headers timeout: fetch() keeps a connection that it has never used for the announced time too, and
+ * after the headers timeout that one would answer 408.
+ */
+function keepIdleConnections(server: Server): void {
+  let open = 0
+  const count = (change: number) => {
+    open += change
+    // Node.js reads this at the end of each response.
+    server.keepAliveTimeout = open > server.maxConnections / 2 ? HEADERS_TIMEOUT_MS : KEEP_ALIVE_MS
+  }
+  server.on('connection', (socket) => {
+    count(1)
+    socket.once('close', () => count(-1))
+  })
+  server.prependListener('request', (_request, response) => {
+    if (response.shouldKeepAlive)
+      response.setHeader('keep-alive', `timeout=${HEADERS_TIMEOUT_MS / 1000}`)
+  })
 }
 
 /**

@@ -20,6 +20,7 @@ const schema = {
   DATA_DIR: directory(),
   VOTE_TIMEOUT_MS: integer(50, 60_000, 2000),
   ACK_TIMEOUT_MS: integer(50, 60_000, 2000),
+  UPLOAD_TIMEOUT_MS: integer(1000, 3_600_000, 300_000),
   /** The address at which a browser finds the page. */
   PAGE: pageUrl(),
   /** Where set, pages and the HTTP API need it. */

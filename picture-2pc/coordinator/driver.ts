@@ -1,7 +1,10 @@
 import { randomUUID } from 'node:crypto'
+import { status } from '@grpc/grpc-js'
 import { sleep, systemClock } from '../../common/clock.ts'
+import type { StallDetector } from '../../common/disk/stall-detector.ts'
 import { CodedError } from '../../common/errors.ts'
 import type { Logger } from '../../common/process/logger.ts'
+import { hasStatus } from '../../common/rpc/client.ts'
 import { type Coordinator, FIRST_ACK_TIMEOUT_FACTOR } from '../protocol/coordinator.ts'
 import type {
   CoordinatorEvent,
@@ -31,7 +34,9 @@ import type { Reply as ParticipantReply } from '../shell/event-stream/events.ts'
 import { PendingCalls } from '../shell/pending-calls.ts'
 import { reasonOf } from '../shell/reason.ts'
 import { DiskSpaceMonitor } from '../shell/storage/disk-space-monitor.ts'
+import { detectStalls } from '../shell/storage/stalls.ts'
 import { type ParticipantLink, Refused } from './participant-link.ts'
+import { SlowParticipants } from './slow-participants.ts'
 
 const TICK_MS = 50
 /** Long, because a participant that has just started is busy, and a late answer is as good as an early one. */
@@ -48,6 +53,8 @@ export interface ParticipantLinks {
   /** Calls `changed` with null for every new connection, and with the reason when one is lost. */
   open(changed: (name: NodeName, failure: Error | null) => void): void
   link(name: NodeName): Pick<ParticipantLink, 'handshake' | 'vote' | 'decide'> | undefined
+  /** Resolves when the participant has done a forced write. */
+  probe(name: NodeName, deadlineMs: number): Promise<unknown>
 }
 
 export interface DriverDependencies extends DriverTiming {
@@ -73,6 +80,9 @@ type Reply = { readonly outcome: Outcome } | DecisionReply
 
 /** Runs the core of the coordinator: feeds it requests, votes and ticks, and executes its effects. */
 export class Driver {
+  /** Whether the own disk finishes its work. */
+  readonly disk: StallDetector
+  readonly slow: SlowParticipants
   readonly #deps: DriverDependencies
   readonly #loop: EffectLoop<
     CoordinatorInput,
@@ -86,10 +96,17 @@ export class Driver {
 
   constructor(deps: DriverDependencies) {
     this.#deps = deps
-    const { core, wal, log, fatal, clock = systemClock, tickMs = TICK_MS } = deps
+    const { core, wal, log, fatal, voteTimeout, clock = systemClock, tickMs = TICK_MS } = deps
+    const probe = (name: NodeName) =>
+      deps.participants.probe(name, Math.max(HANDSHAKE_TIMEOUT_MS, voteTimeout))
+    this.slow = new SlowParticipants({ clock, log, voteTimeout, probe })
+    this.disk = detectStalls(clock, log)
+    // The clock of the core stands still during a slow write. Otherwise votes would time out before they are asked for.
+    let slowWritesMs = 0
     this.#loop = new EffectLoop({
-      core,
+      core: { step: (input, now) => core.step(input, now - slowWritesMs) },
       wal,
+      disk: this.disk,
       clock,
       ticks: { input: { kind: 'tick' }, everyMs: tickMs, needed: () => core.needsTicks },
       fatal,
@@ -99,7 +116,10 @@ export class Driver {
         return { record: output.record, forced: output.kind === 'force' }
       },
       execute: (output) => this.#execute(output),
-      saved: (records, tookMs) => deps.saved(records, tookMs),
+      saved: (records, tookMs) => {
+        if (tookMs > voteTimeout / 2) slowWritesMs += tookMs
+        deps.saved(records, tookMs)
+      },
       snapshot: () => ({ core: core.snapshot(), requests: deps.requests() }),
     })
     this.#space = new DiskSpaceMonitor({
@@ -115,9 +135,10 @@ export class Driver {
   /** Resolves when the start record of this incarnation is durable. */
   async start(incarnation: Incarnation): Promise<void> {
     this.#loop.submit({ kind: 'start', incarnation })
-    await this.read(() => null)
+    await this.#loop.read(() => null)
     this.#deps.participants.open((from, failure) => {
       const reason = failure === null ? '' : reasonOf(failure)
+      this.slow.forget(from)
       this.#loop.submit({ kind: 'connection', from, trouble: reason })
     })
     this.#space.start()
@@ -128,9 +149,11 @@ export class Driver {
     return this.#space.space
   }
 
-  /** Whether all participants have accepted this incarnation, so that a new transaction can commit. */
-  get allAccepted(): boolean {
-    return this.#deps.core.allAccepted
+  /** Whether a new transaction can commit, as far as the work so far has shown. */
+  get isReady(): boolean {
+    const canBegin =
+      !this.#stopping && !this.fenced && this.space !== 'none' && !this.disk.isStalled
+    return canBegin && this.#deps.core.allAccepted && this.slow.tooSlow.length === 0
   }
 
   /** Whether this coordinator is fenced: a participant has accepted another copy of it. */
@@ -150,13 +173,18 @@ export class Driver {
   /** Rejects with CodedError while no upload can begin. */
   async checkCanUpload(): Promise<void> {
     this.#checkCanBegin()
-    if (this.space !== 'plenty') await this.#space.poll() // pictures may have been deleted since the last poll
+    if (this.space !== 'plenty') await this.disk.unlessStalled(this.#space.poll()) // pictures may have been deleted since the last poll
     if (this.space !== 'plenty') throw new CodedError('DISK_FULL')
   }
 
   #checkCanBegin(): void {
     if (this.#stopping) throw new CodedError('STOPPING')
     if (this.fenced) throw new CodedError('COORDINATOR_FENCED')
+    this.#checkCanCall()
+  }
+
+  #checkCanCall(): void {
+    if (this.disk.isStalled) throw new CodedError('DISK_STALLED')
     if (this.#calls.isFull) throw new CodedError('OVERLOADED')
   }
 
@@ -193,7 +221,7 @@ export class Driver {
     const { clock = systemClock } = this.#deps
     const until = clock.now() + FIRST_ACK_TIMEOUT_FACTOR * this.#deps.ackTimeout
     do {
-      const outcome = await this.read((core) => core.outcome(transactionId))
+      const outcome = await this.#loop.read(() => this.#deps.core.outcome(transactionId))
       if (outcome === null || outcome.details.includes('ACK')) return outcome
       if (this.fenced) throw new CodedError('COORDINATOR_FENCED')
       await sleep(clock, TICK_MS)
@@ -203,7 +231,7 @@ export class Driver {
 
   /** Answers the DecisionRequest of a participant in doubt. */
   async decisionOf(decisionRequest: DecisionRequest): Promise<DecisionReply> {
-    if (this.#calls.isFull) throw new CodedError('OVERLOADED')
+    this.#checkCanCall()
     const reply = await this.#calls.open((callId) =>
       this.#loop.submit({ kind: 'decisionRequest', callId, decisionRequest }),
     )
@@ -211,9 +239,9 @@ export class Driver {
     throw new CodedError('INTERNAL', 'the core gave an outcome instead of an answer')
   }
 
-  /** Reads the state of the core, and resolves when what was read is durable. */
+  /** Reads the state of the core, and resolves when what was read is durable. Rejects if the disk is stalled. */
   read<T>(view: (core: Coordinator) => T): Promise<T> {
-    return this.#loop.read(() => view(this.#deps.core))
+    return this.disk.ifWorking(() => this.#loop.read(() => view(this.#deps.core)))
   }
 
   /** From now on, no new transaction begins. */
@@ -229,6 +257,7 @@ export class Driver {
   async stop(): Promise<void> {
     this.drain()
     this.#space.stop()
+    this.slow.stop()
     await this.#loop.stop()
     this.#calls.rejectAll(new CodedError('STOPPING'))
   }
@@ -297,10 +326,14 @@ export class Driver {
       ({ callId, reply: { voteGranted, reason, likes, position, replaces } }) => {
         const type = voteGranted ? 'VoteCommit' : 'VoteAbort'
         this.#deps.answered({ type, from: to, transactionId, number: callId })
+        if (voteGranted) this.slow.wasInTime(to)
         const yes = { vote: 'commit', likes, ...(replaces && { replaces }) } as const
         count(voteGranted ? yes : { vote: 'abort', reason }, position)
       },
-      (error: unknown) => count({ vote: 'none', reason: reasonOf(error) }),
+      (error: unknown) => {
+        if (hasStatus(error, status.DEADLINE_EXCEEDED)) this.slow.suspect(to)
+        count({ vote: 'none', reason: reasonOf(error) })
+      },
     )
   }
 

@@ -20,5 +20,7 @@ export function failFast(client: PictureClient): PictureClient {
     unary: (method, request, options) => client.unary(method, request, unlessConnected(options)),
     serverStream: (method, request, options) =>
       client.serverStream(method, request, unlessConnected(options)),
+    clientStream: (method, options) => client.clientStream(method, unlessConnected(options)),
+    bidirectional: (method, options) => client.bidirectional(method, unlessConnected(options)),
   }
 }

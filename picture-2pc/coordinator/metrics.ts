@@ -9,8 +9,10 @@ export interface Gauges {
   committing(): number
   forcedWrites(): number
   connected(): readonly (readonly [string, boolean])[]
-  /** How much of the own disk is free, from 0 to 1. */
-  freeRatio(): Promise<number>
+  tooSlow(): readonly string[]
+  isDiskStalled(): boolean
+  /** How much of the own disk is free, from 0 to 1. Null: the disk does not say. */
+  freeRatio(): Promise<number | null>
   /** The status of each participant that answers. */
   participants(): Promise<readonly (readonly [string, StatusResponse__Output])[]>
 }
@@ -46,6 +48,14 @@ export class Metrics {
   readonly #inDoubt = this.#labelledGauge(
     'picture_in_doubt_seconds',
     'How long a participant has been in doubt about the oldest of its transactions.',
+  )
+  readonly #stalled = this.#labelledGauge(
+    'disk_stalled',
+    'Whether the disk with the data has stopped finishing its work.',
+  )
+  readonly #tooSlow = this.#labelledGauge(
+    'picture_participant_too_slow',
+    'Whether a participant is connected, but too slow to vote in time.',
   )
   readonly #node: string
   readonly #gauges: Gauges
@@ -85,7 +95,12 @@ export class Metrics {
     ])
     this.#free.reset()
     this.#inDoubt.reset()
-    this.#free.set({ node: this.#node }, free)
+    if (free !== null) this.#free.set({ node: this.#node }, free)
+    this.#stalled.set({ node: this.#node }, Number(this.#gauges.isDiskStalled()))
+    const tooSlow = this.#gauges.tooSlow()
+    for (const [node] of this.#gauges.connected()) {
+      this.#tooSlow.set({ node }, Number(tooSlow.includes(node)))
+    }
     for (const [node, { diskFreeRatio, inDoubt }] of participants) {
       const [oldest] = inDoubt
       const since = oldest === undefined ? 0 : Math.max(0, Date.now() - oldest.preparedAt)

@@ -48,21 +48,13 @@ const GRACE_MS = 6000
 const METRICS_MS = 1000
 /** The address of the page comes after the lines with which all nodes start, or after this time. */
 const PAGE_WITHIN_MS = 30_000
-/** How long an upload may take to arrive, milliseconds. */
-const UPLOAD_MS = 300_000
-const HTTP_LIMITS = {
-  maxConnections: 4096,
-  // Longer than an upload may take: the deadline of uploads gives the client a reason, and this one does not.
-  requestTimeout: UPLOAD_MS + 10_000,
-}
+const MAX_CONNECTIONS = 4096
 
 type DecisionLog = OpenedWal<CoordinatorRecord, CoordinatorSnapshot>
 
 /** What a test can replace. */
 export interface CoordinatorSeams {
   openWal?(directory: string): Promise<DecisionLog>
-  /** How long an upload may take to arrive, milliseconds. */
-  readonly uploadMs?: number
 }
 
 /** Opens the data directory, recovers, and serves. */
@@ -70,10 +62,7 @@ export async function openCoordinator(
   config: CoordinatorEnvironment,
   log: Logger,
   fatal: FatalHandler,
-  {
-    openWal = (directory) => WriteAheadLog.open(directory),
-    uploadMs = UPLOAD_MS,
-  }: CoordinatorSeams = {},
+  { openWal = (directory) => WriteAheadLog.open(directory) }: CoordinatorSeams = {},
 ): Promise<RunningNode & { readonly port: number; readonly grpcPort: number }> {
   const node = config.NODE_NAME
   const faults = config.FAULTS === 'true' ? new FaultInjector() : null
@@ -107,12 +96,18 @@ export async function openCoordinator(
   })
   const formatter = withTap(coordinatorLogFormatter, messageTap(eventStreams.log))
   const participants = new Participants(node, config.PARTICIPANTS, log, formatter)
-  const metrics = new Metrics(node, {
+  const metrics: Metrics = new Metrics(node, {
     open: () => core.open,
     committing: () => core.committing,
     forcedWrites: () => wal.forcedWrites,
     connected: () => participants.connected(),
-    freeRatio: async () => (await freeSpace(data.path)).ratio,
+    tooSlow: () => driver.slow.tooSlow,
+    isDiskStalled: () => driver.disk.isStalled,
+    freeRatio: async () => {
+      // Each call to a stalled disk would take another thread of the pool.
+      if (driver.disk.isStalled) return null
+      return (await driver.disk.watch('read', freeSpace(data.path))).ratio
+    },
     participants: async () => {
       const { answers } = await participants.askAll((client) =>
         client.unary('Status', {}, { deadlineMs: METRICS_MS }),
@@ -158,7 +153,8 @@ export async function openCoordinator(
     ],
   })
   const isLive = async () => {
-    await stat(data.path)
+    if (driver.disk.isStalled) return false
+    await driver.disk.watch('read', stat(data.path))
     return driver.read(() => true)
   }
   const stopping = new AbortController()
@@ -177,7 +173,7 @@ export async function openCoordinator(
     commands: new NodeCommands({ node, addresses: config.PARTICIPANTS, log, faults, config }),
     voteTimeoutMs: config.VOTE_TIMEOUT_MS,
     ackTimeoutMs: config.ACK_TIMEOUT_MS,
-    uploadMs,
+    uploadMs: config.UPLOAD_TIMEOUT_MS,
     stopping: stopping.signal,
     isLive,
     checkDisk: diskChecker(data.path, wal),
@@ -191,10 +187,18 @@ export async function openCoordinator(
   await driver.start(opened.incarnation)
   await opened.markBootstrapped()
   const http = await startHttpServer(
-    { host: config.HOST, port: config.PORT, log, ...HTTP_LIMITS },
+    {
+      host: config.HOST,
+      port: config.PORT,
+      log,
+      maxConnections: MAX_CONNECTIONS,
+      // Longer than an upload may take: the deadline of uploads gives the client a reason, and this one does not.
+      requestTimeout: config.UPLOAD_TIMEOUT_MS + 10_000,
+    },
     app,
   )
   rpc.setServing(true)
+  driver.disk.onChange((isStalled) => rpc.setServing(!isStalled && !driver.stopping))
   const { port } = http
   log.info(`Node ${node} serves on port ${port}: ${core.committing} commits to deliver`)
   if (config.PAGE !== undefined) {

@@ -10,6 +10,10 @@ import type { Source } from '../shell/read-picture.ts'
 import type { PictureClient } from '../shell/wire.ts'
 import { failFast } from './fail-fast.ts'
 import { ParticipantLink } from './participant-link.ts'
+import { type SlowParticipants, workingFirst } from './slow-participants.ts'
+
+/** A participant counts as not connected if one of its connections cannot be opened for this long. */
+const OPEN_MS = 10_000
 
 /** The connections to the participants, in the configured order. */
 export class Participants {
@@ -28,6 +32,9 @@ export class Participants {
   readonly #links: ReadonlyMap<NodeName, ParticipantLink>
   /** The participants whose link has failed and is not connected again. Calls for clients do not wait for them. */
   readonly #lost = new Set<NodeName>()
+  /** The connections beside the links that were needed, and are not open yet. `overdue`: a firewall may keep them out. */
+  readonly #opening = new Map<PictureClient, 'asked' | 'overdue'>()
+  #isClosed = false
 
   constructor(
     node: NodeName,
@@ -73,6 +80,10 @@ export class Participants {
     return this.#links.get(name)
   }
 
+  probe(name: NodeName, deadlineMs: number): Promise<unknown> {
+    return this.named(name).unary('Status', { checkWrite: true }, { deadlineMs })
+  }
+
   /** Use this for all other calls. Undefined: there is no participant of this name. */
   client(name: NodeName): PictureClient | undefined {
     return this.#clients.get(name)
@@ -83,49 +94,66 @@ export class Participants {
    * UNKNOWN_NODE if there is no participant of this name.
    */
   named(name: string): PictureClient {
-    return this.#forReads(this.#clients, name)
+    return this.#use(this.#clients, name)
   }
 
   /** The participants of these names, to read a picture from. Throws like `named`. */
   sources(names: readonly string[]): readonly Source[] {
-    return names.map((name) => ({ name, client: this.#forReads(this.#downloadClients, name) }))
+    return names.map((name) => ({ name, client: this.#use(this.#downloadClients, name) }))
   }
 
   /**
    * Use this to send uploads. Waits until all participants are connected, but no longer than `timeoutMs` milliseconds.
    * Rejects with CodedError UNKNOWN_NODE if there is no participant of such a name.
    */
-  async forUploads(names: readonly string[], timeoutMs: number): Promise<readonly PictureClient[]> {
-    const clients = names.map((name) => this.#find(this.#uploadClients, name))
-    await Promise.all(clients.map((client) => client.ready(timeoutMs)))
-    return clients
+  async forUploads(names: readonly string[], timeoutMs: number): Promise<readonly Source[]> {
+    const asked = names.map((name) => ({ name, client: this.#use(this.#uploadClients, name) }))
+    return Promise.all(
+      asked.map(async ({ name, client }) => {
+        // One that has come back meanwhile must not fail fast.
+        const isConnected = await client.ready(timeoutMs)
+        return { name, client: (isConnected && this.#uploadClients.get(name)) || client }
+      }),
+    )
   }
 
   get #besideLinks(): readonly ReadonlyMap<NodeName, PictureClient>[] {
     return [this.#clients, this.#uploadClients, this.#downloadClients]
   }
 
-  #find(clients: ReadonlyMap<NodeName, PictureClient>, name: string): PictureClient {
+  #use(clients: ReadonlyMap<NodeName, PictureClient>, name: string): PictureClient {
     const client = clients.get(name)
-    if (client !== undefined) return client
-    throw new CodedError('UNKNOWN_NODE', `the participants are ${this.names.join(', ')}`)
+    if (client === undefined) {
+      throw new CodedError('UNKNOWN_NODE', `the participants are ${this.names.join(', ')}`)
+    }
+    if (this.#lost.has(name) || this.#keepsOut(name)) return failFast(client)
+    if (!this.#opening.has(client) && !client.connected()) void this.#watchOpening(name, client)
+    return client
   }
 
-  #forReads(clients: ReadonlyMap<NodeName, PictureClient>, name: string): PictureClient {
-    const client = this.#find(clients, name)
-    return this.#lost.has(name) ? failFast(client) : client
+  async #watchOpening(name: NodeName, client: PictureClient): Promise<void> {
+    this.#opening.set(client, 'asked')
+    while (!(await client.ready(OPEN_MS)) && !this.#isClosed && !this.#lost.has(name)) {
+      this.#opening.set(client, 'overdue')
+    }
+    this.#opening.delete(client)
+  }
+
+  #keepsOut(name: NodeName): boolean {
+    return [...this.#opening].some(
+      ([client, state]) =>
+        state === 'overdue' && this.#besideLinks.some((clients) => clients.get(name) === client),
+    )
   }
 
   /** The order in which to ask for something that any participant can answer. */
-  connectedFirst(): readonly NodeName[] {
-    return this.connected()
-      .toSorted(([, one], [, other]) => Number(other) - Number(one))
-      .map(([name]) => name)
+  workingFirst(slow: Pick<SlowParticipants, 'isSuspected'>): readonly NodeName[] {
+    return workingFirst(this.connected(), slow)
   }
 
   /** Whether each participant can be reached now. */
   connected(): readonly (readonly [NodeName, boolean])[] {
-    return [...this.#links].map(([name, link]) => [name, link.connected])
+    return [...this.#links].map(([name, link]) => [name, link.connected && !this.#keepsOut(name)])
   }
 
   /** Waits until all are connected, but no longer than `timeoutMs` milliseconds. */
@@ -151,6 +179,7 @@ export class Participants {
   }
 
   close(): void {
+    this.#isClosed = true
     for (const link of this.#links.values()) link.close()
     for (const clients of [this.#linkClients, ...this.#besideLinks]) {
       for (const client of clients.values()) client.close()

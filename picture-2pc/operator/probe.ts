@@ -1,5 +1,6 @@
 import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { catalogue } from '../../common/errors.ts'
 import { type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
 import { reasonOf } from '../shell/reason.ts'
 import { isInUse } from '../shell/storage/in-use.ts'
@@ -39,6 +40,9 @@ export async function probe<Answer>(
       return { answer: await ask(Math.max(WAITED_MS + 100, PATIENCE_MS - (asked - began))) }
     } catch (error) {
       silence = reasonOf(error)
+    }
+    if (silence.startsWith(catalogue.DISK_STALLED.message)) {
+      return { process: 'hangs', silence: 'its disk finishes no work', hasLostItsLock: false }
     }
     hasWaited ||= performance.now() - asked > WAITED_MS
     const [listens, hasLock] = await Promise.all([acceptsConnections(node.grpc), isLocked()])

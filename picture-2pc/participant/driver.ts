@@ -1,4 +1,5 @@
 import { systemClock } from '../../common/clock.ts'
+import type { StallDetector } from '../../common/disk/stall-detector.ts'
 import { OlderCopy } from '../../common/disk/storage-errors.ts'
 import { CodedError } from '../../common/errors.ts'
 import type { Logger } from '../../common/process/logger.ts'
@@ -40,6 +41,7 @@ export type Reply =
 export interface DriverDependencies extends DriverTiming {
   readonly core: Participant
   readonly wal: DriverLog<ParticipantRecord, ParticipantSnapshot>
+  readonly disk: StallDetector
   readonly blobs: Pick<BlobStore, 'remove' | 'removed'>
   readonly staging: Pick<Staging, 'claim' | 'drop'>
   readonly decisions: Pick<DecisionClients, 'ask'>
@@ -64,10 +66,11 @@ export class Driver {
 
   constructor(deps: DriverDependencies) {
     this.#deps = deps
-    const { core, wal, log, fatal, clock = systemClock, tickMs = TICK_MS } = deps
+    const { core, wal, disk, log, fatal, clock = systemClock, tickMs = TICK_MS } = deps
     this.#loop = new EffectLoop({
       core,
       wal,
+      disk,
       clock,
       ticks: { input: { kind: 'tick' }, everyMs: tickMs, needed: () => core.needsTicks },
       fatal,

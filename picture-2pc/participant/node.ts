@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises'
+import { systemClock } from '../../common/clock.ts'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
 import { CorruptLog } from '../../common/disk/storage-errors.ts'
 import { withTap } from '../../common/event-stream/rpc-tap.ts'
@@ -20,6 +21,7 @@ import { openDisk } from '../shell/storage/disk.ts'
 import { diskChecker } from '../shell/storage/disk-check.ts'
 import { migrateVoteLog } from '../shell/storage/legacy-format.ts'
 import { checkFinished } from '../shell/storage/replacement.ts'
+import { detectStalls } from '../shell/storage/stalls.ts'
 import { type OpenedWal, WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
 import type { ParticipantEnvironment } from './config.ts'
 import { DecisionClients } from './decision-clients.ts'
@@ -29,6 +31,7 @@ import { Exchanges } from './exchange.ts'
 import { BlobStore } from './pictures/blob-store.ts'
 import { Staging } from './pictures/staging.ts'
 import { ProtocolCalls } from './protocol-calls.ts'
+import { refuseWhileStalled } from './refuse-while-stalled.ts'
 import { participantServices } from './service.ts'
 
 /** A participant in doubt first asks after 2 s, and then with exponential backoff of up to 10 s. */
@@ -88,7 +91,8 @@ export async function openParticipant(
     records,
     pictures,
   )
-  const blobs = await BlobStore.open(data.path)
+  const stalls = detectStalls(systemClock, log)
+  const blobs = await BlobStore.open(data.path, stalls)
   if (snapshot === null && records.length === 0 && !(await blobs.isEmpty())) {
     throw new CorruptLog(data.path, null, 'it has pictures but no log')
   }
@@ -112,6 +116,7 @@ export async function openParticipant(
   const driver = new Driver({
     core,
     wal,
+    disk: stalls,
     blobs,
     staging,
     decisions,
@@ -149,10 +154,12 @@ export async function openParticipant(
         forcedWrites: () => wal.forcedWrites,
         checkDisk: diskChecker(data.path, wal, ['pictures']),
         watch: (call) => eventStreams.serve(call),
-      }),
+      }).map((service) => refuseWhileStalled(service, stalls)),
     ],
   })
+  let isStopping = false
   server.setServing(true)
+  stalls.onChange((isStalled) => server.setServing(!isStalled && !isStopping))
   const { prepared } = core.state
   log.info(
     `Node ${node} serves on port ${server.port}: ${pictures.size} pictures, ${prepared.size} transactions in doubt`,
@@ -161,9 +168,10 @@ export async function openParticipant(
     port: server.port,
     isLive: async () => {
       await stat(data.path)
-      return driver.read(() => true)
+      return driver.read(() => !stalls.isStalled)
     },
     close: async () => {
+      isStopping = true
       server.setServing(false)
       exchanges.stop()
       eventStreams.close()

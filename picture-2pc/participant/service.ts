@@ -185,7 +185,8 @@ function reads(deps: ServiceDependencies) {
       const { state, transaction, isAwaited } = knowledge
       return { node, state, record: stringifyStored(transaction), awaited: isAwaited }
     },
-    Status: async ({ checkDisk, verifyLog }) => {
+    Status: async ({ checkDisk, verifyLog, checkWrite }) => {
+      if (checkWrite) await stopOnFailure(deps, blobs.tryWrite())
       const disk = checkDisk ? await deps.checkDisk(verifyLog) : null
       const free =
         disk?.condition === 'deleted'
@@ -287,8 +288,11 @@ function stage(deps: ServiceDependencies) {
     widenWindow(call, TRANSFER_WINDOW_BYTES, LARGE_CHUNK_BYTES)
     if (!(await driver.hasRoom())) throw new CodedError('DISK_FULL')
     const staged = await stopOnFailure(deps, staging.receive(id, bytes, maxPictureBytes))
-    call.write({ size: staged.size, sha256: Buffer.from(staged.sha256, 'hex') })
-    await over()
+    // The call has ended if the disk was stalled meanwhile.
+    if (!call.writableEnded) {
+      call.write({ size: staged.size, sha256: Buffer.from(staged.sha256, 'hex') })
+      await over()
+    }
     await staging.withdraw(id, () => driver.read(() => null))
   }
 }

@@ -1,4 +1,5 @@
 import { type Clock, nextTurn } from '../../common/clock.ts'
+import type { StallDetector } from '../../common/disk/stall-detector.ts'
 import type { WriteAheadLog } from './storage/write-ahead-log.ts'
 
 /** The state machine of a protocol. It takes one input after the other, and returns the effects of each, in order. */
@@ -19,6 +20,8 @@ export interface Effects<I, O, R, S> {
   readonly core: Core<I, O>
   readonly wal: Pick<WriteAheadLog<R, S>, 'append' | 'checkpoint' | 'checkpointDue' | 'close'>
   readonly clock: Clock
+  /** It hears of each write to the log. */
+  readonly disk?: Pick<StallDetector, 'watch'>
   /** If missing, the core gets its ticks from elsewhere. */
   readonly ticks?: Ticks<I>
   /**
@@ -154,8 +157,10 @@ export class EffectLoop<I, O, R, S> {
     this.#unsaved = []
     if (records.length === 0) return
     const began = this.now
-    await this.#effects.wal.append(records)
-    this.#effects.saved?.(records, this.now - began)
+    const { wal, disk, saved } = this.#effects
+    const written = wal.append(records)
+    await (disk?.watch('log', written) ?? written)
+    saved?.(records, this.now - began)
   }
 
   #tickLater(): void {

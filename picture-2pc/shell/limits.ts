@@ -1,6 +1,6 @@
 /** The largest picture that is accepted where MAX_PICTURE_BYTES is not set: 32 MiB. */
 export const DEFAULT_MAX_PICTURE_BYTES = 33_554_432
-/** Deadline of a call that carries a picture, milliseconds. It is longer than the client's own deadline. */
+/** Deadline of a call that reads a picture, milliseconds. A call that brings one gets UPLOAD_TIMEOUT_MS more. */
 export const TRANSFER_MS = 400_000
 /** The chunks of a download, unless its caller asks for larger ones. */
 export const CHUNK_BYTES = 64 * 1024

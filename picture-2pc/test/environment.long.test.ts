@@ -233,8 +233,7 @@ test('a coordinator that starts first refuses requests, and commits when its par
 
 test('SIGTERM exits with 0 in time: idle, within a transaction, within an upload', async () => {
   await using cluster = await PictureCluster.start({
-    coordinatorMain: 'picture-2pc/test/short-timeout-coordinator.js',
-    env: { VOTE_TIMEOUT_MS: '1000' },
+    env: { UPLOAD_TIMEOUT_MS: '3000', VOTE_TIMEOUT_MS: '1000' },
   })
   await cluster.upload('a', 'bytes')
   const idle = await RawHttp.open(cluster.url)

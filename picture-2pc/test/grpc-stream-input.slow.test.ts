@@ -57,7 +57,7 @@ function upload(messages: readonly UploadChunk[], ending: Ending = 'end'): Promi
 }
 
 function stage(messages: readonly StageChunk[], ending: Ending = 'end'): Promise<string> {
-  const { requests, answer } = answeringSink(client.bidirectional('Stage', deadline))
+  const { requests, answer } = answeringSink('grpc-node1', client.bidirectional('Stage', deadline))
   return send(requests, answer, messages, ending)
 }
 
@@ -142,7 +142,7 @@ test('chunks and pictures over their limits are refused while they arrive', asyn
 /** The bytes of an upload to a picture, brought and kept until the call ends. */
 async function staged(transactionId: string, filename: string) {
   const call = client.bidirectional('Stage', deadline)
-  const { requests, answer } = answeringSink(call)
+  const { requests, answer } = answeringSink('grpc-node1', call)
   requests.on('error', () => undefined)
   for (const message of [header(transactionId), data(10), LAST]) requests.write(message)
   await answer

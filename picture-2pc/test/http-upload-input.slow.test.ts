@@ -9,8 +9,7 @@ const MAX_BYTES = 100_000
 let cluster: PictureCluster
 before(async () => {
   cluster = await PictureCluster.start({
-    coordinatorMain: 'picture-2pc/test/short-timeout-coordinator.js',
-    env: { LOG_LEVEL: 'warn', MAX_PICTURE_BYTES: String(MAX_BYTES) },
+    env: { UPLOAD_TIMEOUT_MS: '3000', LOG_LEVEL: 'warn', MAX_PICTURE_BYTES: String(MAX_BYTES) },
   })
   assert.equal((await cluster.upload('kept.png', 'kept')).status, 200)
 })

@@ -2,6 +2,7 @@ import type { Request, Response } from 'express'
 import { CodedError } from '../../../common/errors.ts'
 import type { CountedVote, Outcome } from '../../protocol/coordinator-io.ts'
 import { findParticipant, type TransactionView } from '../history.ts'
+import { tooSlowToVote } from '../slow-participants.ts'
 
 const UNMET_CONDITION: ReadonlySet<string> = new Set(['PICTURE_EXISTS', 'PRECONDITION_FAILED'])
 
@@ -26,6 +27,14 @@ export function answerOutcome(
     ([, vote]) => vote.vote === 'abort' && UNMET_CONDITION.has(vote.reason),
   )
   answerJson(response, committed ? 200 : isUnmet ? 412 : 409, JSON.stringify(body))
+}
+
+/** The field `message` for an abort because votes came too late; nothing for other outcomes. */
+export function lateVotes({ votes }: Outcome, voteTimeoutMs: number): { message?: string } {
+  const late = votes
+    .filter(([, vote]) => vote.vote === 'none' && vote.reason.startsWith('no answer within'))
+    .map(([node]) => node)
+  return late.length === 0 ? {} : { message: tooSlowToVote(late, voteTimeoutMs) }
 }
 
 /** Does the same as Express's `json`, but faster. */

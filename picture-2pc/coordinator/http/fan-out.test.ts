@@ -10,7 +10,7 @@ import { FanOut, type Sink } from './fan-out.ts'
 type Chunk = { header: string } | { data: Buffer } | { last: true }
 
 /** A receiver that keeps what it gets. It answers when it has everything, or fails when the test says so. */
-function receiver({ highWaterMark = 16 } = {}) {
+function receiver({ name = 'node', highWaterMark = 16 } = {}) {
   const got: Chunk[] = []
   let fail: (error: Error) => void = () => undefined
   let stored: (answer: string) => void = () => undefined
@@ -41,7 +41,7 @@ function receiver({ highWaterMark = 16 } = {}) {
       fail(new Error('cancelled'))
     },
   }) as unknown as ClientWritableStream<Chunk>
-  const sink: Sink<Chunk> = { requests, answer }
+  const sink: Sink<Chunk> = { name, requests, answer }
   return {
     sink,
     got,
@@ -78,7 +78,7 @@ test('every receiver gets the header, the same bytes in bounded chunks, then the
   assert.deepEqual([size, sha256], [whole.length, createHash('sha256').update(whole).digest('hex')])
   for (const { got } of receivers)
     assert.ok(!got.some((chunk) => 'last' in chunk), 'not complete yet')
-  const results = await fan.finish(60_000)
+  const { results } = await fan.finish(60_000)
   assert.ok(results.every(({ status }) => status === 'fulfilled'))
   for (const { got, bytes } of receivers) {
     assert.deepEqual([got[0], got.at(-1)], [{ header: 'name' }, { last: true }])
@@ -94,7 +94,7 @@ test('when a receiver fails, the others still get everything', async () => {
   const sending = fan.send(body(large))
   setImmediate(() => failing.fail(new Error('gone')))
   await sending
-  const results = await fan.finish(60_000)
+  const { results } = await fan.finish(60_000)
   assert.deepEqual(
     results.map(({ status }) => status),
     ['rejected', 'fulfilled'],
@@ -102,22 +102,30 @@ test('when a receiver fails, the others still get everything', async () => {
   assert.deepEqual(sound.bytes(), large)
 })
 
-test('a receiver that does not go on is given up after another has answered, and not before', async () => {
-  const [hanging, sound] = [receiver(), receiver()]
-  hanging.stall()
-  sound.stall()
-  const fan = fanOut([hanging.sink, sound.sink])
+test('a slow receiver is given up at the deadline, however fast the others are, and is named', async () => {
+  const receivers = ['fast', 'slow', 'stuck'].map((name) => receiver({ name }))
+  for (const each of receivers.slice(1)) each.stall()
+  const fan = fanOut(receivers.map(({ sink }) => sink))
   await fan.send(body(Buffer.from('bytes')))
-  const finished = fan.finish(50)
-  await new Promise((resolve) => setTimeout(resolve, 120))
-  assert.deepEqual([hanging.isCancelled(), sound.isCancelled()], [false, false])
-  sound.release()
-  const results = await finished
+  const finished = fan.finish(300)
+  setTimeout(() => receivers[1]?.release(), 100)
+  const { results, tooSlow } = await finished
   assert.deepEqual(
     results.map(({ status }) => status),
-    ['rejected', 'fulfilled'],
+    ['fulfilled', 'fulfilled', 'rejected'],
   )
-  assert.deepEqual([hanging.isCancelled(), sound.isCancelled()], [true, false])
+  assert.deepEqual(tooSlow, ['stuck'])
+})
+
+test('a receiver is the bottleneck if the body waits for it, and not if the sender is slow', async () => {
+  const [fast, slow] = [receiver(), receiver({ name: 'slow', highWaterMark: 1 })]
+  slow.stall()
+  const fan = fanOut([fast.sink, slow.sink])
+  const sending = fan.send(body(large))
+  await eventually('it is named', () => fan.bottlenecks.join() === 'slow')
+  slow.release()
+  await sending
+  await eventually('it has waited only for a small part', () => fan.bottlenecks.length === 0)
 })
 
 test('the body is read at the pace of the slowest receiver', async () => {
@@ -173,5 +181,5 @@ test('a body that breaks off is an error, and no receiver takes it for complete'
 test('without receivers the bytes are only measured', async () => {
   const fan = fanOut([])
   assert.equal((await fan.send(body(large))).size, large.length)
-  assert.deepEqual(await fan.finish(60_000), [])
+  assert.deepEqual(await fan.finish(60_000), { results: [], tooSlow: [] })
 })

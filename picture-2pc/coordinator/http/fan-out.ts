@@ -3,34 +3,36 @@ import { once } from 'node:events'
 import type { ClientDuplexStream, ClientWritableStream } from '@grpc/grpc-js'
 import { gather } from './gather.ts'
 
-/** A receiver may take this many times as long as the fastest one to write the bytes to its disk. */
-const STRAGGLER_TIMEOUT_FACTOR = 10
-
 /** One receiver of the bytes. */
 export interface Sink<C> {
+  readonly name: string
   readonly requests: ClientWritableStream<C>
   /** Settles when the receiver has the bytes on its disk, or failed. */
   readonly answer: Promise<unknown>
 }
 
 /** A receiver that answers when it has all bytes, and keeps them until the call ends. */
-export function answeringSink<C>(call: ClientDuplexStream<C, unknown>): Sink<C> {
+export function answeringSink<C>(name: string, call: ClientDuplexStream<C, unknown>): Sink<C> {
   const answer = new Promise((resolve, reject) => {
     call.once('data', resolve)
     call.once('error', reject)
     call.once('end', () => reject(new Error('it ended the call without an answer')))
   })
-  return { requests: call, answer }
+  return { name, requests: call, answer }
 }
 
 /**
  * Sends one body to several receivers at once. It keeps only a few chunks in memory, so the slowest receiver applies
- * backpressure. If a receiver fails, the others go on. That participant will vote no, because it lacks the bytes.
+ * backpressure. If a receiver fails, the others go on. That participant will vote no, because it lacks the bytes. A slow
+ * receiver is not given up: one whose disk hangs ends its call itself, and keepalive ends the call to a dead one.
  */
 export class FanOut<C> {
   readonly #sinks: readonly Sink<C>[]
   readonly #live: Set<Sink<C>>
   readonly #answered = new Set<Sink<C>>()
+  readonly #began = performance.now()
+  /** How long the body has waited for each receiver, and since when it does so now. */
+  readonly #waits = new Map<Sink<C>, { ms: number; since: number | null }>()
   readonly #chunk: (data: Buffer) => C
   readonly #last: C
 
@@ -68,32 +70,30 @@ export class FanOut<C> {
     return { size, sha256: hash.digest('hex'), head }
   }
 
+  /** The receivers for which the body has waited most of the time. None: the sender is the slow one. */
+  get bottlenecks(): readonly string[] {
+    const now = performance.now()
+    return [...this.#waits]
+      .filter(([, { ms, since }]) => ms + now - (since ?? now) > (now - this.#began) / 2)
+      .map(([{ name }]) => name)
+  }
+
   /**
-   * Tells the receivers that the bytes are complete, and waits for their answers. As soon as one has answered, the
-   * others have a timeout: `STRAGGLER_TIMEOUT_FACTOR` times as long as that one took, and at least `minTimeoutMs`.
+   * Tells the receivers that the bytes are complete, and waits for their answers. Those that have none after `timeoutMs`
+   * are cancelled, and named in `tooSlow`.
    */
-  async finish(minTimeoutMs: number): Promise<PromiseSettledResult<unknown>[]> {
-    const began = performance.now()
+  async finish(timeoutMs: number) {
     for (const { requests } of this.#live) requests.write(this.#last)
-    const unanswered = new Set(this.#sinks)
-    let late: NodeJS.Timeout | null = null
-    const cancelStragglers = () => {
-      for (const { requests } of unanswered) requests.cancel()
-    }
-    for (const sink of this.#sinks) {
-      const settled = () => unanswered.delete(sink)
-      const answered = () => {
-        settled()
-        late ??= setTimeout(
-          cancelStragglers,
-          Math.max(minTimeoutMs, STRAGGLER_TIMEOUT_FACTOR * (performance.now() - began)),
-        )
+    const tooSlow: string[] = []
+    const late = setTimeout(() => {
+      for (const sink of [...this.#live].filter((each) => !this.#answered.has(each))) {
+        tooSlow.push(sink.name)
+        sink.requests.cancel()
       }
-      sink.answer.then(answered, settled)
-    }
+    }, timeoutMs)
     const results = await Promise.allSettled(this.#sinks.map(({ answer }) => answer))
-    if (late !== null) clearTimeout(late)
-    return results
+    clearTimeout(late)
+    return { results, tooSlow }
   }
 
   /** Ends all calls. Each receiver then removes the bytes, unless it has voted yes. */
@@ -108,13 +108,15 @@ export class FanOut<C> {
   async #write(data: Buffer): Promise<void> {
     const waits = [...this.#live]
       .filter(({ requests }) => !requests.write(this.#chunk(data)))
-      .map(({ requests, answer }) => {
-        const over = answer.then(
-          () => undefined,
-          () => undefined,
-        )
-        return Promise.race([once(requests, 'drain').catch(() => undefined), over])
-      })
+      .map((sink) => this.#drained(sink))
     if (waits.length > 0) await Promise.all(waits)
+  }
+
+  async #drained(sink: Sink<C>): Promise<void> {
+    const { ms = 0 } = this.#waits.get(sink) ?? {}
+    const since = performance.now()
+    this.#waits.set(sink, { ms, since })
+    await Promise.race([once(sink.requests, 'drain'), sink.answer]).catch(() => undefined)
+    this.#waits.set(sink, { ms: ms + performance.now() - since, since: null })
   }
 }

@@ -20,7 +20,7 @@ export function livez({ isLive }: HttpDependencies) {
       setTimeout(() => resolve('late'), LIVENESS_TIMEOUT_MS).unref()
     })
     const result = await Promise.race([isLive(), late]).catch(() => 'late')
-    if (result === 'late') response.status(503).json({ status: 'the loop or the disk is stuck' })
+    if (result !== true) response.status(503).json({ status: 'the loop or the disk is stuck' })
     else response.json({ status: 'live' })
   }
 }
@@ -30,23 +30,23 @@ export function livez({ isLive }: HttpDependencies) {
  * should take the coordinator away then. The answer says which disks are full.
  */
 export function readyz({ driver, participants }: HttpDependencies) {
+  const describe = async ([name, isConnected]: readonly [string, boolean]) => {
+    if (!isConnected) return [name, 'not connected']
+    if (driver.slow.tooSlow.includes(name)) return [name, 'no answer']
+    return [name, await stateOf(participants.named(name))]
+  }
   return async (_request: Request, response: Response) => {
-    const states = await Promise.all(
-      participants
-        .connected()
-        .map(async ([name, connected]) => [
-          name,
-          connected ? await stateOf(participants.named(name)) : 'not connected',
-        ]),
-    )
-    const { stopping, space, fenced, allAccepted } = driver
-    const ready = !stopping && space !== 'none' && !fenced && allAccepted
+    const states = await Promise.all(participants.connected().map(describe))
+    const { stopping, space, fenced, disk, slow } = driver
+    const ready = driver.isReady && participants.connected().every(([, is]) => is)
     response.status(ready ? 200 : 503).json({
       ready,
       stopping,
       disk_full: space !== 'plenty',
+      disk_stalled: disk.isStalled,
       fenced,
       participants: Object.fromEntries(states),
+      too_slow: slow.tooSlow,
     })
   }
 }

@@ -9,7 +9,9 @@ import { aboutCoordinator } from './operations.ts'
  */
 export function showOwnState({ driver, keys, checkDisk }: HttpDependencies) {
   return async ({ query }: Request, response: Response) => {
-    const { condition, damage, isWritable, freeBytes } = await checkDisk(query['verify'] === 'true')
+    const { condition, damage, isWritable, freeBytes } = await driver.disk.ifWorking(() =>
+      checkDisk(query['verify'] === 'true'),
+    )
     const state = await driver.read((core) => ({
       core: core.snapshot(),
       requests: query['requests'] === 'true' ? keys.records() : [],

@@ -17,16 +17,15 @@ import { imageType } from './image-type.ts'
 const CONTENT_SECURITY_POLICY = "default-src 'none'; style-src 'unsafe-inline'; sandbox"
 
 /** `GET /download/:file`: the bytes as a download, from the first participant that has them. */
-export function downloadPicture({ participants }: HttpDependencies) {
-  return (request: Request, response: Response) =>
-    answer(participants, request, response, 'attachment')
+export function downloadPicture(deps: HttpDependencies) {
+  return (request: Request, response: Response) => answer(deps, request, response, 'attachment')
 }
 
 /** `GET /picture/:file`: the bytes, to be shown on a page. It refuses files that are not a picture of a known type. */
-export function showPicture({ participants }: HttpDependencies) {
+export function showPicture(deps: HttpDependencies) {
   return (request: Request, response: Response) => {
     response.set('content-security-policy', CONTENT_SECURITY_POLICY)
-    return answer(participants, request, response, 'inline')
+    return answer(deps, request, response, 'inline')
   }
 }
 
@@ -64,12 +63,12 @@ type Disposition = 'attachment' | 'inline'
 
 /** Sends the picture or a range of it. If the client has the same bytes already, they are not sent again. */
 async function answer(
-  participants: Participants,
+  { participants, driver }: HttpDependencies,
   request: Request,
   response: Response,
   disposition: Disposition,
 ): Promise<void> {
-  const asked = askedFor(participants.connectedFirst(), request)
+  const asked = askedFor(participants.workingFirst(driver.slow), request)
   const gone = new AbortController()
   response.once('close', () => gone.abort())
   response.set('cache-control', 'no-cache')

@@ -28,6 +28,9 @@ export interface FileRequest {
   readonly response: Response
   readonly permit: Permit
   readonly maxBytes: number
+  /** UPLOAD_TIMEOUT_MS, and the moment of `performance.now()` at which it began to count. */
+  readonly timeoutMs: number
+  readonly began: number
 }
 
 /**
@@ -36,7 +39,7 @@ export interface FileRequest {
  * the receivers keep nothing then.
  */
 export async function receiveFile<C>(
-  { request, response, permit, maxBytes }: FileRequest,
+  { request, response, permit, maxBytes, timeoutMs }: FileRequest,
   open: (filename: string) => FanOut<C>,
 ): Promise<ReceivedFile<C>> {
   if (request.is('multipart/form-data') === false) throw new CodedError('NOT_MULTIPART')
@@ -66,9 +69,19 @@ export async function receiveFile<C>(
     if (file.size === 0) throw new CodedError('EMPTY_PICTURE')
     return file
   } catch (error) {
+    const slow = fans.flatMap(({ bottlenecks }) => bottlenecks)
     for (const fan of fans) fan.close()
-    throw toCoded(error, maxBytes)
+    const coded = toCoded(error, maxBytes)
+    // With a detail, it was evicted and has not reached the deadline.
+    if (coded.code !== 'REQUEST_TIMEOUT' || coded.detail !== '') throw coded
+    if (slow.length > 0) throw new CodedError('NODE_TOO_SLOW', tooSlowToStore(slow, timeoutMs))
+    throw new CodedError(coded.code, `UPLOAD_TIMEOUT_MS of this server is ${timeoutMs}`)
   }
+}
+
+/** Who was too slow, and which setting helps. */
+export function tooSlowToStore(names: readonly string[], timeoutMs: number): string {
+  return `${names.join(' and ')} did not store the bytes within ${timeoutMs} ms. Check the disk and the network there, or raise UPLOAD_TIMEOUT_MS.`
 }
 
 /** Resolves when the whole body is read, and its file stored. */

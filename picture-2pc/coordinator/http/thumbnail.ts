@@ -12,7 +12,7 @@ import { CALL_MS, type HttpDependencies } from './context.ts'
 const MAX_ATTEMPTS = 4
 
 /** `GET /thumbnail/:file`: a small WebP of the picture that has this name now, or a redirect to the picture. */
-export function showThumbnail({ participants, log, stopping }: HttpDependencies) {
+export function showThumbnail({ participants, driver, log, stopping }: HttpDependencies) {
   const thumbnails = new Thumbnails({ warn: (text) => log.warn(text), stopping })
   return async (request: Request, response: Response): Promise<void> => {
     const filename = pictureName(request.params['file'])
@@ -21,7 +21,7 @@ export function showThumbnail({ participants, log, stopping }: HttpDependencies)
     response.once('close', () => gone.abort())
     response.set('cache-control', 'private, no-cache')
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-      const names = node === null ? participants.connectedFirst() : [node]
+      const names = node === null ? participants.workingFirst(driver.slow) : [node]
       const { sha256, sources } = await locate(participants, filename, names)
       // A participant of an older version does not tell the hash.
       if (sha256.length === 0) return redirectToOriginal(response, filename, node)

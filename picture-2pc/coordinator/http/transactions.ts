@@ -4,19 +4,18 @@ import { CodedError } from '../../../common/errors.ts'
 import { refuseMisspelled } from '../../../common/http/misspelled.ts'
 import { TransferSemaphore, uploadProgress } from '../../../common/http/semaphore.ts'
 import type { StageChunk } from '../../../protos/types/StageChunk.ts'
-import type { StageHeader } from '../../../protos/types/StageHeader.ts'
 import type { UploadChunk } from '../../../protos/types/UploadChunk.ts'
 import type { UploadResponse__Output } from '../../../protos/types/UploadResponse.ts'
-import type { Outcome } from '../../protocol/coordinator-io.ts'
+import type { IdempotencyKey, Outcome } from '../../protocol/coordinator-io.ts'
 import type { Operation } from '../../protocol/messages.ts'
 import { TRANSFER_MS } from '../../shell/limits.ts'
 import { pictureName } from '../../shell/picture-name.ts'
-import { encodeTarget, type PictureClient } from '../../shell/wire.ts'
-import { answerOutcome, several } from './answers.ts'
+import { encodeTarget } from '../../shell/wire.ts'
+import { answerOutcome, lateVotes, several } from './answers.ts'
 import type { HttpDependencies } from './context.ts'
 import { answeringSink, FanOut } from './fan-out.ts'
 import { fingerprintOf, parseIfMatch, refusalOf } from './if-match.ts'
-import { type FileRequest, receiveFile } from './receive-file.ts'
+import { type FileRequest, receiveFile, tooSlowToStore } from './receive-file.ts'
 
 /** Each upload has a few chunks in memory and a file at every participant. */
 const MAX_UPLOADS = 128
@@ -41,11 +40,24 @@ export function runTransaction(
     const ifMatch = parseIfMatch(request.get('if-match'))
     const operation: Operation = { kind, ...(ifMatch && { ifMatch }) }
     const fingerprint = `${kind} ${filename}${fingerprintOf(ifMatch)}`
-    const outcome = await deps.keys.once(idempotencyKey(request), fingerprint, (requestKey) =>
+    const outcome = await transactOnce(deps, idempotencyKey(request), fingerprint, (requestKey) =>
       deps.driver.transact(deps.driver.newTransactionId(), filename, operation, requestKey),
     )
-    answerOutcome(response, outcome, added(outcome))
+    answerOutcome(response, outcome, {
+      ...added(outcome),
+      ...lateVotes(outcome, deps.voteTimeoutMs),
+    })
   }
+}
+
+/** If the disk stalls, only the client stops waiting. Its key stays in flight, so that a retry begins nothing. */
+function transactOnce(
+  { driver, keys }: HttpDependencies,
+  key: string | null,
+  fingerprint: string,
+  begin: (requestKey: IdempotencyKey | null) => Promise<Outcome>,
+): Promise<Outcome> {
+  return driver.disk.unlessStalled(keys.once(key, fingerprint, begin), 'OUTCOME_UNKNOWN')
 }
 
 /** Refuses a request that names a node but would change all of them. */
@@ -72,8 +84,13 @@ export function upload(deps: HttpDependencies) {
   return async (request: Request, response: Response) => {
     const nodes = several('node', request.query['node'])
     refuseMisspelled(Object.keys(request.query), 'node')
+    const limits = {
+      maxBytes: deps.maxPictureBytes,
+      timeoutMs: deps.uploadMs,
+      began: performance.now(),
+    }
     await semaphore.withPermit(request, (permit) => {
-      const file = { request, response, permit, maxBytes: deps.maxPictureBytes }
+      const file = { request, response, permit, ...limits }
       return nodes.length === 0 ? uploadToAll(deps, file) : uploadToChosen(deps, nodes, file)
     })
   }
@@ -88,17 +105,21 @@ async function uploadToAll(deps: HttpDependencies, file: FileRequest): Promise<v
   if (!keys.has(key)) await driver.checkCanUpload()
   const id = driver.newTransactionId()
   const clients = await participants.forUploads(participants.names, voteTimeoutMs)
-  const { filename, size, sha256, canBeShown, fan } = await receiveFile(file, () =>
-    stageEverywhere(clients, { transactionId: id, coordinatorId: deps.node }),
-  )
+  // The bytes go to every participant before the vote, so a slow transfer holds no lock.
+  const { filename, size, sha256, canBeShown, fan } = await receiveFile(file, () => {
+    const sinks = clients.map(({ name, client }) =>
+      answeringSink(name, client.bidirectional('Stage', transferDeadline(file))),
+    )
+    const header = { transactionId: id, coordinatorId: deps.node }
+    return new FanOut<StageChunk>(sinks, { header }, (data) => ({ data }), { complete: true })
+  })
   try {
     // Forms have fields of their own, such as `note`. Those are no typing errors, unless they name a participant.
     const fields = Object.entries<string>(file.request.body ?? {}).filter(
       ([name, value]) => name === 'node' || participants.names.includes(value),
     )
     refuseNode(fields.map(([name]) => name))
-    // A participant whose disk is too slow for this would be too slow for the vote as well.
-    await fan.finish(voteTimeoutMs)
+    const { tooSlow } = await fan.finish(timeLeft(file, voteTimeoutMs))
     const bytes = { size, sha256, uploadTime: Date.now() }
     const operation: Operation = {
       kind: 'upload',
@@ -107,7 +128,7 @@ async function uploadToAll(deps: HttpDependencies, file: FileRequest): Promise<v
       ...(ifMatch && { ifMatch }),
     }
     const fingerprint = `upload ${filename} ${sha256}${onlyNew ? ' new' : ''}${fingerprintOf(ifMatch)}`
-    const outcome = await keys.once(key, fingerprint, (requestKey) =>
+    const outcome = await transactOnce(deps, key, fingerprint, (requestKey) =>
       driver.transact(id, filename, operation, requestKey),
     )
     const { decision, replaced = false } = outcome
@@ -117,21 +138,26 @@ async function uploadToAll(deps: HttpDependencies, file: FileRequest): Promise<v
       filename,
       ...(success && { replaced }),
       can_be_shown: canBeShown,
+      ...lateVotes(outcome, voteTimeoutMs),
+      ...(!success && lateBytes(file, tooSlow)),
     })
   } finally {
     fan.close()
   }
 }
 
-/** Sends the bytes to every participant before the vote. A participant that does not get them will vote no. */
-function stageEverywhere(
-  clients: readonly PictureClient[],
-  header: StageHeader,
-): FanOut<StageChunk> {
-  const sinks = clients.map((client) =>
-    answeringSink(client.bidirectional('Stage', { deadlineMs: TRANSFER_MS })),
-  )
-  return new FanOut<StageChunk>(sinks, { header }, (data) => ({ data }), { complete: true })
+/** The calls outlive the deadline of the upload, which says who was too slow. */
+function transferDeadline({ timeoutMs }: FileRequest) {
+  return { deadlineMs: timeoutMs + TRANSFER_MS }
+}
+
+/** The time for the last bytes. It is at least `leastMs`, so that a participant is not blamed for a slow client. */
+function timeLeft({ began, timeoutMs }: FileRequest, leastMs: number): number {
+  return Math.max(leastMs, began + timeoutMs - performance.now())
+}
+
+function lateBytes({ timeoutMs }: FileRequest, tooSlow: readonly string[]): { message?: string } {
+  return tooSlow.length === 0 ? {} : { message: tooSlowToStore(tooSlow, timeoutMs) }
 }
 
 async function uploadToChosen(
@@ -144,14 +170,17 @@ async function uploadToChosen(
   const ifMatch = parseIfMatch(file.request.get('if-match'))
   const clients = await participants.forUploads(nodes, voteTimeoutMs)
   const { filename, canBeShown, fan } = await receiveFile(file, (filename) => {
-    const deadline = { deadlineMs: TRANSFER_MS }
-    const sinks = clients.map((client) => client.clientStream('UploadStream', deadline))
+    const sinks = clients.map(({ name, client }) => ({
+      name,
+      ...client.clientStream('UploadStream', transferDeadline(file)),
+    }))
     const first = { ...encodeTarget(filename, ifMatch), onlyNew }
     return new FanOut<UploadChunk>(sinks, first, (data) => ({ data }), {
       complete: true,
     })
   })
-  const results = await fan.finish(voteTimeoutMs)
+  const { results, tooSlow } = await fan.finish(timeLeft(file, voteTimeoutMs))
+  const late = lateBytes(file, tooSlow)
   fan.close()
   const stored = results.flatMap((result) =>
     result.status === 'fulfilled' ? [result.value as UploadResponse__Output] : [],
@@ -161,12 +190,15 @@ async function uploadToChosen(
   )
   const failed = errors.find((error) => error !== null)
   const [node] = nodes
-  if (nodes.length === 1 && failed !== undefined) throw failed
+  if (nodes.length === 1 && failed !== undefined) {
+    throw late.message === undefined ? failed : new CodedError(failed.code, late.message)
+  }
   response.status(failed?.httpStatus ?? 200).json({
     success: failed === undefined,
     filename,
     replaced: stored.some(({ replaced }) => replaced),
     can_be_shown: canBeShown,
+    ...late,
     ...(nodes.length === 1
       ? { node }
       : {

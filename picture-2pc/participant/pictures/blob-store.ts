@@ -4,6 +4,7 @@ import { type FileHandle, link, mkdir, open, opendir, readdir, rm } from 'node:f
 import { join } from 'node:path'
 import { syncDirectory } from '../../../common/disk/durable-file.ts'
 import { type FreeSpace, freeSpace } from '../../../common/disk/free-space.ts'
+import type { StallDetector } from '../../../common/disk/stall-detector.ts'
 import {
   DiskFull,
   isOutOfFiles,
@@ -15,6 +16,11 @@ import type { Staged } from '../../protocol/resource.ts'
 
 /** At most this many files wait to be removed. The process removes the others itself, and does nothing else meanwhile. */
 const MAX_WAITING = 1000
+
+/** A large file is fsynced in steps of this size. So a slow disk shows progress, and a vote never waits for a whole file. */
+const SYNC_EVERY_BYTES = 1024 * 1024
+
+type DiskWatcher = Pick<StallDetector, 'watch'>
 
 /** A file that has to be removed. */
 interface Removal {
@@ -29,16 +35,22 @@ interface Removal {
  * which the next start removes, but never half a picture.
  */
 export class BlobStore {
+  /** It must hear of all work on the files. */
+  readonly disk: DiskWatcher
   readonly #folder: string
   readonly #removals: Removal[] = []
   /** Settles when the last of them is gone. */
   #removed: Promise<void> = Promise.resolve()
 
-  private constructor(folder: string) {
+  private constructor(folder: string, disk: DiskWatcher) {
+    this.disk = disk
     this.#folder = folder
   }
 
-  static async open(dataDirectory: string): Promise<BlobStore> {
+  static async open(
+    dataDirectory: string,
+    disk: DiskWatcher = { watch: (_kind, work) => work },
+  ): Promise<BlobStore> {
     const folder = join(dataDirectory, 'pictures')
     try {
       await mkdir(folder, { recursive: true })
@@ -46,7 +58,7 @@ export class BlobStore {
     } catch (error) {
       throw toStorageError(error, `opening ${folder}`)
     }
-    return new BlobStore(folder)
+    return new BlobStore(folder, disk)
   }
 
   /**
@@ -59,14 +71,26 @@ export class BlobStore {
     // Pictures that were deleted a moment ago may still take the space that this one needs. Wait until they are gone.
     await this.removed()
     try {
-      const { size, sha256 } = await writeNew(path, chunks, maxBytes)
+      const { size, sha256 } = await writeNew(path, chunks, maxBytes, this.disk)
       if (size === 0) throw new CodedError('EMPTY_PICTURE')
-      await withStorageErrors(path, () => syncDirectory(this.#folder))
+      await this.sync()
       return { blob, size, sha256 }
     } catch (error) {
       await rm(path, { force: true }).catch(() => undefined)
       if (error instanceof DiskFull) throw new CodedError('DISK_FULL')
       throw error instanceof TooManyOpenFiles ? new CodedError('OVERLOADED') : error
+    }
+  }
+
+  /** Does one forced write, as a vote does, unless the disk has no room for it. Rejects with StorageFailure. */
+  async tryWrite(): Promise<void> {
+    const blob = newBlobName()
+    try {
+      await writeNew(this.#path(blob), [Uint8Array.of(0)], 1, this.disk)
+    } catch (error) {
+      if (!(error instanceof DiskFull || error instanceof TooManyOpenFiles)) throw error
+    } finally {
+      this.remove(blob).catch(() => undefined) // the next start removes it
     }
   }
 
@@ -80,13 +104,13 @@ export class BlobStore {
   }
 
   sync(): Promise<void> {
-    return withStorageErrors(this.#folder, () => syncDirectory(this.#folder))
+    return withStorageErrors(this.#folder, this.disk.watch('sync', syncDirectory(this.#folder)))
   }
 
   /** Opens a file for reading. Null: there is no such file. */
   async read(blob: string): Promise<FileHandle | null> {
     try {
-      return await open(this.#path(blob), 'r')
+      return await this.disk.watch('read', open(this.#path(blob), 'r'))
     } catch (error) {
       if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null
       throw new CodedError(isOutOfFiles(error) ? 'OVERLOADED' : 'DAMAGED_PICTURE')
@@ -104,7 +128,7 @@ export class BlobStore {
       this.#removals.push({ path, gone, failed })
     })
     if (this.#removals.length === 1) this.#removeNext()
-    return this.#removed
+    return this.disk.watch('write', this.#removed)
   }
 
   /** Files are removed one by one, so that other work on the disk finds a free thread. */
@@ -126,7 +150,7 @@ export class BlobStore {
 
   /** How much of the disk is free. */
   freeSpace(): Promise<FreeSpace> {
-    return freeSpace(this.#folder)
+    return this.disk.watch('read', freeSpace(this.#folder))
   }
 
   async isEmpty(): Promise<boolean> {
@@ -156,28 +180,39 @@ function newBlobName(): string {
   return createHash('sha256').update(randomUUID()).digest('hex')
 }
 
-async function writeNew(path: string, chunks: AsyncIterable<Uint8Array>, maxBytes: number) {
+async function writeNew(
+  path: string,
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  maxBytes: number,
+  disk: DiskWatcher,
+) {
   const hash = createHash('sha256')
   let size = 0
-  const file = await withStorageErrors(path, () => open(path, 'wx', 0o600))
+  let synced = 0
+  const file = await withStorageErrors(path, disk.watch('write', open(path, 'wx', 0o600)))
+  const sync = () => withStorageErrors(path, disk.watch('sync', file.sync()))
   try {
     for await (const chunk of chunks) {
+      if (size - synced >= SYNC_EVERY_BYTES) {
+        await sync()
+        synced = size
+      }
       size += chunk.byteLength
       if (size > maxBytes) throw new CodedError('PICTURE_TOO_LARGE', `at most ${maxBytes} bytes`)
       hash.update(chunk)
-      await withStorageErrors(path, () => file.writeFile(chunk))
+      await withStorageErrors(path, disk.watch('write', file.writeFile(chunk)))
     }
-    await withStorageErrors(path, () => file.sync())
+    await sync()
   } finally {
-    await file.close()
+    await disk.watch('write', file.close())
   }
   return { size, sha256: hash.digest('hex') }
 }
 
 /** Turns errors of the disk into DiskFull or StorageFailure. */
-async function withStorageErrors<T>(path: string, action: () => Promise<T>): Promise<T> {
+async function withStorageErrors<T>(path: string, work: Promise<T>): Promise<T> {
   try {
-    return await action()
+    return await work
   } catch (error) {
     throw toStorageError(error, `writing ${path}`)
   }

@@ -31,7 +31,7 @@ export async function* readPicture(
   while (picture !== undefined) {
     const file = await blobs.read(picture.blob)
     if (file !== null) {
-      yield* chunksOf(file, filename, picture, isCancelled)
+      yield* chunksOf(blobs, file, filename, picture, isCancelled)
       return
     }
     const missing = picture.blob
@@ -43,6 +43,7 @@ export async function* readPicture(
 
 /** The file stays readable if it is removed meanwhile. */
 async function* chunksOf(
+  { disk }: BlobStore,
   file: FileHandle,
   filename: string,
   picture: Picture,
@@ -52,13 +53,14 @@ async function* chunksOf(
   try {
     const hash = createHash('sha256')
     const shared = Buffer.allocUnsafe(Math.min(READ_BYTES, size))
+    const readAt = (at: number) => disk.watch('read', fill(shared.subarray(0, size - at), file, at))
     for (let at = 0; at < size; at += READ_BYTES) {
       if (isCancelled()) throw new CodedError('CALLER_GONE')
-      hash.update(await fill(shared.subarray(0, size - at), file, at))
+      hash.update(await readAt(at))
     }
     if (hash.digest('hex') !== sha256) throw new Error('these are other bytes')
     for (let at = 0; at < size; at += READ_BYTES) {
-      const data = size <= READ_BYTES ? shared : await fill(shared.subarray(0, size - at), file, at)
+      const data = size <= READ_BYTES ? shared : await readAt(at)
       yield { picture, data }
     }
   } catch (error) {

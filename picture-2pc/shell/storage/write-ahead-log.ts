@@ -11,11 +11,6 @@ import { type ElementConsumers, parsed, readCheckpoint, writeCheckpoint } from '
 const CHECKPOINT = 'checkpoint.json'
 const SEGMENT_BYTES = 1024 * 1024
 /**
- * A write of up to this size blocks the process, because that is faster. The record of a usual transaction is
- * not larger. During a larger write the process handles other messages.
- */
-const BLOCKING_LIMIT_BYTES = 768
-/**
  * The log reserves this much space, because a transaction that has begun must be decided even if the disk is full.
  * It is enough for 512 transactions whose records take 1,536 bytes each. With the longest names and keys they can take 2,140.
  * If that many of those meet a full disk, the process ends before it has told anybody of them.
@@ -82,7 +77,8 @@ export class WriteAheadLog<R, S> {
     const log = await RecordLog.open({
       directory,
       segmentBytes: SEGMENT_BYTES,
-      blockingLimitBytes: BLOCKING_LIMIT_BYTES,
+      // A write that blocks the process would be a little faster. But if the disk hung, the process could not say so.
+      writeMode: 'threaded',
       ...options,
       onRecord: collect(directory, after, records),
     })

@@ -1,5 +1,6 @@
 import type { ProcessIncarnation } from '../../../lab/world/incarnation.ts'
 import { type CoordinatorSnapshot, Driver } from '../../coordinator/driver.ts'
+import { workingFirst } from '../../coordinator/slow-participants.ts'
 import { Coordinator } from '../../protocol/coordinator.ts'
 import type {
   CoordinatorInput,
@@ -17,6 +18,8 @@ import { Process } from './process.ts'
 export const coordinatorName = 'c'
 /** How long an operator takes to restart a fenced coordinator, virtual milliseconds. */
 const OPERATOR_MS = 1_000
+/** Keepalive ends a connection on which nothing arrives after this time at the latest. */
+const KEEPALIVE_MS = 15_000
 
 /** What exists only while the process is up. */
 interface Running {
@@ -45,6 +48,47 @@ export class CoordinatorProcess extends Process {
 
   get idle(): boolean {
     return this.#running?.driver.idle ?? false
+  }
+
+  get isReady(): boolean {
+    return this.#running?.driver.isReady ?? false
+  }
+
+  /** The nodes that `/readyz` names. */
+  get blamed(): readonly NodeName[] {
+    if (this.#running === null) return []
+    const { driver, links } = this.#running
+    return [...(driver.disk.isStalled ? [this.name] : []), ...links.lost, ...driver.slow.tooSlow]
+  }
+
+  /** A participant has ended its stream. */
+  lose(name: NodeName): void {
+    this.#running?.links.lose(name)
+  }
+
+  /** Keepalive ends the connections that a lasting fault has closed. They are opened again when it is healed. */
+  noticeLostConnections(): void {
+    for (const participant of this.world.participantProcesses) {
+      const isClosed = () => this.world.lasting.drops(this.name, participant.name)
+      const reopen = (): void => (isClosed() ? this.after(200, reopen) : participant.connect())
+      if (!isClosed()) continue
+      this.after(KEEPALIVE_MS, () => {
+        this.lose(participant.name)
+        reopen()
+      })
+    }
+  }
+
+  /** Asks one participant after the other, in the order of a download. */
+  async read(filename: string): Promise<boolean> {
+    if (this.#running === null) return false
+    const { driver, links } = this.#running
+    const connected = this.world.participants.map((name) => [name, !links.lost.has(name)] as const)
+    for (const name of workingFirst(connected, driver.slow)) {
+      const read = links.ask(name, { kind: 'Read', filename }, KEEPALIVE_MS)
+      if (await read.catch(() => false)) return true
+    }
+    return false
   }
 
   protected override async open(incarnation: ProcessIncarnation): Promise<void> {

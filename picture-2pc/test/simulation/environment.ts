@@ -71,7 +71,7 @@ export class Environment {
         new Promise((resolve, reject) => {
           this.effect('save', () => {
             disk.append(records)
-            this.#incarnation.after(process.saveTime(), () => {
+            process.forceWrite(() => {
               disk.sync().then(() => process.point('saved', resolve), reject)
             })
           })

@@ -1,3 +1,4 @@
+import { status } from '@grpc/grpc-js'
 import type { ParticipantLinks } from '../../coordinator/driver.ts'
 import { Refused } from '../../coordinator/participant-link.ts'
 import type { LogPosition } from '../../protocol/lineage.ts'
@@ -11,6 +12,8 @@ type Link = NonNullable<ReturnType<ParticipantLinks['link']>>
 
 /** The transport of the coordinator's Driver: the simulated network in place of the Exchange streams. */
 export class SimulatedLinks implements ParticipantLinks {
+  /** The participants that are known to have no connection. */
+  readonly lost = new Set<NodeName>()
   /** For each incarnation of a participant, its log position in its latest HelloReply. */
   readonly #repliedAt = new Map<string, number>()
   readonly #world: World
@@ -42,6 +45,7 @@ export class SimulatedLinks implements ParticipantLinks {
   /** There is a new connection. Replies reach the driver in a microtask, so this does too, and overtakes none. */
   connected(name: NodeName, incarnation: string): void {
     if (this.#leadOf(name, incarnation) > 0) this.#incarnations.set(name, incarnation)
+    this.lost.delete(name)
     void Promise.resolve().then(() => this.#changed(name, null))
   }
 
@@ -51,6 +55,26 @@ export class SimulatedLinks implements ParticipantLinks {
     if (position < (this.#repliedAt.get(incarnation) ?? 0)) return false
     this.#repliedAt.set(incarnation, position)
     return true
+  }
+
+  /** Only lasting faults are probed. The others would only add messages to every run. */
+  probe(to: NodeName, deadlineMs: number): Promise<unknown> {
+    if (this.#world.lasting.all.length === 0) return Promise.resolve()
+    return this.ask(to, { kind: 'Probe' }, deadlineMs)
+  }
+
+  /** Resolves with whether the participant has done it. */
+  ask(to: NodeName, request: Request, deadlineMs: number): Promise<boolean> {
+    return this.#call(to, deadlineMs, `reply to ${request.kind}`, {
+      send: () => request,
+      receive: (reply) => (reply?.kind === 'done' ? reply.success : null),
+    })
+  }
+
+  /** Its connection has ended. */
+  lose(name: NodeName): void {
+    this.lost.add(name)
+    this.#changed(name, new Error('the connection has ended'))
   }
 
   link(to: NodeName): Link {
@@ -111,7 +135,7 @@ export class SimulatedLinks implements ParticipantLinks {
         const result = receive(reply)
         if (result !== null) resolve(result)
         else if (reply?.kind === 'refused') reject(new Refused(reply.reason, reply.reason))
-        else reject(new Error('failed'))
+        else reject(Object.assign(new Error('failed'), { code: status.DEADLINE_EXCEEDED }))
       }
       this.#environment.effect('send', () =>
         this.#process.call(to, send(), deadlineMs, (reply) =>

@@ -33,6 +33,9 @@ export type Request =
       readonly decisionRequest: DecisionRequest
     }
   | { readonly kind: 'Stage'; readonly transactionId: TransactionId; readonly staged: Staged }
+  /** The coordinator asks for a forced write, or for a picture. */
+  | { readonly kind: 'Probe' }
+  | { readonly kind: 'Read'; readonly filename: string }
   /** From a client to the coordinator. */
   | { readonly kind: 'Begin'; readonly filename: string; readonly operation: Operation }
   /** From a client to one participant only. */

@@ -1,3 +1,4 @@
+import type { StallDetector } from '../../../common/disk/stall-detector.ts'
 import { OlderCopy } from '../../../common/disk/storage-errors.ts'
 import type { ProcessIncarnation } from '../../../lab/world/incarnation.ts'
 import { Driver, type Reply as DriverReply } from '../../participant/driver.ts'
@@ -16,6 +17,7 @@ import type { ParticipantRecord } from '../../protocol/participant-records.ts'
 import type { ParticipantSnapshot } from '../../protocol/participant-state.ts'
 import type { Picture } from '../../protocol/pictures.ts'
 import type { Staged } from '../../protocol/resource.ts'
+import { detectStalls } from '../../shell/storage/stalls.ts'
 import { coordinatorName } from './coordinator-process.ts'
 import { Disk } from './disk.ts'
 import { Environment } from './environment.ts'
@@ -26,13 +28,14 @@ import { Process } from './process.ts'
 interface Running {
   readonly core: Participant
   readonly driver: Driver
+  readonly stalls: StallDetector
   readonly environment: Environment
   /** The staged bytes of each upload. Null: a vote has claimed them. */
   readonly staged: Map<TransactionId, Staged | null>
 }
 
 /** The requests that become an input of the core. */
-type CoreRequest = Exclude<Request, { kind: 'Stage' | 'Begin' | 'Connected' }>
+type CoreRequest = Exclude<Request, { kind: 'Stage' | 'Begin' | 'Connected' | 'Probe' | 'Read' }>
 
 /** A participant's process: the shipped core and Driver, on a simulated disk and network. */
 export class ParticipantProcess extends Process {
@@ -84,9 +87,15 @@ export class ParticipantProcess extends Process {
     const environment = new Environment(this.world, this, incarnation)
     const staged = new Map<TransactionId, Staged | null>()
     const shared = environment.dependencies(this.disk)
+    const stalls = detectStalls(incarnation, shared.log)
+    stalls.onChange((isStalled) => {
+      if (isStalled) this.world.coordinator.lose(this.name)
+      else this.connect()
+    })
     const driver = new Driver({
       ...shared,
       core,
+      disk: stalls,
       blobs: {
         remove: async (blob) => environment.effect('discard', () => this.blobs.delete(blob)),
         removed: () => Promise.resolve(),
@@ -116,7 +125,12 @@ export class ParticipantProcess extends Process {
         })
       },
     })
-    return { core, driver, environment, staged }
+    return { core, driver, stalls, environment, staged }
+  }
+
+  /** The coordinator has a new connection to it. */
+  connect(): void {
+    this.#connect(this.core.state.lineage.incarnation)
   }
 
   #connect(incarnation: string): void {
@@ -193,7 +207,15 @@ export class ParticipantProcess extends Process {
     if (request.kind === 'Handshake' && request.incarnation !== this.incarnation) return
     const running = this.#running
     if (running === null || request.kind === 'Begin' || request.kind === 'Connected') return
-    const { driver, environment, staged } = running
+    const { driver, stalls, environment, staged } = running
+    if (request.kind === 'Probe' || request.kind === 'Read') {
+      const work = (): Promise<boolean> =>
+        request.kind === 'Read'
+          ? driver.read(({ state }) => state.pictures.has(request.filename))
+          : stalls.watch('sync', new Promise((done) => this.forceWrite(() => done(true))))
+      const done = stalls.ifWorking(work).then((success) => reply({ kind: 'done', success }))
+      return environment.serve(done, reply)
+    }
     if (request.kind === 'Stage') {
       if (!staged.has(request.transactionId)) {
         this.blobs.set(request.staged.blob, request.staged.sha256)
@@ -201,8 +223,8 @@ export class ParticipantProcess extends Process {
       }
       return reply({ kind: 'staged' })
     }
-    const call = driver
-      .call((callId) => this.#inputOf(running, request, callId))
+    const call = stalls
+      .ifWorking(() => driver.call((callId) => this.#inputOf(running, request, callId)))
       .then((result) =>
         environment.effect(result.kind, () => reply(this.#replyOf(request, result))),
       )

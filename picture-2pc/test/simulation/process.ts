@@ -2,6 +2,7 @@ import { CorruptLog } from '../../../common/disk/storage-errors.ts'
 import { messageOf } from '../../../common/errors.ts'
 import type { ClockModel, ProcessIncarnation } from '../../../lab/world/incarnation.ts'
 import { Machine } from '../../../lab/world/machine.ts'
+import type { Envelope } from '../../../lab/world/process.ts'
 import { Random } from '../../../lab/world/random.ts'
 import type { NodeName, Space } from '../../protocol/messages.ts'
 import type { AnyDisk } from './disk.ts'
@@ -105,8 +106,12 @@ export abstract class Process extends Machine {
     return this.incarnation?.now() ?? 0
   }
 
-  saveTime(): number {
-    return this.world.saveTime() + Math.max(0, this.#stalledUntil - this.world.scheduler.now)
+  /** Calls `done` when a forced write that begins now has ended. */
+  forceWrite(done: () => void): void {
+    const { world, name } = this
+    if (world.lasting.hangs(name)) return this.after(100, () => this.forceWrite(done))
+    const stalled = Math.max(0, this.#stalledUntil - world.scheduler.now)
+    this.after(world.saveTime() + stalled + world.lasting.diskDelay(name), done)
   }
 
   /** Saves that begin during this time wait for its end. */
@@ -160,7 +165,11 @@ export abstract class Process extends Machine {
   /** `done` hears the reply, or null if there is none in time. */
   call(to: NodeName, request: Request, timeout: number, done: (reply: Reply | null) => void): void {
     const { incarnation, name, world } = this
-    const { network } = world
+    const send = (envelope: Envelope<string>, arrive: () => boolean) => {
+      const delay = world.lasting.linkDelay(name, to)
+      if (delay === 0) world.network.send(envelope, arrive)
+      else world.scheduler.after(delay, () => world.network.send(envelope, arrive))
+    }
     let isOver = false
     const settle = (reply: Reply | null) => {
       if (!isOver) incarnation?.enter(() => done(reply))
@@ -169,12 +178,13 @@ export abstract class Process extends Machine {
     incarnation?.after(timeout, () => settle(null))
     const answer = (reply: Reply) => {
       const message = `${describe(reply)}${about(request)}`
-      network.send({ from: to, to: name, message }, () => {
+      send({ from: to, to: name, message }, () => {
         settle(reply)
         return true
       })
     }
-    network.send({ from: name, to, message: describe(request) }, () => {
+    if (world.lasting.drops(name, to)) return
+    send({ from: name, to, message: describe(request) }, () => {
       const target = world.process(to)
       if (target.isUp) target.enter(() => target.handle(request, answer))
       else settle(null) // as a refused connection

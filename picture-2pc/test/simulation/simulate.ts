@@ -1,6 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import type { LongRun } from '../../../test/proof/long-run.ts'
 import { matrixPage, runMatrix } from '../matrix/table.ts'
+import { runHalfFailures } from './half-failures.ts'
 import { runSeed } from './run-seed.ts'
 
 /** What the observer counts, and the name of its figure. */
@@ -30,7 +31,8 @@ const TRACE_LINES = 200
 
 /**
  * Whole two-phase commit clusters under virtual time, one seed after the other, until the command is
- * over: a safety phase, a heal and a liveness phase, then every checker. Rejects at the first promise
+ * over: a safety phase, a heal and a liveness phase, then every checker. Each seed also runs a cluster with
+ * lasting faults. Rejects at the first promise
  * that is broken, with its seed and the end of its trace.
  */
 export async function simulateTwoPhaseCommit(command: LongRun): Promise<void> {
@@ -42,10 +44,13 @@ export async function simulateTwoPhaseCommit(command: LongRun): Promise<void> {
   for (let { seed } = command; goesOn(); seed += 1) {
     const began = process.cpuUsage()
     const { world, found } = await runSeed(seed)
-    if (found.length > 0) throw new Error(await failure(seed, found))
+    if (found.length > 0) throw new Error(await failure(runSeed, seed, found))
+    const lasting = await runHalfFailures(seed)
+    if (lasting.found.length > 0)
+      throw new Error(await failure(runHalfFailures, seed, lasting.found))
     const { user, system } = process.cpuUsage(began)
     spent += (user + system) / 60_000_000
-    minutes += world.scheduler.now / 60_000
+    minutes += (world.scheduler.now + lasting.world.scheduler.now) / 60_000
     faulty += world.healedAt / 60_000
     command.count({ '2pc.clusters': 1, ...figures(world.history.counts) })
     command.set({
@@ -71,8 +76,12 @@ function figures(counts: ReadonlyMap<string, number>): Record<string, number> {
   )
 }
 
-async function failure(seed: number, found: readonly string[]): Promise<string> {
-  const { world } = await runSeed(seed, true)
+async function failure(
+  run: typeof runSeed,
+  seed: number,
+  found: readonly string[],
+): Promise<string> {
+  const { world } = await run(seed, true)
   const trace = (world.lines ?? []).slice(-TRACE_LINES).join('\n')
   return `2pc seed ${seed}: SEED=${seed} npm test -- simulation\n${found.join('\n')}\n\n${trace}`
 }

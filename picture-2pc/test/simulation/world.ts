@@ -9,6 +9,7 @@ import { type Adversary, nobody, RandomAdversary } from './adversary.ts'
 import { CLIENT_TIMEOUT_MS, Client, mixed, solo, upload } from './client.ts'
 import { CoordinatorProcess, coordinatorName } from './coordinator-process.ts'
 import type { Ending } from './disk.ts'
+import { LastingFaults } from './lasting-faults.ts'
 import { ParticipantProcess } from './participant-process.ts'
 import type { Plan } from './plan.ts'
 import type { Process } from './process.ts'
@@ -30,6 +31,7 @@ export class World {
   /** Pictures that only transactions touch. */
   readonly transactional: readonly string[]
   adversary: Adversary = nobody
+  readonly lasting = new LastingFaults()
   /** What the liveness phase found. */
   readonly stuck: string[] = []
   readonly lines: string[] | null

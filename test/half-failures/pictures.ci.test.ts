@@ -1,0 +1,16 @@
+import { describe, test } from 'node:test'
+import { COORDINATOR, checkCell } from './pictures.ts'
+import { needsSlowDisk } from './slow-disk.ts'
+
+/** Longer than usual, for a busy machine. pictures.long.test.ts has the whole table, with the defaults. */
+const env = { VOTE_TIMEOUT_MS: '6000' }
+
+describe('the pictures under a lasting fault', { skip: needsSlowDisk, concurrency: true }, () => {
+  for (const [node, fault] of [
+    ['grpc-node1', 'forced writes hang'],
+    [COORDINATOR, 'forced writes hang'],
+    ['grpc-node3', 'a link of 128 kbit/s'],
+  ] as const) {
+    test(`${node}: ${fault}`, () => checkCell(fault, node, env))
+  }
+})

@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { describe, test } from 'node:test'
+import { assertUntouched } from '../../picture-2pc/test/traces.ts'
+import { checkCell, FAULTS, ROLES, startWith } from './pictures.ts'
+import { needsSlowDisk } from './slow-disk.ts'
+
+// The cells mostly wait, so several run at a time.
+describe('the pictures under a lasting fault', { skip: needsSlowDisk, concurrency: 3 }, () => {
+  for (const fault of Object.keys(FAULTS) as (keyof typeof FAULTS)[]) {
+    for (const node of ROLES) test(`${node}: ${fault}`, () => checkCell(fault, node))
+  }
+
+  test('past the deadline of an upload, the answer says who was too slow, and nothing is left', async () => {
+    const {
+      cluster: started,
+      parts,
+      heal,
+    } = await startWith('grpc-node2', { UPLOAD_TIMEOUT_MS: '5000' })
+    await using cluster = started
+    await cluster.ready()
+    parts.disk.crawl({ bytesPerSecond: 125_000 })
+    const why = /grpc-node2 did not store the bytes within 5000 ms.*raise UPLOAD_TIMEOUT_MS/
+    // The small one has arrived at the coordinator by then, and the large one has not.
+    const small = await cluster.upload('a.gif', randomBytes(1_000_000))
+    assert.deepEqual([small.status, small.body['status']], [409, 'ABORTED'])
+    assert.match(String(small.body['message']), why)
+    const large = await cluster.upload('a.gif', randomBytes(20_000_000))
+    assert.deepEqual([large.status, large.body['code']], [503, 'NODE_TOO_SLOW'])
+    assert.match(String(large.body['error']), why)
+    heal()
+    await assertUntouched(cluster, [])
+    parts.disk.crawl({ latencyMs: 3000 })
+    const { body } = await cluster.upload('a.gif', 'few bytes', 'grpc-node2')
+    assert.match(String(body['error']), why)
+  })
+
+  test('an abort by a late vote names the participant and the setting', async () => {
+    const { cluster: started, parts } = await startWith('grpc-node2')
+    await using cluster = started
+    await cluster.ready()
+    assert.equal((await cluster.upload('a.gif', 'bytes')).status, 200)
+    parts.disk.crawl({ latencyMs: 3000 })
+    const { body } = await cluster.like('a.gif')
+    assert.match(
+      String(body['message']),
+      /^grpc-node2 did not vote within 2000 ms.*VOTE_TIMEOUT_MS/,
+    )
+  })
+})
