@@ -155,7 +155,8 @@ async function lock(
   tryLock = tryToLock,
 ): Promise<void> {
   if (!tryLock(file.fd)) {
-    const holder = (await file.readFile('utf8')).trim() || 'another process'
+    // On Windows a locked file cannot be read.
+    const holder = (await file.readFile('utf8').catch(() => '')).trim() || 'another process'
     throw new DataDirectoryInUse(
       `${directory} is in use by ${holder}; stop it, or give ${owner} its own DATA_DIR.`,
     )
