@@ -249,7 +249,7 @@ test('seconds that may be meant as milliseconds are loaded with a warning', asyn
 test('the options that a refusal shows load the list', async () => {
   await writeFile(file, '7,Me,Blue,225\n8,You,Red,183\n')
   const refused = await load()
-  const [, options = ''] = /Say (.*)$/m.exec(refused.stderr) ?? []
+  const [, options = ''] = /Say (.*?)(?: or |$)/m.exec(refused.stderr) ?? []
   assert.deepEqual([refused.code, (await load(...options.split(' '), '--dry-run')).code], [2, 0])
   const said = '--no-heading --id-column 1 --artist-column 2 --title-column 3 --duration-column 4'
   assert.equal((await load(...said.split(' '))).code, 0)
