@@ -21,6 +21,26 @@ tests:
           - exp_labels: {node: grpc-node2}
             exp_annotations: {summary: grpc-node2 does not answer.}
 
+  - name: a participant votes too late, and the disk of the coordinator hangs
+    interval: 5s
+    input_series:
+      - {series: 'picture_participant_too_slow{node="grpc-node2"}', values: '0 1x30'}
+      - {series: 'picture_participant_too_slow{node="grpc-node1"}', values: '0x30'}
+      - {series: 'disk_stalled{node="http-node1"}', values: '0 1x30'}
+    alert_rule_test:
+      - {eval_time: 15s, alertname: ParticipantTooSlow}
+      - eval_time: 20s
+        alertname: ParticipantTooSlow
+        exp_alerts:
+          - exp_labels: {node: grpc-node2}
+            exp_annotations: {summary: 'grpc-node2 votes too late, so no transaction commits.'}
+      - {eval_time: 15s, alertname: DiskStalled}
+      - eval_time: 20s
+        alertname: DiskStalled
+        exp_alerts:
+          - exp_labels: {node: http-node1}
+            exp_annotations: {summary: The disk of http-node1 finishes no work.}
+
   - name: the leader dies, and the others elect none
     interval: 5s
     input_series:

@@ -32,6 +32,18 @@ groups:
         annotations:
           summary: '{{ $labels.node }} has waited for a decision for {{ humanizeDuration $value }}. Its pictures are locked.'
 
+      - alert: ParticipantTooSlow
+        expr: picture_participant_too_slow == 1
+        for: 15s
+        annotations:
+          summary: '{{ $labels.node }} votes too late, so no transaction commits.'
+
+      - alert: DiskStalled
+        expr: disk_stalled == 1
+        for: 15s
+        annotations:
+          summary: The disk of {{ or $labels.node $labels.instance }} finishes no work.
+
       - alert: DiskNearlyFull
         expr: disk_free_ratio < 0.1
         for: 1m

@@ -1,4 +1,5 @@
 import { drivers } from './drivers.ts'
+import { halfFailures2pc } from './half-failures-2pc.ts'
 import type { Mutation } from './mutation.ts'
 import { ownBugs } from './own-bugs.ts'
 import { raftElections } from './raft-elections.ts'
@@ -17,5 +18,6 @@ export const mutations: readonly Mutation[] = [
   ...server,
   ...twoPhaseCommit,
   ...drivers,
+  ...halfFailures2pc,
   ...ownBugs,
 ]

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { systemClock } from '../../../common/clock.ts'
+import { StallDetector } from '../../../common/disk/stall-detector.ts'
 import type { BlobStore } from './blob-store.ts'
 import { readPicture } from './reading.ts'
 
@@ -14,7 +16,10 @@ test('the check of a large picture stops when its caller has gone, and closes th
       seen.closed = true
     },
   }
-  const blobs = { read: async () => file } as unknown as BlobStore
+  const blobs = {
+    read: async () => file,
+    disk: new StallDetector(systemClock),
+  } as unknown as BlobStore
   const picture = { blob: 'b', size: 32 * 1024 * 1024, sha256: '', likes: 0, uploadTime: 0 }
   const find = async () => picture
   const chunks = readPicture(blobs, 'a.png', find, () => seen.reads >= 2)
