@@ -16,6 +16,12 @@ export const DISKS = [
   'full',
   /** Under the running process, whose memory still holds the state. */
   'deleted',
+  /** The process has started on an empty folder. Then its own disk was mounted there. */
+  'mounted-late',
+  /** Such a disk was put in the place of the right one, under the running process. */
+  'swapped-old-copy',
+  'swapped-foreign',
+  'swapped-damaged',
 ] as const
 export type DiskState = (typeof DISKS)[number]
 
@@ -34,11 +40,17 @@ export type Situation = Readonly<Record<string, Trouble>>
 export const PICTURE_NODES = ['http-node1', 'grpc-node1', 'grpc-node2', 'grpc-node3']
 export const MUSIC_NODES = [1, 2, 3, 4, 5].map((id) => `raft-node${id}`)
 
+/** Whether another disk has taken the place of the one that the process has open. An empty one is `deleted`. */
+export function isReplacedUnderProcess(disk: DiskState): boolean {
+  return disk === 'mounted-late' || disk.startsWith('swapped-')
+}
+
 /** Everything that can be wrong with this node. */
 export function troublesOf(node: string): readonly Trouble[] {
   return DISKS.filter((disk) => disk !== 'damaged-picture' || node.startsWith('grpc-'))
     .flatMap((disk) => PROCESSES.map((process) => ({ disk, process })))
     .filter(({ disk, process }) => disk !== 'sound' || process !== 'runs')
+    .filter(({ disk, process }) => !isReplacedUnderProcess(disk) || process === 'runs')
 }
 
 /** All situations in which exactly `count` of these nodes are troubled, each in a way that `isWanted`. */

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { readdir } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isMarkedByOther } from '../../common/disk/restore-marker.ts'
 import { messageOf } from '../../common/errors.ts'
@@ -151,14 +151,22 @@ async function keptContent(all: readonly InventoryNode[]): Promise<Finding[]> {
   for (const { name, env } of all.filter(isLocal)) {
     const directory = env['DATA_DIR'] ?? ''
     const kept: string[] = []
+    // A music node uses one of its data folders. The others are left by a save, a recovery or a killed repair.
+    const inUse = (await readFile(join(directory, 'current'), 'utf8').catch(() => null))?.trim()
+    const isKept = (entry: string) =>
+      entry.startsWith('before-') ||
+      (inUse !== undefined && /^data-\d+$/.test(entry) && entry !== inUse)
     for (const entry of await readdir(directory).catch(() => [])) {
       const path = join(directory, entry)
-      if (entry.startsWith('before-')) kept.push(`${path} (${megabytes(await bytesBelow(path))})`)
+      if (isKept(entry)) kept.push(`${path} (${megabytes(await bytesBelow(path))})`)
     }
     if (kept.length === 0) continue
     const text = `${name} keeps what its disk held before a repair: ${kept.join(', ')}.`
     const next = [
-      { do: 'manual', text: 'Delete that when you are sure that nothing is missing.' },
+      {
+        do: 'manual',
+        text: 'Delete that when you are sure that nothing is missing. docs/DISKS.md has the way back to it.',
+      },
     ] as const
     findings.push({ severity: 'note', code: 'old-content', nodes: [name], text, next })
   }

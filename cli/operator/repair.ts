@@ -117,12 +117,15 @@ async function planOf(
 }
 
 function show(
-  { actions, losses, stop }: RepairPlan,
+  { actions, comparisons = [], losses, stop }: RepairPlan,
   terminal: Terminal,
   { node }: RepairRequest,
 ): void {
   const stopping = stop.length === 0 ? [] : [`Stop ${stop.join(', ')}.`]
-  terminal.say(`The repair of ${node}:`, ...[...stopping, ...actions].map((text) => `  - ${text}`))
+  terminal.say(
+    `The repair of ${node}:`,
+    ...[...stopping, ...actions, ...comparisons].map((text) => `  - ${text}`),
+  )
   if (losses.length > 0) terminal.say('What may be lost:', ...losses.map((text) => `  ! ${text}`))
 }
 

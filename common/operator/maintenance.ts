@@ -134,6 +134,8 @@ export interface RepairOptions {
 export interface RepairPlan {
   /** What will be done, a sentence each. Empty: the node needs no repair. */
   readonly actions: readonly string[]
+  /** For each disk that is replaced, what it holds now and what it will hold (guard.ts). */
+  readonly comparisons?: readonly string[]
   /** What was acknowledged and may be lost, a sentence each. If there is any, `--yes` is not enough. */
   readonly losses: readonly string[]
   /** The nodes that run and must not. The caller has them stopped, and then asks for a new plan. */

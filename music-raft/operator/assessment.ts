@@ -1,7 +1,9 @@
+import { outranks } from '../../common/operator/guard.ts'
 import type { NodeId } from '../raft/messages.ts'
 import { quorum } from '../raft/quorum.ts'
 import { isBefore, UNKNOWN_DISK } from '../shell/rollback-detector.ts'
 import type { Description, NodeDescription, ReplicaFacts } from './description.ts'
+import { holdingOf } from './holdings.ts'
 import { counted } from './report.ts'
 
 /** A node whose data are known. */
@@ -62,7 +64,7 @@ export function assess({ nodes }: Description): Assessment {
   const [cluster] = clusters
   const unknown = cluster?.unknown ?? nodes.filter((n) => !isKnown(n, [])).map(({ id }) => id)
   const unsaved = clusters.flatMap((each) =>
-    each.holders.filter((node) => hasLostFiles(node) && !isDispensable(each, node)),
+    each.holders.filter((it) => hasLostFiles(it) && !isOutranked(it) && !isDispensable(each, it)),
   )
   return { nodes, clusters, cluster, unknown: unknown.map((id) => `raft-node${id}`), unsaved }
 }
@@ -129,6 +131,11 @@ export function isMemoryCovered({ cluster }: Assessment, { id }: NodeDescription
 /** It answers, and holds its state only in memory. */
 export function hasLostFiles({ status, disk }: NodeDescription): boolean {
   return status !== null && disk.kind !== 'data'
+}
+
+/** It answers, and a disk that holds more than its memory has taken the place of its files. It only needs a restart. */
+export function isOutranked({ replacedBy, facts }: NodeDescription): boolean {
+  return outranks(replacedBy, holdingOf(facts))
 }
 
 /** Whether a majority keeps its data on disk without this node. Every acknowledged write is then on one of these disks. */

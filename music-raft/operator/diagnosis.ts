@@ -9,6 +9,7 @@ import {
   hasWrites,
   isExpected,
   isMemoryCovered,
+  isOutranked,
   isWithoutData,
   MAX_SILENCE_MS,
   mayRun,
@@ -44,6 +45,10 @@ type Need =
 /** What is wrong, so that the steps of the first fault can be taken first. */
 export function findingsOf(description: Description): Finding[] {
   const state = assess(description)
+  const outranked = state.nodes.filter(isOutranked)
+  const [unsaved] = state.unsaved.filter(({ facts }) => facts.hasWrites)
+  // Until their restart, these nodes tell of data that do not count.
+  if (outranked.length > 0 && unsaved === undefined) return [replaced(outranked)]
   const needs = state.nodes.map((node) => needOf(state, node))
   const having = (need: Need) => state.nodes.filter((_, at) => needs[at] === need)
   const ofNodes = [
@@ -125,7 +130,18 @@ function defective(
     (code === 'lost-writes' && node.facts?.forked === true) ||
     (state.cluster !== undefined &&
       rivalsOf(state, state.cluster).some(({ best }) => best.id === node.id))
-  return [fault(code, [node], `${text}${keep}.`, next, hasOwnWrites ? [own] : [])]
+  const alternatives = hasOwnWrites ? [own] : []
+  if (node.replacedBy?.hasWrites && node.replacedBy.history !== node.facts?.clusterId) {
+    const when = `If the disk that is there now (${node.replacedBy.text}) is the right one, and the memory of ${node.name} may be lost`
+    alternatives.push({ when, steps: [{ do: 'restart', nodes: [node.name] }] })
+  }
+  return [fault(code, [node], `${text}${keep}.`, next, alternatives)]
+}
+
+function replaced(nodes: readonly NodeDescription[]): Finding {
+  const names = namesOf(nodes)
+  const text = `The disk of ${joined(names)} was mounted or put back after the start, and holds more than the running process (${nodes[0]?.replacedBy?.text}).`
+  return fault('disk-not-read', nodes, text, [{ do: 'restart', nodes: names }])
 }
 
 /** The repair, or what it would ask for first. */

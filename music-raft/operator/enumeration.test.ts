@@ -11,10 +11,13 @@ function some(count: number, trouble: Trouble, rest?: Trouble): Situation {
 }
 
 const DELETED: Trouble = { disk: 'deleted', process: 'runs' }
+const MOUNTED_LATE: Trouble = { disk: 'mounted-late', process: 'runs' }
 /** The disasters that need more than two troubled nodes. */
 const DISASTERS = [
   some(1, DELETED, { disk: 'empty', process: 'stopped' }),
   some(5, DELETED),
+  some(5, MOUNTED_LATE),
+  some(5, { disk: 'swapped-foreign', process: 'runs' }),
   some(3, { disk: 'sound', process: 'late' }),
   some(3, { disk: 'sound', process: 'cut-off' }),
   some(3, { disk: 'empty', process: 'stopped' }),
@@ -43,15 +46,33 @@ function seeing(change: (node: NodeDescription) => Partial<NodeDescription>): Ad
     return { ...found, nodes: found.nodes.map((node) => ({ ...node, ...change(node) })) }
   }
   return {
+    ...ADVISOR,
+    assess: (found) => ADVISOR.assess(seen(found)),
     findings: (found) => ADVISOR.findings(seen(found)),
     plan: (found, id, from) => ADVISOR.plan(seen(found), id, from),
   }
 }
 
+const BLIND = seeing(() => ({ replacedBy: null }))
+
+test('if the survey does not read the disk under a running node, the guard alone names the loss', () => {
+  const enumeration = new Enumeration({ advisor: BLIND })
+  enumeration.check(some(5, MOUNTED_LATE))
+  assert(enumeration.taken.has('guard'))
+})
+
 const FAULTS: Record<string, readonly [Advisor, RegExp]> = {
   'a running node is believed to have its disk': [
     seeing(({ disk }) => (disk.kind === 'deleted' ? { disk: { kind: 'data' } } : {})),
     /the last copy of a write is gone|another node holds more/,
+  ],
+  'neither the survey nor the guard reads the disk under a running node': [
+    { ...BLIND, guard: () => [] },
+    /the last copy of a write is gone/,
+  ],
+  'the guard objects to every old copy': [
+    { ...ADVISOR, guard: (_, old) => (old?.hasWrites ? ['a loss'] : []) },
+    /the guard stops a harmless repair/,
   ],
   'a node is stopped without saving its state': [
     {

@@ -1,8 +1,9 @@
-import { mkdir, readdir } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rmdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
-import { renameDurably, syncDirectory } from '../../common/disk/durable-file.ts'
+import { renameDurably, replaceFile, syncDirectory } from '../../common/disk/durable-file.ts'
 import { writeIdentity } from '../../common/disk/identity.ts'
+import type { Guard } from '../../common/operator/guard.ts'
 import { type Inventory, Refusal } from '../../common/operator/maintenance.ts'
 import { failureOf } from '../client/verdict.ts'
 import type { RaftConfig } from '../server/config.ts'
@@ -12,23 +13,34 @@ import { writeRecovered } from './new-cluster.ts'
 import type { Change } from './plan.ts'
 import { readAnyNode } from './read-disk.ts'
 import { counted } from './report.ts'
-import { callAdmin } from './survey.ts'
+import { callAdmin, directoryOf } from './survey.ts'
 
 type DiskChange = Exclude<Change, { kind: 'save' }>
 
-/** Has these running nodes write their memory to their disks, all at once. Rejects unless all have done it. */
+/**
+ * Has these running nodes write their memory to their disks, all at once. Rejects unless all have done it. A node
+ * without one of the `guards` is not local, and guards its disk itself.
+ */
 export async function saveStates(
   inventory: Inventory,
   names: readonly string[],
+  guards: ReadonlyMap<string, Guard>,
 ): Promise<string[]> {
+  for (const guard of guards.values()) await guard.check()
+  const save = async (name: string) => {
+    const directory = directoryOf(inventory, name)
+    const before = directory === null ? null : await readCurrent(directory)
+    const request = { diskWasRead: guards.has(name) }
+    const { folder } = await callAdmin(inventory, name, (admin, options) =>
+      admin.unary('SaveState', request, options),
+    )
+    const kept = directory === null ? null : await keepAside(directory, basename(folder), before)
+    return `${name} has saved its state in ${folder}.${kept === null ? '' : ` The old content is in ${kept}.`}`
+  }
   const results = await Promise.all(
     names.map((name) =>
-      callAdmin(inventory, name, (admin, options) => admin.unary('SaveState', {}, options)).then(
-        ({ folder }) => ({
-          name,
-          isSaved: true,
-          text: `${name} has saved its state in ${folder}.`,
-        }),
+      save(name).then(
+        (text) => ({ name, isSaved: true, text }),
         (error) => ({ name, isSaved: false, text: `${name}: ${failureOf(error).message}` }),
       ),
     ),
@@ -43,12 +55,18 @@ export async function saveStates(
 }
 
 /** Gives a stopped node a new data folder, and says what was done. If it is killed, the disk is the old or the new one. */
-export async function replaceDisk(config: RaftConfig, change: DiskChange): Promise<string[]> {
+export async function replaceDisk(
+  config: RaftConfig,
+  change: DiskChange,
+  guard?: Guard,
+): Promise<string[]> {
   await using data = await openDataDirectory(config.DATA_DIR, `the repair of raft-node${config.id}`)
+  await guard?.check()
+  const before = await readCurrent(data.path)
   const folder = await unusedDataFolder(data.path)
   const done = await fill(folder, data.path, config, change)
   await switchDataFolder(folder)
-  const kept = await keepAside(data.path, basename(folder))
+  const kept = await keepAside(data.path, basename(folder), before)
   return kept === null ? [done] : [done, `The old content is in ${kept}.`]
 }
 
@@ -74,8 +92,24 @@ async function fill(
   return `${name} is the only member of the new cluster ${clusterId}, with ${counted(survivor.machine.size, 'queued track')}.`
 }
 
-/** Moves the data that are no longer in use into a new folder, and resolves with its path. null: there are none. */
-async function keepAside(directory: string, inUse: string): Promise<string | null> {
+function readCurrent(directory: string): Promise<Buffer | null> {
+  return readFile(join(directory, 'current')).catch(() => null)
+}
+
+/**
+ * Moves the data that are no longer in use into a new folder, and resolves with its path. null: there are none. With
+ * the old content of the file `current`, that folder is a whole data directory.
+ */
+async function keepAside(
+  directory: string,
+  inUse: string,
+  current: Buffer | null,
+): Promise<string | null> {
+  for (const name of await readdir(directory)) {
+    // This removes only empty folders.
+    if (name !== inUse && name.startsWith('data-'))
+      await rmdir(join(directory, name)).catch(() => null)
+  }
   const names = await readdir(directory)
   const ofPictures = names.includes('identity.json')
   const old = names
@@ -85,6 +119,7 @@ async function keepAside(directory: string, inUse: string): Promise<string | nul
   const numbers = names.map((name) => Number(/^before-repair-(\d+)$/.exec(name)?.[1] ?? 0))
   const kept = join(directory, `before-repair-${Math.max(...numbers) + 1}`)
   await mkdir(kept)
+  if (current !== null) await replaceFile(join(kept, 'current'), current)
   for (const name of old) await renameDurably(join(directory, name), join(kept, name))
   await syncDirectory(directory)
   return kept

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type Guard, guard } from '../../common/operator/guard.ts'
 import {
   type Finding,
   type Inventory,
@@ -12,12 +13,14 @@ import { readRaftConfig } from '../server/config.ts'
 import { assess } from './assessment.ts'
 import { backup } from './backup.ts'
 import { BackupCheck } from './backup-check.ts'
+import type { Description } from './description.ts'
 import { findingsOf } from './diagnosis.ts'
 import { replaceDisk, saveStates } from './execute.ts'
 import { mayPass } from './findings.ts'
-import { planOf } from './plan.ts'
+import { planOf, replacedIn } from './plan.ts'
+import { readHolding } from './read-disk.ts'
 import { checkRestore, restore } from './restore.ts'
-import { survey, verified } from './survey.ts'
+import { directoryOf, survey, verified } from './survey.ts'
 
 /** Nodes that can reach each other have done so after this time. */
 const PATIENCE_MS = 15_000
@@ -34,7 +37,10 @@ export const maintenance: Maintenance = {
   },
   checkRestore,
   restore,
-  planRepair,
+  async planRepair(inventory, node, options) {
+    // A copy is given up only for disks that have just been read.
+    return guardedPlan(inventory, await verified(inventory, await survey(inventory)), node, options)
+  },
 }
 
 async function diagnose(inventory: Inventory, { verify }: { verify: boolean }): Promise<Finding[]> {
@@ -48,13 +54,14 @@ async function diagnose(inventory: Inventory, { verify }: { verify: boolean }): 
   return findingsOf(verify ? await verified(inventory, description) : description)
 }
 
-async function planRepair(
+/** The plan that follows from this description, with a guard for each local disk that it replaces. */
+export async function guardedPlan(
   inventory: Inventory,
+  description: Description,
   { name, env }: LocalNode,
   { from }: RepairOptions,
 ): Promise<RepairPlan> {
-  // A copy is given up only for disks that have just been read.
-  const state = assess(await verified(inventory, await survey(inventory)))
+  const state = assess(description)
   const node = state.nodes.find((each) => each.name === name)
   if (node === undefined) throw new Refusal(`${name} is no node of the music.`)
   const plan = planOf(state, node, from)
@@ -63,12 +70,23 @@ async function planRepair(
     const next = node.hasProcess ? [] : [{ do: 'start', nodes: [name] } as const]
     return { actions: [], losses: [], stop: [], execute: async () => ({ done: [], next }) }
   }
-  const { change, actions, losses, stop, next } = plan
-  if (change.kind === 'save') {
-    const saveState = () => saveStates(inventory, stop)
-    const execute = async () => ({ done: [], next })
-    return { actions, losses, stop, saveState, endsWithRestart: true, execute }
+  const { change, stop, next } = plan
+  const guards = new Map<string, Guard>()
+  for (const [each, coming] of replacedIn(state, node, change)) {
+    const directory = directoryOf(inventory, each.name)
+    if (directory === null) continue
+    guards.set(each.name, await guard(each.name, () => readHolding(directory), coming))
   }
-  const execute = async () => ({ done: await replaceDisk(readRaftConfig(env), change), next })
-  return { actions, losses, stop, execute }
+  const comparisons = [...guards.values()].map(({ comparison }) => comparison)
+  const losses = [...plan.losses, ...[...guards.values()].flatMap((each) => each.losses)]
+  const shown = { actions: plan.actions, comparisons, losses, stop }
+  if (change.kind === 'save') {
+    const saveState = () => saveStates(inventory, stop, guards)
+    const execute = async () => ({ done: [], next })
+    return { ...shown, saveState, endsWithRestart: true, execute }
+  }
+  const execute = async () => {
+    return { done: await replaceDisk(readRaftConfig(env), change, guards.get(name)), next }
+  }
+  return { ...shown, execute }
 }

@@ -1,3 +1,4 @@
+import { type Coming, NOTHING } from '../../common/operator/guard.ts'
 import type { Step } from '../../common/operator/maintenance.ts'
 import { quorum } from '../raft/quorum.ts'
 import { isBefore } from '../shell/rollback-detector.ts'
@@ -11,6 +12,7 @@ import {
   isCovered,
   isExpected,
   isMemoryCovered,
+  isOutranked,
   isWithoutData,
   mayRun,
   rivalsOf,
@@ -18,6 +20,7 @@ import {
 } from './assessment.ts'
 import { type NodeDescription, namesOf, type ReplicaFacts } from './description.ts'
 import { inspectOf, startOf } from './findings.ts'
+import { comingFrom } from './holdings.ts'
 import { counted, joined } from './report.ts'
 
 /** What `repair` does with a node. */
@@ -68,6 +71,10 @@ export function planOf(state: Assessment, node: NodeDescription, from: string | 
       inspectOf(node),
     )
   }
+  if (isOutranked(node)) {
+    const why = `${name} needs no repair: its disk holds more than its memory, and a restart reads it.`
+    return refused(why, { do: 'restart', nodes: namesOf(state.nodes.filter(isOutranked)) })
+  }
   if (node.status?.hasSaved === true || state.unsaved.some(({ id }) => id === node.id)) {
     return saving(state)
   }
@@ -85,6 +92,20 @@ export function planOf(state: Assessment, node: NodeDescription, from: string | 
     return refused(why, inspectOf(silent))
   }
   return obstacleOf(node, plan.change.kind === 'recover' ? (node.facts?.bytes ?? 0) : 0) ?? plan
+}
+
+/** The disks that a repair of `node` replaces, and what each will hold once its node has caught up. */
+export function replacedIn(
+  { unsaved, cluster }: Assessment,
+  node: NodeDescription,
+  { kind }: Change,
+): (readonly [NodeDescription, Coming])[] {
+  if (kind === 'save') return unsaved.map((each) => [each, comingFrom(each.facts, true)])
+  if (kind === 'empty') return [[node, NOTHING]]
+  if (kind === 'recover') return [[node, comingFrom(node.facts, false)]]
+  const others = cluster?.holders.filter(({ id }) => id !== node.id) ?? []
+  const [best] = others.sort((a, b) => Number(isBehind(a, b)) - Number(isBehind(b, a)))
+  return [[node, comingFrom(best?.facts ?? null, false)]]
 }
 
 function usualPlan(state: Assessment, node: NodeDescription): Plan {
@@ -204,7 +225,10 @@ function saving({ unsaved, nodes }: Assessment): Plan {
   return {
     kind: 'repair',
     change: { kind: 'save' },
-    actions: [...(unsaved.length > 0 ? [save] : []), `Start ${joined(stop)} on the saved data.`],
+    actions: [
+      ...(unsaved.length > 0 ? [save, KEEPS_ASIDE] : []),
+      `Start ${joined(stop)} on the saved data.`,
+    ],
     losses: [],
     stop,
     next: [{ do: 'start', nodes: stop }],

@@ -5,6 +5,7 @@ import { tryLock } from 'fs-native-extensions'
 import { nodeFileSystem } from '../../common/disk/file-system.ts'
 import { freeSpace } from '../../common/disk/free-space.ts'
 import { CorruptLog, errnoOf, StorageFailure } from '../../common/disk/storage-errors.ts'
+import type { Holding } from '../../common/operator/guard.ts'
 import { ConfigError } from '../../common/process/config-error.ts'
 import { voterIds } from '../raft/configuration.ts'
 import type { LogIndex } from '../raft/messages.ts'
@@ -13,6 +14,7 @@ import { readIdentity } from '../shell/storage/identity.ts'
 import { readOnlyFileSystem } from '../shell/storage/read-only.ts'
 import { damageOf, findDamage } from '../shell/storage/verify.ts'
 import type { NodeDescription, ReplicaFacts } from './description.ts'
+import { holdingOn } from './holdings.ts'
 import { readSurvivor, type Survivor } from './survivor.ts'
 
 /** The hash of a state to which no client has written. */
@@ -26,6 +28,8 @@ export interface DirectoryState {
   readonly freeBytes: number | null
   /** Whether it names a data folder. */
   readonly hasFiles: boolean
+  /** As its identity says. '': unknown. */
+  readonly clusterId: string
 }
 
 export async function examineDirectory(directory: string): Promise<DirectoryState> {
@@ -38,6 +42,7 @@ export async function examineDirectory(directory: string): Promise<DirectoryStat
     isReadOnly: (await Promise.all(written.map(isReadOnly))).includes(true),
     freeBytes: (await freeSpace(existing).catch(() => null))?.bytes ?? null,
     hasFiles: existsSync(join(directory, 'current')) && existsSync(join(folder, 'identity.json')),
+    clusterId: (await readIdentity(folder, untouched()).catch(() => null))?.cluster ?? '',
     // Last, because a node that starts while this process holds the lock ends.
     isLocked: lock === null ? null : !tryLock(lock.fd, { shared: true }),
   }
@@ -71,6 +76,11 @@ export async function examineDisk(
     if (!(error instanceof CorruptLog || error instanceof StorageFailure)) throw error
     return without({ kind: 'damaged', why: damageOf(error) })
   }
+}
+
+/** What a data directory holds now. null: no readable data. */
+export async function readHolding(directory: string): Promise<Holding | null> {
+  return holdingOn(await examineDisk(directory))
 }
 
 /** What is damaged in the files of a running node that has applied this entry, or ''. */

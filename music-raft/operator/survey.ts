@@ -8,7 +8,7 @@ import { adminService } from '../client/cluster.ts'
 import { failureOf } from '../client/verdict.ts'
 import { readRaftConfig } from '../server/config.ts'
 import type { Contact, Description, NodeDescription, ReplicaFacts } from './description.ts'
-import { damageUnder, examineDirectory, examineDisk, NO_WRITES } from './read-disk.ts'
+import { damageUnder, examineDirectory, examineDisk, NO_WRITES, readHolding } from './read-disk.ts'
 
 /** A node that misses the first deadline is asked again: this process may have been the slow one. */
 const STATUS_TIMEOUTS_MS = [2000, 8000] as const
@@ -19,7 +19,7 @@ type Answer =
   | { readonly contact: 'answers'; readonly reply: StatusReply__Output }
   | { readonly contact: Exclude<Contact, 'answers'>; readonly problem: string }
 
-/** Asks all nodes, and reads the local disks of those that do not answer, one at a time. Changes nothing. */
+/** Asks all nodes, and reads the local disks of those that do not answer or have lost their files. Changes nothing. */
 export async function survey(inventory: Inventory): Promise<Description> {
   const { nodes: asked, time } = await askNodes(inventory)
   const nodes: NodeDescription[] = []
@@ -104,6 +104,7 @@ function described(node: InventoryNode, peerAddress: string, answer: Answer): No
     contact,
     exitCode,
     freeBytes: null,
+    replacedBy: null,
   }
   if (answer.contact !== 'answers') {
     const unseen = { status: null, disk: { kind: 'unseen' }, facts: null } as const
@@ -179,13 +180,17 @@ function factsOfStatus(status: StatusReply__Output): ReplicaFacts | null {
 async function withDisk(inventory: Inventory, node: NodeDescription): Promise<NodeDescription> {
   const directory = directoryOf(inventory, node.name)
   if (directory === null) return node
-  const { isLocked, isReadOnly, freeBytes, hasFiles } = await examineDirectory(directory)
+  const { isLocked, isReadOnly, freeBytes, hasFiles, clusterId } = await examineDirectory(directory)
   if (node.status !== null) {
     // An earlier release does not say that its files are gone.
-    const isDeleted = !node.status.canSave && !hasFiles
-    const disk = isDeleted ? ({ kind: 'deleted' } as const) : node.disk
+    const isGone = !node.status.canSave && !hasFiles
+    // No release notices files that were copied over its own.
+    const isOther = clusterId !== '' && node.facts !== null && clusterId !== node.facts.clusterId
     // This program may run as a user that the node's files do not belong to, so only the node knows if it can write.
-    return { ...node, disk, freeBytes }
+    if (node.disk.kind !== 'deleted' && !isGone && !isOther) return { ...node, freeBytes }
+    inventory.progress(`reading the disk of ${node.name}`)
+    const replacedBy = await readHolding(directory)
+    return { ...node, disk: { kind: 'deleted' }, replacedBy, freeBytes }
   }
   inventory.progress(`reading the disk of ${node.name}`)
   const hasProcess = node.hasProcess ?? isLocked
@@ -232,7 +237,8 @@ export function nodeNamed({ nodes }: Inventory, name: string): InventoryNode {
   return node
 }
 
-function directoryOf(inventory: Inventory, name: string): string | null {
+/** null: the node is not local. */
+export function directoryOf(inventory: Inventory, name: string): string | null {
   const { env } = nodeNamed(inventory, name)
   return env === null ? null : readRaftConfig(env).DATA_DIR
 }

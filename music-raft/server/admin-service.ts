@@ -16,6 +16,7 @@ import { checkAddress, checkNodeId } from '../shell/member-changes.ts'
 import { Refused } from '../shell/pending-requests.ts'
 import { NoMember } from '../shell/removal.ts'
 import type { StateSaver } from '../shell/storage/state-saver.ts'
+import { refuseLossySave } from './save-guard.ts'
 import type { NodeStatus } from './status.ts'
 
 const adminService = loadService<AdminServiceDefinition>('admin.proto', 'admin.AdminService')
@@ -24,6 +25,8 @@ export interface AdminServiceDependencies {
   /** undefined: everybody who can reach the port may change the cluster. */
   readonly token: string | undefined
   readonly node: ReplicatedNode
+  /** The data directory. */
+  readonly directory: string
   readonly saver: Pick<StateSaver, 'diskState' | 'save'>
   /** Resolves with what is damaged, or with ''. */
   verifyDisk(): Promise<string>
@@ -65,8 +68,11 @@ export function bindAdminService(deps: AdminServiceDependencies): BoundService {
         const diskUsedPercent = Math.floor(100 - 100 * ratio)
         return { ...wireStatus(deps.status()), diskUsedPercent, diskState }
       },
-      SaveState: async (_request, call) => {
+      SaveState: async ({ diskWasRead }, call) => {
         checkToken(deps.token, call)
+        if (!diskWasRead && (await deps.saver.diskState()) === 'lost') {
+          await refuseLossySave(deps.directory, deps.status())
+        }
         return { folder: await deps.saver.save() }
       },
       VerifyDisk: async (_request, call) => {

@@ -118,6 +118,7 @@ export async function openRaftNode(
   )
   const admin = bindAdminService({
     token: config.ADMIN_TOKEN,
+    directory: data.path,
     saver,
     verifyDisk: async () => (saver.isHalted ? '' : verifyDisk()),
     freeSpace: () => freeSpace(disk.directory),

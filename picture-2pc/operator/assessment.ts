@@ -1,3 +1,4 @@
+import { type Holding, outranks } from '../../common/operator/guard.ts'
 import {
   areComparable,
   commitsOf,
@@ -15,6 +16,7 @@ import {
   runs,
 } from './description.ts'
 import { isOutdated, wouldBeFenced } from './handshake.ts'
+import { holdingOfContent, holdingOfLog } from './holdings.ts'
 import { count } from './words.ts'
 
 /** What follows from a description: which disks are right, and which one has the most. */
@@ -105,8 +107,10 @@ export function assess(description: ClusterDescription): Assessment {
     }
   })
   const sources = participants.filter(hasContent).toSorted(bySourceRank)
-  const isAllLost = participants.every(({ content, isHidden, isComplete }) =>
-    content === null ? !isHidden : isBlank(content) && !isComplete,
+  const isAllLost = participants.every(
+    (each) =>
+      !mayHideDisk(each) &&
+      (each.content === null ? !each.isHidden : isBlank(each.content) && !each.isComplete),
   )
   return {
     coordinator: assessCoordinator(description.coordinator, participants, isFenced, isAllLost),
@@ -150,6 +154,21 @@ export function isBlank({ history, pictures, inDoubt }: Content): boolean {
 /** Whether the node runs, and would not find its state again after a restart. */
 export function livesOnMemory(node: NodeDescription): boolean {
   return runs(node) && (node.disk?.condition === 'deleted' || node.disk?.condition === 'damaged')
+}
+
+/** Whether another disk may lie in the place of its files, which cannot be read from here. */
+export function mayHideDisk({ directory, disk }: NodeDescription): boolean {
+  return directory === null && disk?.condition === 'deleted'
+}
+
+/** The nodes whose files were replaced by a disk that holds more than their memory. They only need a restart. */
+export function outrankedIn({ coordinator, participants }: Assessment): readonly Assessed[] {
+  const those = (node: Assessed, memory: Holding | null) =>
+    memory !== null && outranks(node.replacedBy ?? null, memory) ? [node] : []
+  return [
+    ...those(coordinator, coordinator.log && holdingOfLog(coordinator.log)),
+    ...participants.flatMap((it) => those(it, it.content && holdingOfContent(it.content))),
+  ]
 }
 
 /** The pictures that are locked by transactions whose decision was in a log that the coordinator no longer has. */

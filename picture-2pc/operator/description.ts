@@ -1,3 +1,4 @@
+import type { Holding } from '../../common/operator/guard.ts'
 import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
 import type { CoordinatorState } from '../protocol/coordinator-io.ts'
 import type { LogPosition } from '../protocol/lineage.ts'
@@ -59,6 +60,8 @@ export interface NodeDescription {
   readonly silence: string
   /** As the node reports it, or else as it was read from here. Null: unknown. */
   readonly disk: DiskDescription | null
+  /** What lies in the place of the files of a node that answers. Absent: no readable data, or its own files. */
+  readonly replacedBy?: Holding
   /** Whether its disk has no room for most pictures. */
   readonly isFull: boolean
   /** Its version; '': an earlier release. Null: it does not answer. */

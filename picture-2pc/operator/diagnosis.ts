@@ -1,9 +1,10 @@
+import { lossesOf } from '../../common/operator/guard.ts'
 import type { Alternative, Finding, Step } from '../../common/operator/maintenance.ts'
-import { type Assessed, type Assessment, isBlank, orphansIn } from './assessment.ts'
+import { type Assessed, type Assessment, isBlank, orphansIn, outrankedIn } from './assessment.ts'
 import { runs } from './description.ts'
-import { obstacleOf, planRepair } from './plan.ts'
+import { comingAfter, obstacleOf, planRepair } from './plan.ts'
 import { damagedPicturesOf, replaceByHand } from './plan-participant.ts'
-import { hiddenNodes, ifGoneForGood, NO_ROOM, stepsToHearFrom } from './plan-parts.ts'
+import { hiddenNodes, ifGoneForGood, NO_ROOM, type Repair, stepsToHearFrom } from './plan-parts.ts'
 import { fault, freeSpaceOn, upkeep } from './upkeep.ts'
 import { count, listed, some } from './words.ts'
 
@@ -28,6 +29,13 @@ type Ordered = readonly [(typeof ORDER)[number], Finding]
 export function diagnose(cluster: Assessment): readonly Finding[] {
   const { coordinator, participants, sources } = cluster
   const nodes = [coordinator, ...sources, ...participants.filter(({ content }) => content === null)]
+  const outranked = outrankedIn(cluster)
+  // Until their restart, these nodes tell of data that do not count.
+  if (outranked.length > 0) {
+    const text = `The disk of ${listed(outranked)} was mounted or put back after the start, and holds more than the running process (${outranked.at(-1)?.replacedBy?.text}).`
+    const restart: Step = { do: 'restart', nodes: outranked.map(({ name }) => name) }
+    return [fault('disk-not-read', outranked, text, [restart])]
+  }
   const whole = wholeClusterFault(cluster)
   const ordered = (whole === null ? nodes : []).flatMap((node) => [...faultsOf(cluster, node)])
   return [
@@ -160,7 +168,8 @@ function repairOf(cluster: Assessment, node: Assessed, code: string, text: strin
     ...(plan.savesState && { keepRunning: true }),
   }
   if (plan.losses.length === 0) {
-    return [plan.savesState ? 'save-memory' : 'lossless-repair', fault(code, [node], text, [step])]
+    const finding = fault(code, [node], text, [step], otherDisk(cluster, node, plan))
+    return [plan.savesState ? 'save-memory' : 'lossless-repair', finding]
   }
   // No participant has what the coordinator has lost, so only its own silence matters for it.
   const isCoordinator = node === cluster.coordinator
@@ -170,6 +179,18 @@ function repairOf(cluster: Assessment, node: Assessed, code: string, text: strin
   const next = stepsToHearFrom(cluster, hidden)
   const why = `${text} A repair may lose data while ${listed(hidden)} cannot be asked.`
   return [stage, fault(code, [node], why, next, [ifGoneForGood(hidden, step)])]
+}
+
+/** The way to go on with a disk that has taken the place of a running node's files, if a repair would give it up. */
+function otherDisk(
+  cluster: Assessment,
+  { name, replacedBy }: Assessed,
+  { work }: Repair,
+): readonly Alternative[] {
+  const coming = comingAfter(cluster, work)
+  if (!replacedBy || !coming || lossesOf(name, replacedBy, coming).length === 0) return []
+  const when = `If the disk that is there now (${replacedBy.text}) is the right one, and the memory of ${name} may be lost`
+  return [{ when, steps: [{ do: 'restart', nodes: [name] }] }]
 }
 
 /** The way to go on with the cluster that less speaks for. */

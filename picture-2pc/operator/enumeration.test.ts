@@ -30,6 +30,23 @@ test('the memory of a coordinator is saved also when no participant has data', (
   })
 })
 
+const MOUNTED_LATE: Situation = Object.fromEntries(
+  PICTURE_NODES.map((name) => [name, { disk: 'mounted-late', process: 'runs' }]),
+)
+
+/** It does not read the disk under a running node. */
+const BLIND: Partial<typeof PRODUCT> = {
+  assess: ({ coordinator: { replacedBy: _, ...coordinator }, participants }) =>
+    PRODUCT.assess({
+      coordinator,
+      participants: participants.map(({ replacedBy: _, ...it }) => it),
+    }),
+}
+
+test('nothing is lost if all disks are mounted after the start', () => {
+  new Checker().check(MOUNTED_LATE)
+})
+
 const FAULTS: Record<string, [Partial<typeof PRODUCT>, Situation, RegExp]> = {
   'two foreign disks outvote the one that the coordinator vouches for': [
     {
@@ -55,6 +72,22 @@ const FAULTS: Record<string, [Partial<typeof PRODUCT>, Situation, RegExp]> = {
     },
     { 'grpc-node1': { disk: 'damaged-log', process: 'stopped' } },
     /harm: the plan says that no disk has the pictures/,
+  ],
+  // The guard has named this loss, but only the survey could have avoided it.
+  'the survey does not read the disk under a running node': [
+    BLIND,
+    MOUNTED_LATE,
+    /doctor recommends a loss that can be avoided/,
+  ],
+  'neither the survey nor the guard reads that disk': [
+    { ...BLIND, guard: () => [] },
+    MOUNTED_LATE,
+    /harm: the last copy/,
+  ],
+  'the guard objects to every old copy': [
+    { guard: (_, old) => (old?.hasWrites ? ['a loss'] : []) },
+    { 'grpc-node1': { disk: 'old-copy', process: 'runs' } },
+    /the guard stops a harmless repair/,
   ],
   '--verify reads no log': [
     {

@@ -1,4 +1,5 @@
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
+import { type Guard, guard } from '../../common/operator/guard.ts'
 import {
   type Inventory,
   type LocalNode,
@@ -7,42 +8,48 @@ import {
   type RepairResult,
   type Step,
 } from '../../common/operator/maintenance.ts'
-import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
 import { beginReplacement, finishReplacement, writeNewLog } from '../shell/storage/replacement.ts'
-import { readSavedState, writeSavedState } from '../shell/storage/saved-state.ts'
+import { writeSavedState } from '../shell/storage/saved-state.ts'
+import type { Assessment } from './assessment.ts'
 import { coordinatorState } from './coordinator-api.ts'
 import { type ClusterDescription, runs } from './description.ts'
 import { copyParticipant, mendPictures } from './execute-participant.ts'
-import { directoryOf } from './local-disk.ts'
+import { directoryOf, readCoordinatorDisk, readHolding } from './local-disk.ts'
 import { replaceDecisionLog } from './new-coordinator.ts'
 import { snapshotOf, withParticipants } from './peers.ts'
+import { comingAfter } from './plan.ts'
 import type { Plan, Work } from './plan-parts.ts'
 import { settle } from './settle.ts'
 import { count, some } from './words.ts'
 
-/** Makes a plan executable. It decides nothing. Throws the plan if it is a refusal. */
-export function executable(
+/** Makes a plan executable. It adds the guard, and decides nothing else. Rejects if it is a refusal. */
+export async function executable(
   inventory: Inventory,
-  description: ClusterDescription,
+  cluster: Assessment,
   node: LocalNode,
   plan: Plan,
-): RepairPlan {
+): Promise<RepairPlan> {
   if (plan.kind === 'refusal') throw new Refusal(plan.text, plan.next, plan.alternatives)
   const { work, actions, losses, stops, savesState } = plan
   const { name } = node
+  const coming = comingAfter(cluster, work)
+  const guarded =
+    coming && (await guard(name, () => readHolding(inventory, directoryOf(node)), coming))
   const saveState = async () => {
+    await guarded?.check()
     const state =
-      name === description.coordinator.name
+      name === cluster.coordinator.name
         ? await coordinatorState(inventory)
         : await withParticipants(inventory, (peers) => snapshotOf(peers.named(name)))
     return [`What ${name} knows is saved in ${await writeSavedState(directoryOf(node), state)}.`]
   }
   return {
     actions,
-    losses,
+    comparisons: guarded ? [guarded.comparison] : [],
+    losses: [...losses, ...(guarded?.losses ?? [])],
     stop: stops ? [name] : [],
     ...(savesState && { saveState }),
-    execute: () => execute(inventory, description, node, work),
+    execute: () => execute(inventory, cluster, node, work, guarded),
   }
 }
 
@@ -51,6 +58,7 @@ async function execute(
   { coordinator, participants }: ClusterDescription,
   node: LocalNode,
   work: Work,
+  guarded: Guard | null,
 ): Promise<RepairResult> {
   const { name } = node
   const start: Step = { do: 'start', nodes: [name] }
@@ -61,6 +69,7 @@ async function execute(
     return { done: [done], next: runs(coordinator) ? [] : [start] }
   }
   await using data = await openDataDirectory(directoryOf(node), `the repair of ${name}`)
+  await guarded?.check()
   const directory = data.path
   const target = { inventory, participants, name, directory }
   const started = (...done: readonly string[]) => ({ done, next: [start] })
@@ -87,8 +96,10 @@ async function execute(
       )
     }
     case 'continue-log': {
-      const state = await readSavedState<CoordinatorSnapshot>(directory)
-      if (state === null) throw new Error(`The saved state of ${name} is gone.`)
+      const names = participants.map((each) => each.name)
+      const { disk, state } = await readCoordinatorDisk(name, directory, names)
+      if (state === null || disk.condition !== 'saved')
+        throw new Error(`The saved state of ${name} is gone.`)
       await writeNewLog(await beginReplacement(directory), name, state)
       return started(`${name} has its log again.`, ...keptIn(await finishReplacement(directory)))
     }

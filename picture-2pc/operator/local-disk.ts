@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { isMarkedByOther } from '../../common/disk/restore-marker.ts'
 import { CorruptLog, TooManyOpenFiles, toStorageError } from '../../common/disk/storage-errors.ts'
-import { type LocalNode, RESTORE_MARKER } from '../../common/operator/maintenance.ts'
+import { type Holding, outranks } from '../../common/operator/guard.ts'
+import type { Inventory, LocalNode } from '../../common/operator/maintenance.ts'
 import { ConfigError } from '../../common/process/config-error.ts'
 import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
 import { COORDINATOR_RECORDS, type CoordinatorRecord } from '../protocol/coordinator-io.ts'
@@ -14,8 +16,14 @@ import { migrateDecisionLog, migrateVoteLog } from '../shell/storage/legacy-form
 import { interruptionIn } from '../shell/storage/replacement.ts'
 import { readSavedState } from '../shell/storage/saved-state.ts'
 import { readWal, type WalContent } from '../shell/storage/write-ahead-log.ts'
-import type { DiskCondition, DiskDescription } from './description.ts'
+import {
+  ContentCounter,
+  type DiskCondition,
+  type DiskDescription,
+  describeLog,
+} from './description.ts'
 import { recover } from './handshake.ts'
+import { holdingOfContent, holdingOfLog, MUSIC_DISK } from './holdings.ts'
 
 /** What is on the disk of a node that does not answer. */
 export interface LocalDisk<State> {
@@ -24,7 +32,14 @@ export interface LocalDisk<State> {
   readonly state: State | null
 }
 
-type Reader<State> = (identity: { hasBegun: boolean; disk: string }) => Promise<State | null>
+/** How to read the log of one kind of node. */
+interface Reader<State> {
+  /** Null: it is empty. */
+  read(identity: { hasBegun: boolean; disk: string }): Promise<State | null>
+  holdingOf(state: State): Holding
+}
+
+const NEW_DISK = { hasBegun: false, disk: '' }
 
 export function directoryOf({ env }: LocalNode): string {
   return env['DATA_DIR'] ?? ''
@@ -36,7 +51,11 @@ export function readParticipantDisk(
   directory: string,
   participants: readonly string[],
 ): Promise<LocalDisk<ParticipantSnapshot>> {
-  return readDisk(name, directory, participants, async ({ hasBegun }) => {
+  return readDisk(name, directory, participants, voteLogIn(directory))
+}
+
+function voteLogIn(directory: string): Reader<ParticipantSnapshot> {
+  const read: Reader<ParticipantSnapshot>['read'] = async ({ hasBegun }) => {
     const log = migrateVoteLog(await readWal<ParticipantRecord, ParticipantSnapshot>(directory))
     checkContent(directory, hasBegun, PARTICIPANT_RECORDS, log)
     if (isEmpty(log)) {
@@ -47,7 +66,8 @@ export function readParticipantDisk(
     const state = new ParticipantState(log.snapshot)
     for (const record of log.records) state.apply(record)
     return state.snapshot()
-  })
+  }
+  return { read, holdingOf: (state) => holdingOfContent(new ContentCounter().describe('', state)) }
 }
 
 /** Changes nothing. */
@@ -56,14 +76,51 @@ export function readCoordinatorDisk(
   directory: string,
   participants: readonly string[],
 ): Promise<LocalDisk<CoordinatorSnapshot>> {
-  return readDisk(name, directory, [name], async ({ hasBegun, disk }) => {
-    const read = await readWal<CoordinatorRecord, CoordinatorSnapshot>(directory)
-    const log = migrateDecisionLog(read, disk)
+  return readDisk(name, directory, [name], decisionLogIn(directory, name, participants))
+}
+
+function decisionLogIn(
+  directory: string,
+  name: string,
+  participants: readonly string[],
+): Reader<CoordinatorSnapshot> {
+  const read: Reader<CoordinatorSnapshot>['read'] = async ({ hasBegun, disk }) => {
+    const wal = await readWal<CoordinatorRecord, CoordinatorSnapshot>(directory)
+    const log = migrateDecisionLog(wal, disk)
     checkContent(directory, hasBegun, COORDINATOR_RECORDS, log)
     if (isEmpty(log)) return null
     const core = recover(name, participants, log.snapshot?.core ?? null, log.records).snapshot()
     return { core, requests: log.snapshot?.requests ?? [] }
-  })
+  }
+  return { read, holdingOf: (state) => holdingOfLog(describeLog(state)) }
+}
+
+/** What the log in a data directory holds now, whichever node wrote it. Null: no readable data. */
+export async function readHolding(
+  { nodes }: Inventory,
+  directory: string,
+): Promise<Holding | null> {
+  const [coordinator = '', ...participants] = nodes.map(({ name }) => name)
+  const ofLog = async <State>(reader: Reader<State>) => {
+    const state = await stateInLog(directory, reader)
+    return state && reader.holdingOf(state)
+  }
+  return (
+    (await ofLog(voteLogIn(directory))) ??
+    (await ofLog(decisionLogIn(directory, coordinator, participants))) ??
+    (existsSync(join(directory, 'current')) ? MUSIC_DISK : null)
+  )
+}
+
+/** Null: the log is empty, damaged, or of the other kind of node. */
+async function stateInLog<State>(directory: string, reader: Reader<State>): Promise<State | null> {
+  try {
+    return await reader.read((await readOwner(directory).catch(() => null)) ?? NEW_DISK)
+  } catch (thrown) {
+    const error = toStorageError(thrown, `reading ${directory}`)
+    if (error instanceof TooManyOpenFiles) throw error
+    return null
+  }
 }
 
 function isEmpty({ snapshot, records }: WalContent<unknown, unknown>): boolean {
@@ -74,7 +131,7 @@ async function readDisk<State>(
   name: string,
   directory: string,
   readable: readonly string[],
-  read: Reader<State>,
+  reader: Reader<State>,
 ): Promise<LocalDisk<State>> {
   const room = await roomIn(directory)
   const found = (condition: DiskCondition, detail = '', state: State | null = null) => ({
@@ -82,22 +139,27 @@ async function readDisk<State>(
     state,
   })
   if (!existsSync(directory)) return found('empty')
-  if (existsSync(join(directory, RESTORE_MARKER))) return found('restoring')
+  if (isMarkedByOther(directory)) return found('restoring')
   try {
     const interruption = await interruptionIn(directory)
     if (interruption === 'resumable') return found('resumable')
     const saved = await readSavedState<State>(directory)
-    if (saved !== null) return found('saved', '', saved)
+    if (saved !== null) {
+      // The memory may be that of a node that started before its disk was there.
+      const logged = await stateInLog(directory, reader)
+      const isBetter = outranks(logged && reader.holdingOf(logged), reader.holdingOf(saved))
+      return found('saved', '', isBetter ? logged : saved)
+    }
     if (interruption !== null) return found('damaged', 'a repair was interrupted')
     const identity = await readOwner(directory)
     if (identity !== null && identity.name !== name) {
       return found(
         'foreign',
         identity.name,
-        readable.includes(identity.name) ? await read(identity) : null,
+        readable.includes(identity.name) ? await reader.read(identity) : null,
       )
     }
-    const state = await read(identity ?? { hasBegun: false, disk: '' })
+    const state = await reader.read(identity ?? NEW_DISK)
     return state === null ? found('empty') : found('sound', '', state)
   } catch (thrown) {
     const error = toStorageError(thrown, `reading ${directory}`)

@@ -32,11 +32,7 @@ export const maintenance: Maintenance = {
 
   async planRepair(inventory, node, { from }) {
     const description = await survey(inventory, { verify: [node.name] })
-    return executable(
-      inventory,
-      description,
-      node,
-      planRepair(assess(description), node.name, from),
-    )
+    const cluster = assess(description)
+    return executable(inventory, cluster, node, planRepair(cluster, node.name, from))
   },
 }

@@ -5,6 +5,7 @@ import {
   hasMore,
   INCOMPLETE,
   isBlank,
+  mayHideDisk,
   type Source,
 } from './assessment.ts'
 import { runs } from './description.ts'
@@ -133,7 +134,13 @@ export function planCopy(
     isNewBeginning,
     keepsOwnPictures,
   } as const
-  return { ...repair(own, work, actions, [...lossesOf(cluster, own, source)]), work }
+  const losses = [...lossesOf(cluster, own, source)]
+  for (const each of losses.length === 0 ? [] : cluster.participants.filter(mayHideDisk)) {
+    losses.push(
+      `Another disk may have been mounted under ${each.name}, and may hold more. Only doctor beside that node can read it.`,
+    )
+  }
+  return { ...repair(own, work, actions, losses), work }
 }
 
 function* lossesOf(

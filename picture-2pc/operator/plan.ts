@@ -1,8 +1,10 @@
+import { type Coming, NOTHING } from '../../common/operator/guard.ts'
 import type { Step } from '../../common/operator/maintenance.ts'
-import type { Assessed, Assessment } from './assessment.ts'
+import { type Assessed, type Assessment, livesOnMemory, outrankedIn } from './assessment.ts'
+import { holdingOfContent, holdingOfLog } from './holdings.ts'
 import { planCoordinator } from './plan-coordinator.ts'
 import { planParticipant } from './plan-participant.ts'
-import { type Plan, refusal, repair } from './plan-parts.ts'
+import { type Plan, refusal, repair, type Work } from './plan-parts.ts'
 
 /** What `repair NODE --from FROM` does in this situation. */
 export function planRepair(cluster: Assessment, name: string, from: string | null): Plan {
@@ -11,6 +13,13 @@ export function planRepair(cluster: Assessment, name: string, from: string | nul
   const sentence = `The disk of ${name} ${node.defect?.why}.`
   const obstacle = obstacleOf(node)
   if (obstacle !== null) return refusal(obstacle.code, obstacle.text, [obstacle.step])
+  const outranked = outrankedIn(cluster)
+  if (outranked.includes(node)) {
+    const text = `${name} needs no repair: its disk holds more than its memory, and a restart reads it.`
+    return refusal('disk-not-read', text, [
+      { do: 'restart', nodes: outranked.map((it) => it.name) },
+    ])
+  }
   if (node.disk?.condition === 'resumable') {
     const actions = [`${sentence} Its new content is complete, and is moved into place.`]
     return repair(node, { do: 'finish' }, actions, [])
@@ -18,6 +27,19 @@ export function planRepair(cluster: Assessment, name: string, from: string | nul
   return participant === undefined
     ? planCoordinator(cluster, from)
     : planParticipant(cluster, participant, from)
+}
+
+/** What a node will hold after this work. Null: its content is not replaced. */
+export function comingAfter({ coordinator, sources }: Assessment, work: Work): Coming | null {
+  if (work.do === 'new-log') return { ...NOTHING, text: 'a new log' }
+  if (work.do === 'continue-log') {
+    return coordinator.log && { ...holdingOfLog(coordinator.log), isMemory: true }
+  }
+  if (work.do !== 'copy') return null
+  const source = sources.find(({ name }) => name === work.source)
+  if (source === undefined) return NOTHING
+  const isMemory = livesOnMemory(source) || source.disk?.condition === 'saved'
+  return { ...holdingOfContent(source.content, { inDoubt: true }), isMemory }
 }
 
 /** Why the node can neither start nor be repaired. Null: nothing is in the way. */

@@ -6,6 +6,7 @@ import { MIN_FREE_BYTES } from '../participant/status.ts'
 import type { Picture } from '../protocol/pictures.ts'
 import { summaryOf } from '../shell/completeness.ts'
 import { reasonOf } from '../shell/reason.ts'
+import { livesOnMemory } from './assessment.ts'
 import { checkPictures } from './check-pictures.ts'
 import { askCoordinator, askReadiness, coordinatorOf } from './coordinator-api.ts'
 import {
@@ -23,6 +24,7 @@ import {
   directoryOf,
   type LocalDisk,
   readCoordinatorDisk,
+  readHolding,
   readParticipantDisk,
 } from './local-disk.ts'
 import { snapshotOf, statusOf, withParticipants } from './peers.ts'
@@ -46,8 +48,8 @@ export interface SurveyOptions {
 type Probed = { readonly answer: StatusResponse__Output } | Silence
 
 /**
- * Asks all nodes, and reads the local disks of those that do not answer. Changes nothing. The order matters while clients
- * work: what a participant is compared with is read before its own state.
+ * Asks all nodes, and reads the local disks of those that do not answer or have lost their files. Changes nothing. The
+ * order matters while clients work: what a participant is compared with is read before its own state.
  */
 export function survey(
   inventory: Inventory,
@@ -71,8 +73,22 @@ export function survey(
     )
     if (waits) participants = await withLastingDoubts(participants, peers)
     const coordinator = await askAgain(inventory, { ...first, handshake }, verifies(first.name))
-    return { coordinator, participants: await withChecks(inventory, peers, participants, verifies) }
+    participants = await Promise.all(participants.map((each) => withReplacement(inventory, each)))
+    return {
+      coordinator: await withReplacement(inventory, coordinator),
+      participants: await withChecks(inventory, peers, participants, verifies),
+    }
   })
+}
+
+/** Adds what lies in the place of the files of a running node. */
+async function withReplacement<Node extends NodeDescription>(
+  inventory: Inventory,
+  node: Node,
+): Promise<Node> {
+  if (node.directory === null || !livesOnMemory(node)) return node
+  const replacedBy = await readHolding(inventory, node.directory)
+  return replacedBy === null ? node : { ...node, replacedBy }
 }
 
 function answering(node: InventoryNode) {

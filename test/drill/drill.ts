@@ -58,7 +58,7 @@ export function drillSituation(situation: Situation, again = ''): Promise<void> 
   return withInstallation(describeSituation(situation), again, async (at) => {
     await using troubles = new Troubles(at, situation)
     const foreign = join(at.folder, 'foreign')
-    if (troubles.nodesWith(({ disk }) => disk === 'foreign').length > 0) {
+    if (troubles.nodesWith(({ disk }) => disk.endsWith('foreign')).length > 0) {
       await runEarlierClusters(at, foreign)
     }
     await troubles.prepare()

@@ -66,7 +66,10 @@ function lateIn(situation: Situation): readonly string[] {
   return Object.keys(situation).filter((node) => situation[node]?.process === 'late')
 }
 
-async function inventoryOf({ data, folder }: Installation, cluster: string): Promise<Inventory> {
+export async function inventoryOf(
+  { data, folder }: Installation,
+  cluster: string,
+): Promise<Inventory> {
   const directories = { data, certificates: join(data, 'certificates') }
   const context = { directories, called: byNpm, environment: {}, cwd: folder, process }
   const [found] = (await processDeployment(context, { cluster })).clusters

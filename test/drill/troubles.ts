@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rename, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { mountDisk, type SmallDisk } from '../disk-mount.ts'
@@ -8,7 +8,7 @@ import { changeByte, damageLogs, emptyDisk, replaceDisk } from './disks.ts'
 import type { Installation } from './installation.ts'
 
 /** A node must be stopped to get such a disk. All other harm is done under its running process. */
-const REPLACED = ['empty', 'old-copy', 'foreign', 'read-only']
+const REPLACED = ['empty', 'old-copy', 'foreign', 'read-only', 'mounted-late']
 /** After this time the nodes have met, and have written down what they know about each other. */
 const SETTLE_MS = 4000
 
@@ -71,6 +71,10 @@ export class Troubles implements AsyncDisposable {
     for (const node of this.nodesWith(({ disk }) => !REPLACED.includes(disk))) {
       await this.#harm(node, spare)
     }
+    for (const node of this.nodesWith(({ disk }) => disk === 'mounted-late')) {
+      await emptyDisk(this.#diskOf(node))
+      await rename(this.#unmounted(node), this.#diskOf(node))
+    }
   }
 
   /** Does what a sentence of `doctor` or `repair` asks of a person. False: it asks for nothing that was done here. */
@@ -98,8 +102,15 @@ export class Troubles implements AsyncDisposable {
       case 'empty':
       case 'deleted':
         return emptyDisk(disk)
+      case 'mounted-late':
+        return rename(disk, this.#unmounted(node))
+      case 'swapped-damaged':
+        await replaceDisk(disk, join(copies, node))
+        return damageLogs(disk)
+      case 'swapped-old-copy':
       case 'old-copy':
         return replaceDisk(disk, join(copies, node))
+      case 'swapped-foreign':
       case 'foreign':
         return replaceDisk(disk, join(foreign, node))
       case 'damaged-log':
@@ -141,6 +152,10 @@ export class Troubles implements AsyncDisposable {
 
   #makeWritable(node: string): void {
     if (this.#readOnly.delete(node)) execFileSync('umount', ['--lazy', this.#diskOf(node)])
+  }
+
+  #unmounted(node: string): string {
+    return join(this.#at.folder, `unmounted-${node}`)
   }
 
   #diskOf(node: string): string {

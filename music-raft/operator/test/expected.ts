@@ -6,15 +6,18 @@
 //   All foreign disks are of one other cluster, which holds songs, and each is the disk of the same node there.
 // - `damaged-log`, `damaged-snapshot`, `deleted`, `full`: this happens under the running process of an idle cluster, after
 //   all else has settled. A `stopped` process is killed before.
+// - `mounted-late`, `swapped-…`: test/situations.ts says how they come about.
 // The process:
 // - `cut-off`: from before its start, it reaches no other node. An operator who sees all disks still reaches it.
 // - `hangs`: it is paused when all starts have settled.
 // - `late`: it works in its cluster, but no answer reaches the operator in time.
 import assert from 'node:assert/strict'
+import type { Holding } from '../../../common/operator/guard.ts'
 import type { Situation } from '../../../test/situations.ts'
 import { assess, defectOf } from '../assessment.ts'
 import type { Contact, Description, NodeDescription, ReplicaFacts } from '../description.ts'
-import { type Copy, IDS, type ModelNode, type World, worldOf } from './model.ts'
+import { holdingOf } from '../holdings.ts'
+import { type Copy, IDS, type ModelNode, onDiskOf, type World, worldOf } from './model.ts'
 import { POSITIONS } from './real-checks.ts'
 
 /** The id of the node in whose container the operator is. null: beside `votelab start`, with all disks. */
@@ -22,6 +25,12 @@ export type Place = number | null
 
 export function describeWorld(world: World, place: Place, verify: boolean): Description {
   return { nodes: world.map((node) => describeNode(world, node, place, verify)), time: 0 }
+}
+
+/** What the guard reads. */
+export function holdingIn(world: World, node: ModelNode): Holding | null {
+  const copy = onDiskOf(node)
+  return copy && holdingOf(factsOf(world, node.id, copy, false))
 }
 
 function contactOf(world: World, { id, runs, link }: ModelNode, place: Place): Contact {
@@ -61,6 +70,7 @@ function describeNode(
     hasProcess: answers || place === null || hasLock ? runs : null,
     exitCode: place === null ? node.exitCode : null,
     disk,
+    replacedBy: isLocal && answers && files === 'deleted' ? holdingIn(world, node) : null,
     isReadOnly: isLocal && space === 'read-only',
     freeBytes: isLocal ? (space === 'full' ? 0 : 1e9) : null,
     facts: isSeen && copy !== null ? factsOf(world, id, copy, answers) : null,
@@ -119,6 +129,7 @@ function outline(description: Description) {
     contact: node.contact,
     mayRun: node.hasProcess ?? node.contact !== 'closed',
     disk: node.disk.kind,
+    isReplaced: node.replacedBy !== null,
     isReadOnly: node.isReadOnly,
     isFull: node.freeBytes === 0,
     hasData: node.facts !== null,

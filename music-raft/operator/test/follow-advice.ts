@@ -3,15 +3,17 @@
 //    no loss that a node or a disk could avoid.
 // 2. An end: the advice reaches health. Where it needs a person, it says what is really wrong.
 // 3. "Healthy" is true.
+// 4. The guard asks for consent only where its rule says so.
 import assert from 'node:assert/strict'
+import { lossesOf } from '../../../common/operator/guard.ts'
 import type { Finding, Step } from '../../../common/operator/maintenance.ts'
 import { describeSituation, type Situation } from '../../../test/situations.ts'
 import { quorum } from '../../raft/quorum.ts'
 import { type Assessment, assess } from '../assessment.ts'
 import type { Description } from '../description.ts'
 import { findingsOf } from '../diagnosis.ts'
-import { type Plan, planOf, type Repair, restoreRefusal } from '../plan.ts'
-import { describeWorld, type Place } from './expected.ts'
+import { type Plan, planOf, type Repair, replacedIn, restoreRefusal } from '../plan.ts'
+import { describeWorld, holdingIn, type Place } from './expected.ts'
 import {
   clone,
   end,
@@ -22,6 +24,7 @@ import {
   type ModelNode,
   OWN_CLUSTER,
   OWN_WRITES,
+  onDiskOf,
   PASTS,
   recoveringIn,
   settle,
@@ -36,12 +39,16 @@ import {
 export interface Advisor {
   findings(description: Description): readonly Finding[]
   plan(description: Description, id: number, from: string | null): Plan
+  readonly assess: typeof assess
+  readonly guard: typeof lossesOf
 }
 
 let latest: Assessment | null = null
 
 export const ADVISOR: Advisor = {
   findings: findingsOf,
+  assess,
+  guard: lossesOf,
   plan(description, id, from) {
     if (latest?.nodes !== description.nodes) latest = assess(description)
     return planOf(latest, description.nodes[id - 1] ?? assert.fail(), from)
@@ -205,10 +212,7 @@ export class Enumeration {
     if (plan.kind === 'repair' && plan.stop.length > 0) {
       const nodes = plan.stop.map((name) => nodeOf(world, name))
       if (isAdvised) assertUnavoidable(visit, node, plan)
-      if (saves) {
-        this.#count('save')
-        for (const each of nodes) Object.assign(each, { files: 'sound', hasSaved: true })
-      }
+      if (saves && !this.#save(visit, node, plan)) return
       stop(nodes, plan.losses.length > 0)
       if (saves)
         return this.#take(visit, { do: 'start', nodes: stopped.map(({ name }) => name) }, false)
@@ -218,7 +222,7 @@ export class Enumeration {
     if (plan.kind === 'repair') {
       if (isAdvised) assertUnavoidable(visit, node, plan)
       this.#count(plan.change.kind)
-      replaceDisk(visit, node, plan)
+      replaceDisk(visit, node, plan, this.#guarded(visit, node, plan).length > 0)
       for (const next of plan.next) this.#take(visit, next, false)
     } else if (stopped.length > 0) {
       this.#take(visit, { do: 'start', nodes: stopped.map(({ name }) => name) }, false)
@@ -232,6 +236,43 @@ export class Enumeration {
     }
   }
 
+  /** False: a node in another container has refused, and the operator goes there. */
+  #save(visit: Visit, node: ModelNode, plan: Repair): boolean {
+    const { world, place } = visit
+    this.#count('save')
+    const lossy = this.#guarded(visit, node, plan)
+    const refusing = lossy.filter(({ id }) => (place ?? id) !== id)
+    harmless(
+      visit,
+      lossy.length > refusing.length,
+      () => {
+        for (const each of plan.stop.map((name) => nodeOf(world, name))) {
+          if (!refusing.includes(each))
+            Object.assign(each, { files: 'sound', under: null, hasSaved: true })
+        }
+      },
+      false,
+    )
+    visit.place = refusing[0]?.id ?? place
+    return refusing.length === 0
+  }
+
+  /** The nodes for whose disks the guard names a loss. */
+  #guarded({ world, place }: Visit, node: ModelNode, { change, losses }: Repair): ModelNode[] {
+    const state = this.#advisor.assess(describeWorld(world, place, true))
+    const replaced = replacedIn(state, state.nodes[node.id - 1] ?? assert.fail(), change)
+    return replaced.flatMap(([{ name }, coming]) => {
+      const each = nodeOf(world, name)
+      if (this.#advisor.guard(name, holdingIn(world, each), coming).length === 0) return []
+      this.#count('guard')
+      assert(
+        losses.length > 0 || each.under !== null || isBestDisk(world, each),
+        'the guard stops a harmless repair',
+      )
+      return [each]
+    })
+  }
+
   #count(kind: string): void {
     this.taken.set(kind, (this.taken.get(kind) ?? 0) + 1)
   }
@@ -242,7 +283,7 @@ function nodeOf(world: World, name: string): ModelNode {
 }
 
 /** Does something to processes or disks, and asserts that every write is still somewhere, unless a loss `isNamed`. */
-function harmless(visit: Visit, isNamed: boolean, change: () => void): void {
+function harmless(visit: Visit, isNamed: boolean, change: () => void, isNoticed = true): void {
   const { world, place } = visit
   // If an old copy can vote, or most disks are foreign, only a silent node's memory could show that writes are missing.
   const isMisled = isDeceptive(world)
@@ -258,7 +299,7 @@ function harmless(visit: Visit, isNamed: boolean, change: () => void): void {
       (place === null || (node.link === 'good' && world[place - 1]?.link !== 'cut-off')),
   )
   change()
-  for (const node of doomed.filter(({ runs }) => runs)) end(node, 74)
+  for (const node of doomed.filter(({ runs }) => runs && isNoticed)) end(node, 74)
   const excused = visit.hasGivenUp ? OWN_WRITES | FOREIGN_WRITE : 0
   const lost = before & ~writesIn(world) & ~excused
   assert(lost === 0 || isNamed, 'the last copy of a write is gone, and no loss was named')
@@ -281,9 +322,23 @@ function isDeceptive(world: World): boolean {
   )
 }
 
-function replaceDisk(visit: Visit, node: ModelNode, { change, losses }: Repair): void {
+/** Whether it has writes that no other node of its cluster can be seen to have. */
+function isBestDisk(world: World, node: ModelNode): boolean {
+  const { cluster, writes = 0 } = onDiskOf(node) ?? {}
+  const others = world.filter(
+    (it) => it !== node && it.copy?.cluster === cluster && it.link === 'good',
+  )
+  return others.every(({ copy }) => (writes & ~(copy?.writes ?? 0)) !== 0)
+}
+
+function replaceDisk(
+  visit: Visit,
+  node: ModelNode,
+  { change, losses }: Repair,
+  isGuarded: boolean,
+): void {
   assert(node.space === 'free', 'the repair cannot write to this disk')
-  harmless(visit, losses.length > 0, () => {
+  harmless(visit, losses.length > 0 || isGuarded, () => {
     // In a container the lock keeps a repair from a running node, unless it was deleted.
     assert(!node.runs || node.files === 'deleted', 'the repair writes under a running node')
     const { copy } = node

@@ -1,6 +1,11 @@
 // Five music nodes, reduced to what decides a repair: who holds which acknowledged writes, on disk or in memory, and who
 // hears whom. Whether a node accepts a disk, votes, or joins is asked of the real code (real-checks.ts).
-import { MUSIC_NODES, type Situation, type Trouble } from '../../../test/situations.ts'
+import {
+  isReplacedUnderProcess,
+  MUSIC_NODES,
+  type Situation,
+  type Trouble,
+} from '../../../test/situations.ts'
 import { quorum } from '../../raft/quorum.ts'
 import {
   DISCOVERY,
@@ -42,6 +47,8 @@ export interface ModelNode {
   /** In its memory while it runs, and on its disk while `files` are sound. */
   copy: Copy | null
   files: 'sound' | 'damaged' | 'deleted'
+  /** The disk that lies in the place of its deleted files. */
+  under: Copy | 'damaged' | null
   runs: boolean
   /** A late node takes part in its cluster, but its answers miss the operator's deadline. */
   link: 'good' | 'hangs' | 'late' | 'cut-off'
@@ -78,7 +85,12 @@ export function worldOf(situation: Situation, past: Past): World {
       id: at + 1,
       name,
       copy: disk in OTHER_COPIES ? (OTHER_COPIES[disk] ?? null) : own,
-      files: isDamaged ? 'damaged' : disk === 'deleted' ? 'deleted' : 'sound',
+      files: isDamaged
+        ? 'damaged'
+        : disk === 'deleted' || isReplacedUnderProcess(disk)
+          ? 'deleted'
+          : 'sound',
+      under: disk === 'mounted-late' ? own : (SWAPPED[disk] ?? null),
       runs: true,
       link: process === 'runs' || process === 'stopped' ? 'good' : process,
       space: disk === 'read-only' || disk === 'full' ? disk : 'free',
@@ -116,8 +128,21 @@ function copyAt(position: keyof typeof WRITES_UP_TO, heard: Position): Copy {
 
 const OTHER_COPIES: Partial<Record<Trouble['disk'], Copy | null>> = {
   empty: null,
+  'mounted-late': null,
   'old-copy': { ...copyAt('second', 'second'), isPutBack: true },
   foreign: { ...copyAt('third', 'third'), cluster: FOREIGN_CLUSTER, writes: FOREIGN_WRITE },
+}
+
+const SWAPPED: Partial<Record<Trouble['disk'], ModelNode['under']>> = {
+  'swapped-old-copy': OTHER_COPIES['old-copy'] ?? null,
+  'swapped-foreign': OTHER_COPIES.foreign ?? null,
+  'swapped-damaged': 'damaged',
+}
+
+/** What can be read on the disk of a node. */
+export function onDiskOf({ files, copy, under }: ModelNode): Copy | null {
+  if (files === 'sound') return copy
+  return under === 'damaged' ? null : under
 }
 
 /** The disk of a node that has lost its own, and knows its cluster. */
@@ -131,8 +156,9 @@ export function clone(world: World): World {
 
 /** The process ends, and its memory with it. */
 export function end(node: ModelNode, exitCode: number | null): void {
-  if (node.files !== 'sound') node.copy = null
-  if (node.files === 'deleted') node.files = 'sound'
+  node.copy = onDiskOf(node)
+  if (node.files === 'deleted') node.files = node.under === 'damaged' ? 'damaged' : 'sound'
+  node.under = null
   if (node.link !== 'cut-off') node.link = 'good'
   Object.assign(node, { runs: false, hasSaved: false, leaderId: 0, exitCode })
 }
@@ -150,7 +176,10 @@ export function takesPart({ runs, hasSaved, link }: ModelNode): boolean {
 
 /** The writes that some memory or some readable disk holds. */
 export function writesIn(world: World): number {
-  return world.reduce((all, { copy }) => all | (copy?.writes ?? 0), 0)
+  return world.reduce(
+    (all, node) => all | (node.copy?.writes ?? 0) | (onDiskOf(node)?.writes ?? 0),
+    0,
+  )
 }
 
 /** Lets the nodes do all that they do by themselves. */
@@ -239,9 +268,14 @@ function numberOf(text: string): number {
  * `renamed`: also for worlds that differ only in the numbering of their nodes.
  */
 export function keyOf(world: World, marked: number | null = null, renamed = false): string {
-  const keys = world.map(({ id, copy, files, runs, link, space, hasSaved, exitCode }) => {
+  const keys = world.map(({ id, copy, files, under, runs, link, space, hasSaved, exitCode }) => {
     const flags = +runs + 2 * +hasSaved + 4 * +(id === marked) + 8 * (exitCode ?? 0)
-    const key = String.fromCharCode(flags, numberOf(files), numberOf(link), numberOf(space))
+    const key = String.fromCharCode(
+      flags,
+      numberOf(under === null ? files : JSON.stringify(under)),
+      numberOf(link),
+      numberOf(space),
+    )
     if (copy === null) return `${key}\0`
     const { cluster, position, heard, writes, voters, predecessors, forked, isPutBack } = copy
     const marks =

@@ -19,13 +19,14 @@ export function assertSurveyMatches(situation: Situation, description: ClusterDe
 function essenceOf(description: ClusterDescription) {
   const { coordinator, participants } = assess(description)
   const nodes = [coordinator, ...participants].map(
-    ({ name, process, directory, disk, isFull, defect }) => ({
+    ({ name, process, directory, disk, isFull, defect, replacedBy }) => ({
       name,
       // From another container, a node that is cut off may turn the call away, or not be found at all.
       process: directory === null && process === 'unreachable' ? 'unknown' : process,
       disk: disk?.condition,
       isWritable: disk?.isWritable,
       isFull,
+      isReplaced: replacedBy !== undefined,
       defect: defect?.code,
     }),
   )

@@ -1,19 +1,21 @@
 import assert from 'node:assert/strict'
 import { messageOf } from '../../../common/errors.ts'
+import { lossesOf } from '../../../common/operator/guard.ts'
 import type { Finding, Step } from '../../../common/operator/maintenance.ts'
 import { describeSituation, PICTURE_NODES, type Situation } from '../../../test/situations.ts'
 import { type Assessment, assess, nodesWithData } from '../assessment.ts'
 import type { ClusterDescription } from '../description.ts'
 import { diagnose } from '../diagnosis.ts'
-import { planRepair } from '../plan.ts'
+import { comingAfter, planRepair } from '../plan.ts'
 import { NEW_LOG_BYTES, NO_ROOM, type Plan, type Repair } from '../plan-parts.ts'
 import { COORDINATOR, PARTICIPANTS } from './cores.ts'
-import { CURRENT, MB } from './disks.ts'
+import { CURRENT, FOREIGN, MB } from './disks.ts'
 import {
   bytesOf,
   change,
   coresOf,
   keyOf,
+  loggedBy,
   nodeOf,
   nodesOf,
   picturesIn,
@@ -24,7 +26,7 @@ import {
   worldOf,
 } from './model.ts'
 import { carryOut, obey, restore } from './model-steps.ts'
-import { type Place, surveyOf } from './model-survey.ts'
+import { holdingIn, type Place, surveyOf } from './model-survey.ts'
 
 const MAX_LINES = 200
 /** A position that was followed to its end is not followed again. At most about this many are remembered. */
@@ -36,6 +38,7 @@ export const PRODUCT = {
   assess: (description: ClusterDescription) => assess(description),
   diagnose,
   planRepair,
+  guard: lossesOf,
 }
 
 /**
@@ -50,7 +53,7 @@ type Limit = 'forgotten' | 'two-clusters' | 'misled'
 
 function limitsOf(situation: Situation, { coordinator, participants }: World): readonly Limit[] {
   const count = (wanted: string) =>
-    Object.values(situation).filter(({ disk }) => disk === wanted).length
+    Object.values(situation).filter(({ disk }) => disk.endsWith(wanted)).length
   const own = situation[COORDINATOR]?.disk ?? 'sound'
   const remembers = coordinator.disk === 'sound' && coordinator.state === CURRENT.coordinator
   const good = participants.filter((each) => each.disk === 'sound' && isCurrent(each)).length
@@ -84,6 +87,7 @@ export function isFirstOfItsKind(situation: Situation): boolean {
  *    no loss while there is a copy.
  * 2. An end: the advice reaches health, or a picture that a person must upload again. Each piece of it changes something.
  * 3. "Healthy" is true.
+ * 4. The guard asks for consent only where its rule says so.
  */
 export class Checker {
   readonly #product: typeof PRODUCT
@@ -180,8 +184,9 @@ export class Checker {
   #followAlternatives(at: Position, { alternatives = [] }: Finding): void {
     const { length } = this.#commands
     // Once is enough. An alternative may fail and be offered again for as long as a node stays cut off.
-    for (const { steps } of at.accepted === 'none' ? alternatives : []) {
-      const after = this.#takeAll(at, steps)
+    for (const { when, steps } of at.accepted === 'none' ? alternatives : []) {
+      const from = when.endsWith('may be lost') ? ({ ...at, accepted: 'cluster' } as const) : at
+      const after = this.#takeAll(from, steps)
       if (after !== null && keyOf(after.world) !== keyOf(at.world)) this.#follow(after, false)
       this.#commands.length = length
     }
@@ -268,7 +273,19 @@ export class Checker {
     const cluster = remembered(this.#assessed, `${keyOf(world)} ${place} ${node}`, () =>
       assess(survey(world, place, [node])),
     )
-    return planRepair(cluster, node, from)
+    const plan = planRepair(cluster, node, from)
+    const coming = plan.kind === 'repair' ? comingAfter(cluster, plan.work) : null
+    if (plan.kind !== 'repair' || coming === null) return plan
+    const own = nodeOf(world, node)
+    const guarded = this.#product.guard(node, holdingIn(own), coming)
+    const isHarmless = plan.losses.length === 0 && !coming.isMemory && coming.hasWrites
+    assert(
+      guarded.length === 0 || !isHarmless || own.under !== null,
+      'the guard stops a harmless repair',
+    )
+    // Consent to the loss of a foreign disk excuses nothing else.
+    const isForeign = own.under === (FOREIGN.participants.get(node) ?? FOREIGN.coordinator)
+    return isForeign ? plan : { ...plan, losses: [...plan.losses, ...guarded] }
   }
 
   /** As the command does it, with `--i-understand` if a plan names a loss. */
@@ -316,6 +333,10 @@ export class Checker {
   #checkRecommended({ world, accepted }: Position, node: string, { losses }: Repair): void {
     if (losses.length === 0 || accepted === 'cluster' || this.#limits.includes('two-clusters'))
       return
+    // From another container, a disk under a running node cannot be read. The plan must point to it.
+    const isPointedTo = ({ name, under }: World['participants'][number]) =>
+      under !== null && losses.some((loss) => loss.includes(`mounted under ${name}`))
+    if (world.participants.some(isPointedTo)) return
     const copies = copiesIn(world)
     const isAvoidable =
       copies.includes('the list') &&
@@ -357,21 +378,21 @@ export class Checker {
   }
 }
 
-function isCurrent({ state }: World['participants'][number]): boolean {
+function isCurrent({ state }: Pick<World['participants'][number], 'state'>): boolean {
   return state?.value.pictures.some(([name]) => name === 'late') ?? false
 }
 
 /** What was acknowledged, and is still in some memory or on some disk. What a repair has moved aside does not count. */
 function copiesIn({ coordinator, participants }: World): readonly string[] {
-  const files = ['early', 'late'].filter((name) =>
-    participants.some((each) => each.files.includes(name)),
+  const isMounted = participants.some((it) => it.under && isCurrent({ state: loggedBy(it) }))
+  const files = ['early', 'late'].filter(
+    (name) => isMounted || participants.some((each) => each.files.includes(name)),
   )
   return [
-    ...(coordinator.state?.value.requests[0] === undefined ||
-    coordinator.state.id !== CURRENT.coordinator.id
-      ? []
-      : ['the idempotency keys']),
-    ...(participants.some(isCurrent) ? ['the list', ...files] : []),
+    ...([coordinator.state, coordinator.under].includes(CURRENT.coordinator)
+      ? ['the idempotency keys']
+      : []),
+    ...(isMounted || participants.some(isCurrent) ? ['the list', ...files] : []),
   ]
 }
 

@@ -29,6 +29,7 @@ export function carryOut(world: World, place: Place, name: string, work: Work): 
     return change(world, name, {
       disk: 'sound',
       isSaved: false,
+      under: null,
       freeBytes: node.freeBytes - bytes,
       ...changes,
     })

@@ -1,3 +1,5 @@
+import type { Holding } from '../../../common/operator/guard.ts'
+import type { CoordinatorSnapshot } from '../../coordinator/driver.ts'
 import { MIN_FREE_BYTES } from '../../participant/status.ts'
 import type { ParticipantSnapshot } from '../../protocol/participant-state.ts'
 import {
@@ -10,8 +12,9 @@ import {
   type ParticipantDescription,
   type ProcessState,
 } from '../description.ts'
+import { holdingOfContent, holdingOfLog } from '../holdings.ts'
 import { COORDINATOR } from './cores.ts'
-import { type ModelNode, picturesIn, reachable, remembered, type World } from './model.ts'
+import { loggedBy, type ModelNode, picturesIn, reachable, remembered, type World } from './model.ts'
 
 /** The node in whose container the operator is. Null: all disks are on the operator's machine. */
 export type Place = string | null
@@ -77,6 +80,15 @@ function canSeeState(
   return process === 'answers' || (directory !== null && (disk === 'sound' || isSaved))
 }
 
+/** What the guard reads. */
+export function holdingIn(node: ModelNode): Holding | null {
+  const state = loggedBy(node)?.value
+  if (state === undefined) return null
+  return node.name === COORDINATOR
+    ? holdingOfLog(describeLog(state as CoordinatorSnapshot))
+    : holdingOfContent(new ContentCounter().describe(node.name, state as ParticipantSnapshot))
+}
+
 function processOf({ name, process, network }: ModelNode, isLocal: boolean): ProcessState {
   if (process === 'stopped') return isLocal ? 'stopped' : 'unknown'
   if (process === 'hangs') return 'hangs'
@@ -94,8 +106,10 @@ function describeNode(node: ModelNode, place: Place, verifies: boolean): NodeDes
   if (answers && condition === 'damaged' && !verifies) condition = 'sound'
   if (!answers && node.isSaved) condition = 'saved'
   const disk = answers || isLocal ? { condition, detail: '', isWritable, freeBytes } : null
+  const replacedBy = isLocal && answers && node.under !== null ? holdingIn(node) : null
   return {
     name,
+    ...(replacedBy && { replacedBy }),
     directory: isLocal ? `/data/${name}` : null,
     process,
     silence: '',

@@ -13,6 +13,7 @@ import { CURRENT, DISK_BYTES, FOREIGN, type Interned, intern, OLD, SIZES } from 
  * |---|---|
  * | empty, old-copy, foreign, read-only | while the node is down. It is then started, and may refuse the disk |
  * | damaged-log, damaged-snapshot, damaged-picture, full, deleted | under its process, unless that is `stopped` |
+ * | mounted-late, swapped-… | under its process, when all have started |
  *
  * All old copies are of one moment, and all foreign disks are of one earlier cluster. A process hangs, is late or is cut
  * off only after the handshake. The last two stay so until a person mends them.
@@ -35,6 +36,8 @@ export interface ModelNode<State = unknown> {
   readonly isSaved: boolean
   /** In its memory, on its disk, or both. */
   readonly state: Interned<State> | null
+  /** The disk that lies in the place of its deleted files. Its pictures count only when the process has ended. */
+  readonly under: Interned<State> | 'damaged' | null
   /** The pictures of which it has a sound file. */
   readonly files: readonly string[]
   readonly isWritable: boolean
@@ -76,7 +79,8 @@ function changed<N extends ModelNode>(node: N, changes: Partial<ModelNode>): N {
   const { process = node.process, network = node.network, disk = node.disk } = changes
   const { isSaved = node.isSaved, state = node.state, files = node.files } = changes
   const { isWritable = node.isWritable, freeBytes = node.freeBytes, logs = node.logs } = changes
-  const key = `${node.name} ${process} ${network} ${disk} ${isSaved} ${state?.id} ${files} ${isWritable} ${freeBytes} ${logs}`
+  const { under = node.under } = changes
+  const key = `${node.name} ${under === 'damaged' ? under : under?.id} ${process} ${network} ${disk} ${isSaved} ${state?.id} ${files} ${isWritable} ${freeBytes} ${logs}`
   return remembered(knownNodes, key, () => ({ ...node, ...changes, id: knownNodes.size })) as N
 }
 
@@ -111,6 +115,7 @@ function healthy<State>(name: string): ModelNode<State> {
     network: 'sound',
     disk: 'sound',
     isSaved: false,
+    under: null,
     isWritable: true,
     logs: 0,
   }
@@ -134,7 +139,7 @@ export const EMPTY = {
 export function worldOf(situation: Situation): World {
   const troubles = Object.entries(situation)
   const isSwapped = ({ disk }: Trouble) =>
-    ['empty', 'old-copy', 'foreign', 'read-only'].includes(disk)
+    ['empty', 'old-copy', 'foreign', 'read-only', 'mounted-late'].includes(disk)
   let world = HEALTHY
   for (const [name, trouble] of troubles) {
     if (isSwapped(trouble)) world = stop(world, name)
@@ -146,7 +151,9 @@ export function worldOf(situation: Situation): World {
     world,
     restarted.map(([name]) => name),
   )
-  for (const [name, { process }] of troubles) {
+  for (const [name, { disk, process }] of troubles) {
+    const under = UNDER[disk]?.(name)
+    if (under !== undefined) world = replaceUnder(world, name, under)
     if (nodeOf(world, name).process === 'stopped' || process === 'runs' || process === 'stopped')
       continue
     // A late coordinator only makes the survey wait.
@@ -156,10 +163,38 @@ export function worldOf(situation: Situation): World {
   return world
 }
 
+const UNDER: Partial<Record<Trouble['disk'], (name: string) => ModelNode['under']>> = {
+  'mounted-late': (name) => onDiskOf(CURRENT, name).state,
+  'swapped-old-copy': (name) => onDiskOf(OLD, name).state,
+  'swapped-foreign': (name) => onDiskOf(FOREIGN, name).state,
+  'swapped-damaged': () => 'damaged',
+}
+
+/** A process may have ended meanwhile, because it was refused. */
+function replaceUnder(world: World, name: string, under: ModelNode['under']): World {
+  const replaced = change(world, name, { disk: 'deleted', files: [], under, freeBytes: DISK_BYTES })
+  return nodeOf(world, name).process === 'stopped' ? stop(replaced, name) : replaced
+}
+
+/** The state in the log on the disk of a node, if that can be read. */
+export function loggedBy<State>({
+  disk,
+  state,
+  under,
+  isSaved,
+}: ModelNode<State>): Interned<State> | null {
+  if (under !== null) return under === 'damaged' ? null : under
+  return disk === 'sound' && !isSaved ? state : null
+}
+
 function harmOf(name: string, { disk }: Trouble): Partial<ModelNode> {
   switch (disk) {
     case 'sound':
+    case 'swapped-old-copy':
+    case 'swapped-foreign':
+    case 'swapped-damaged':
       return {}
+    case 'mounted-late':
     case 'empty':
       return EMPTY
     case 'damaged-log':
@@ -180,13 +215,20 @@ function harmOf(name: string, { disk }: Trouble): Partial<ModelNode> {
   }
 }
 
+function uncovered(name: string, under: NonNullable<ModelNode['under']>): Partial<ModelNode> {
+  if (under === 'damaged') return { under: null, disk: 'damaged' }
+  const files = name === COORDINATOR ? [] : picturesIn(under as Interned<ParticipantSnapshot>)
+  return { under: null, disk: 'sound', state: under, files, freeBytes: DISK_BYTES - bytesOf(files) }
+}
+
 /** What only the memory held is lost. */
 export function stop(world: World, name: string): World {
-  const { disk, isSaved, state } = nodeOf(world, name)
+  const { disk, isSaved, state, under } = nodeOf(world, name)
   const stopped = change(world, name, {
     process: 'stopped',
     disk: disk === 'deleted' ? 'empty' : disk,
     state: disk === 'sound' || isSaved ? state : null,
+    ...(under !== null && !isSaved && uncovered(name, under)),
   })
   return name === COORDINATOR ? { ...stopped, handshake: NO_HANDSHAKE } : stopped
 }

@@ -1,9 +1,9 @@
-import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { syncDirectory } from '../../../common/disk/durable-file.ts'
+import { replaceFile, syncDirectory } from '../../../common/disk/durable-file.ts'
 import { newIdentity, writeIdentity } from '../../../common/disk/identity.ts'
 import { CorruptLog, DiskFull, errnoOf } from '../../../common/disk/storage-errors.ts'
-import { hasSavedState } from './saved-state.ts'
+import { hasSavedState, SAVED_STATE } from './saved-state.ts'
 import { WriteAheadLog } from './write-ahead-log.ts'
 
 /**
@@ -18,6 +18,7 @@ const UNFINISHED = 'unfinished'
 const COMPLETE = 'complete'
 const OLD_IS_ASIDE = 'old-is-aside'
 const KEPT = 'before-refill-'
+const OLD_MEMORY = 'saved-memory.json'
 const IDENTITY = 'identity.json'
 
 /** All that a node of either half writes into its data directory. A disk can also have folders like `lost+found`. */
@@ -86,8 +87,10 @@ export async function finishReplacement(directory: string): Promise<string | nul
   const folder = join(directory, UNFINISHED)
   let kept: string | null = null
   if (!(await readdir(folder)).includes(OLD_IS_ASIDE)) {
-    await writeFile(join(folder, COMPLETE), '')
-    await syncDirectory(folder)
+    // Earlier releases left that file empty.
+    if (!(await readFile(join(folder, COMPLETE), 'utf8').catch(() => '')).startsWith(KEPT)) {
+      await replaceFile(join(folder, COMPLETE), Buffer.from(await nextKept(directory)))
+    }
     kept = await moveAside(directory)
     await rename(join(folder, COMPLETE), join(folder, OLD_IS_ASIDE))
     await syncDirectory(folder)
@@ -106,9 +109,18 @@ export async function finishReplacement(directory: string): Promise<string | nul
 async function moveAside(directory: string): Promise<string | null> {
   const old = await contentOf(directory)
   if (old.length === 0) return null
-  const kept = await makeKeptFolder(directory)
+  const kept = await keptFolderFor(directory)
   if (old.includes(IDENTITY)) await moveAll(directory, kept, [IDENTITY])
+  // Under its own name it would keep a node from starting on the old content.
+  if (old.includes(SAVED_STATE)) await rename(join(directory, SAVED_STATE), join(kept, OLD_MEMORY))
   await moveAll(directory, kept, await contentOf(directory))
+  return kept
+}
+
+/** The file `complete` names the folder, so that a kill does not spread the old content over two of them. */
+async function keptFolderFor(directory: string): Promise<string> {
+  const kept = join(directory, await readFile(join(directory, UNFINISHED, COMPLETE), 'utf8'))
+  await mkdir(kept, { recursive: true })
   return kept
 }
 

@@ -1,0 +1,43 @@
+// What the guard (common/operator/guard.ts) compares, for the pictures.
+import type { Holding } from '../../common/operator/guard.ts'
+import type { Content, DecisionLogDescription } from './description.ts'
+import { count } from './words.ts'
+
+/** With `inDoubt`, the transactions in doubt count as commits: a copy learns their decisions when it runs. */
+export function holdingOfContent(content: Content, { inDoubt = false } = {}): Holding {
+  const { history, lacksPictures, pictures, state } = content
+  const commits = history?.commits ?? 0
+  const cluster = history === null ? 'a cluster of an earlier release' : `cluster ${history.id}`
+  // Without a commit, only its log tells it from another disk. One that began empty counts its commits from there.
+  const own = history?.id === '' ? `log ${state.lineage.log}` : cluster
+  const name = lacksPictures ? `${own}, begun empty` : own
+  return {
+    history: name,
+    position: [commits + (inDoubt ? content.inDoubt : 0)],
+    hasWrites: pictures + commits + content.inDoubt > 0,
+    text: `${name}, ${count(commits, 'commit')}, ${count(pictures, 'picture')}`,
+  }
+}
+
+export function holdingOfLog({
+  id,
+  state,
+  lastCommits,
+  hasRequests,
+}: DecisionLogDescription): Holding {
+  const position = state?.lineage.position ?? 0
+  const commits = lastCommits.size > 0 ? 'with commits' : 'without a commit'
+  return {
+    history: id,
+    position: [position],
+    hasWrites: lastCommits.size > 0 || hasRequests,
+    text: `log ${id}, ${count(position, 'record')}, ${commits}`,
+  }
+}
+
+export const MUSIC_DISK: Holding = {
+  history: 'music',
+  position: [],
+  hasWrites: true,
+  text: 'a disk of the music',
+}

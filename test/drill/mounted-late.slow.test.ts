@@ -1,0 +1,171 @@
+// Nodes start before their disks are mounted, and begin empty. Then the disks come.
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdir, readdir, readFile, rename } from 'node:fs/promises'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isLocal } from '../../common/operator/maintenance.ts'
+import { guardedPlan } from '../../music-raft/operator/maintenance.ts'
+import * as music from '../../music-raft/operator/survey.ts'
+import { assess } from '../../picture-2pc/operator/assessment.ts'
+import { executable } from '../../picture-2pc/operator/execute.ts'
+import { planRepair } from '../../picture-2pc/operator/plan.ts'
+import * as pictures from '../../picture-2pc/operator/survey.ts'
+import { eventually } from '../child.ts'
+import { needsLinux } from '../needs.ts'
+import { MUSIC_NODES, PICTURE_NODES } from '../situations.ts'
+import { ALL } from './disasters.ts'
+import { Installation } from './installation.ts'
+import { Operator } from './operator.ts'
+import { inventoryOf } from './survey-check.ts'
+import { missing, write } from './users.ts'
+
+const CLUSTERS = ['2pc', 'raft'] as const
+const NAMES = ['one', 'two', 'three']
+
+/** A music node ends when it would write to a disk that is not its own. So the disks change only when all are idle. */
+async function untilIdle({ data }: Installation): Promise<void> {
+  const read = (node: string) =>
+    readFile(join(data, node, 'data-1/identity.json'), 'utf8').catch(() => '')
+  for (let before = null; ; await sleep(4000)) {
+    const now = (await Promise.all(MUSIC_NODES.map(read))).join()
+    if (now === before) return
+    before = now
+  }
+}
+
+/** Resolves when the nodes run on empty disks. The result mounts the right ones. */
+async function startUnmounted(at: Installation): Promise<() => Promise<void>> {
+  await at.start()
+  for (const cluster of CLUSTERS) for (const name of NAMES) await write(at, cluster, name)
+  await at.stop()
+  const move = async (from: string, to: string) => {
+    await mkdir(to, { recursive: true })
+    for (const node of ALL) await rename(join(from, node), join(to, node))
+  }
+  await move(at.data, join(at.folder, 'unmounted'))
+  // An election would make them write.
+  Object.assign(at.settings, { ELECTION_TIMEOUT_MIN_MS: '5000', ELECTION_TIMEOUT_MAX_MS: '8000' })
+  await at.start()
+  await eventually('the empty clusters are healthy', async () => (await at.doctor()).healthy)
+  return async () => {
+    await untilIdle(at)
+    await move(at.data, join(at.folder, 'hidden'))
+    await move(join(at.folder, 'unmounted'), at.data)
+  }
+}
+
+async function assertWhole(at: Installation): Promise<void> {
+  const operator = new Operator(at, '')
+  await operator.heal()
+  assert.deepEqual([...operator.accepted], [])
+  for (const cluster of CLUSTERS) assert.deepEqual(await missing(at, cluster, NAMES), [], cluster)
+}
+
+test('doctor advises a restart, repair refuses, and nothing is lost', async () => {
+  await using at = await Installation.create()
+  await (await startUnmounted(at))()
+  const { clusters } = await at.doctor()
+  assert.deepEqual(
+    clusters.map(({ findings }) => findings.map(({ code, nodes }) => `${code} ${nodes}`)),
+    [[`disk-not-read ${PICTURE_NODES}`], [`disk-not-read ${MUSIC_NODES}`]],
+  )
+  for (const node of ['http-node1', 'grpc-node2', 'raft-node3']) {
+    const { code, text } = await at.run(['repair', node, '--yes'])
+    assert.equal(code, 1)
+    assert.match(text, /a restart reads it/)
+  }
+  await assertWhole(at)
+})
+
+test('with a survey that does not read these disks, the guard alone prevents the loss', async () => {
+  await using at = await Installation.create()
+  await (await startUnmounted(at))()
+  const ofMusic = await inventoryOf(at, 'raft')
+  const found = await music.survey(ofMusic)
+  const blind = { ...found, nodes: found.nodes.map((node) => ({ ...node, replacedBy: null })) }
+  const first = ofMusic.nodes.find(isLocal) ?? assert.fail()
+  const plan = await guardedPlan(ofMusic, blind, first, { from: null })
+  assert.equal(plan.losses.length, 5)
+  assert.match(
+    `${plan.comparisons}`,
+    /raft-node1 now: cluster .*, 3 tracks\. Afterwards: .*, 0 tracks/,
+  )
+
+  // From a container, the disks of the other nodes cannot be read. They refuse by themselves.
+  await assert.rejects(
+    music.callAdmin(ofMusic, 'raft-node2', (admin, options) =>
+      admin.unary('SaveState', {}, options),
+    ),
+    /holds data that its new content lacks: .* 3 tracks/,
+  )
+
+  const ofPictures = await inventoryOf(at, '2pc')
+  const {
+    coordinator: { replacedBy: _, ...coordinator },
+    participants,
+  } = await pictures.survey(ofPictures)
+  const cluster = assess({
+    coordinator,
+    participants: participants.map(({ replacedBy: _, ...it }) => it),
+  })
+  for (const node of ofPictures.nodes.filter(isLocal)) {
+    const planned = planRepair(cluster, node.name, null)
+    assert.deepEqual(planned.kind === 'repair' && planned.losses, [], 'the plan sees no loss')
+    const { losses } = await executable(ofPictures, cluster, node, planned)
+    assert.match(`${losses}`, /holds data that its new content lacks: .*(3 pictures|with commits)/)
+  }
+  await assertWhole(at)
+})
+
+test('consent does not cover a disk that came after the plan was shown', async () => {
+  await using at = await Installation.create()
+  const mount = await startUnmounted(at)
+  await untilIdle(at)
+  for (const node of ALL) await rename(join(at.data, node), join(at.folder, `deleted-${node}`))
+  const plans = []
+  for (const [cluster, half] of [
+    ['2pc', 'picture-2pc'],
+    ['raft', 'music-raft'],
+  ] as const) {
+    const inventory = await inventoryOf(at, cluster)
+    const { maintenance } = await import(`../../${half}/operator/maintenance.js`)
+    plans.push(await maintenance.planRepair(inventory, inventory.nodes[0], { from: null }))
+  }
+  for (const node of ALL) await mkdir(join(at.data, node))
+  await mount()
+  for (const plan of plans) {
+    assert.deepEqual(plan.losses, [])
+    await assert.rejects(plan.saveState(), /the disk has changed since the plan was shown/)
+  }
+  await assertWhole(at)
+})
+
+test('if the empty clusters were written to, the loss needs consent, and the manual has the way back', {
+  skip: needsLinux,
+}, async () => {
+  await using at = await Installation.create()
+  const mount = await startUnmounted(at)
+  for (const cluster of CLUSTERS) await write(at, cluster, 'meanwhile')
+  await mount()
+  for (const node of ['raft-node1', ...PICTURE_NODES]) {
+    const { code, text } = await at.run(['repair', node, '--yes'])
+    assert.equal(code, 1, text)
+    assert.match(text, /! The disk of \S+ holds data that its new content lacks/)
+    if (node === 'raft-node1' || node === 'http-node1' || node === 'grpc-node1') {
+      assert.match(await at.succeed('repair', node, '--i-understand'), /before-re(pair|fill)-1/)
+    }
+  }
+  await at.stop()
+
+  const page = await readFile(join(import.meta.dirname, '../../../docs/DISKS.md'), 'utf8')
+  const [, wayBack = ''] = /### The way back[^#]*?```\n(.*?)```/s.exec(page) ?? []
+  for (const node of ALL) {
+    const cwd = join(at.data, node)
+    const kept = (await readdir(cwd)).find((name) => name.startsWith('before-'))
+    if (kept) execFileSync('sh', ['-ec', wayBack.replaceAll('before-repair-1', kept)], { cwd })
+  }
+  await at.start()
+  await assertWhole(at)
+})
