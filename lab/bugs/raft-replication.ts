@@ -153,15 +153,15 @@ export const raftReplication: readonly Mutation[] = [
     story:
       'A leader whose disk does not answer goes on with heartbeats. Nothing can be written, and nobody else is elected.',
     rule: 'A leader that cannot write for an election timeout hands over.',
-    edits: [edit(leader, 'if (diskStalled(state)) {', 'if (false) {')],
+    edits: [edit('music-raft/raft/step-down.ts', 'if (diskStalled(state)) {', 'if (false) {')],
     killer: killedBy(`${tests}/check-quorum.test.ts`, 'a leader whose save is stuck'),
   },
   {
     id: 'L5-window-never-reset',
     story:
       'After answers were lost, the leader sends a follower no more entries until it is restarted.',
-    rule: 'If a follower does not answer for an election timeout, the leader asks again where their logs agree.',
-    edits: [edit(leader, 'pauseReplication(state, progress);', '')],
+    rule: 'If a follower does not answer for an election timeout, the leader asks whether its entries have arrived.',
+    edits: [edit(leader, 'askForOverdue(state, progress);', ';')],
     killer: killedBy(`${tests}/flow-control.test.ts`, 'a window whose answers are lost'),
   },
 ]

@@ -34,7 +34,7 @@ export const RULES = {
   commit: rule('commitment', '§3.6.2', 'replication.ts', 'advanceCommit'),
   propose: rule('log replication', '§3.5', 'leader.ts', 'handlePropose'),
   conflict: rule('log matching', '§3.5', 'follower.ts', 'handleAppendEntries'),
-  quorumLost: rule('check quorum', '§6.2', 'leader.ts', 'isQuorumActive'),
+  quorumLost: rule('check quorum', '§6.2', 'step-down.ts', 'isQuorumActive'),
   higherTerm: rule('term', '§3.3', 'role.ts', 'becomeFollower'),
   recovery: rule('lost disk', null, 'recovery.ts', 'noteRecovery'),
 } as const

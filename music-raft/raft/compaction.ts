@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import type { LogIndex, SnapshotMetadata } from './messages.ts'
+import type { Progress } from './progress.ts'
 import type { State } from './state.ts'
 
 export type SnapshotPoint = Pick<
@@ -30,7 +31,7 @@ export function handleCompact(state: State, snapshot: SnapshotMetadata): void {
   assert.equal(lastIncludedTerm, state.log.term(index), 'the snapshot belongs to this log')
   state.snapshot = snapshot
   state.configurations.compactTo(index)
-  const keepFrom = lastDropped(state, index)
+  const keepFrom = lastDropped(state, snapshot)
   if (keepFrom >= state.log.firstIndex) {
     state.log.compactTo(keepFrom)
     state.output.releaseTo = keepFrom
@@ -40,9 +41,12 @@ export function handleCompact(state: State, snapshot: SnapshotMetadata): void {
 }
 
 /** The last entry that is dropped. The entries that stay before a snapshot fill at most a quarter of `maxLogBytes`. */
-function lastDropped(state: State, snapshotIndex: LogIndex): LogIndex {
-  const { log, options } = state
-  const wanted = Math.min(snapshotIndex - options.trailingEntries, pinnedBy(state))
+function lastDropped(state: State, snapshot: SnapshotMetadata): LogIndex {
+  const { log, options, role } = state
+  const snapshotIndex = snapshot.lastIncludedIndex
+  const followers = role.kind === 'leader' ? [...role.progress.values()] : []
+  const pins = followers.map((progress) => pinnedBy(state, progress, snapshot))
+  const wanted = Math.min(snapshotIndex - options.trailingEntries, ...pins)
   let kept = snapshotIndex
   let bytes = 0
   while (kept > wanted && kept >= log.firstIndex) {
@@ -54,16 +58,21 @@ function lastDropped(state: State, snapshotIndex: LogIndex): LogIndex {
 }
 
 /**
- * A follower that is receiving a snapshot needs the entries after it. Without them it would need another
- * snapshot at once, and so on for ever. Entries are not kept for an unresponsive follower.
+ * The last entry that this follower does not need. One that is receiving a snapshot needs the entries after it. Without
+ * them it would need another snapshot at once, and so on for ever. The same holds while a slow follower works through
+ * those entries, unless the new snapshot is smaller than they are. Entries are not kept for an unresponsive follower.
  */
-function pinnedBy(state: State): LogIndex {
-  if (state.role.kind !== 'leader') return Number.MAX_SAFE_INTEGER
-  const pins = [...state.role.progress.values()].map(({ mode, lastContactTick }) => {
-    const alive = state.tick - lastContactTick < state.options.electionTimeoutMaxTicks
-    return mode.kind === 'snapshot' && alive
-      ? mode.snapshot.lastIncludedIndex
-      : Number.MAX_SAFE_INTEGER
-  })
-  return Math.min(...pins, Number.MAX_SAFE_INTEGER)
+function pinnedBy(state: State, progress: Progress, snapshot: SnapshotMetadata): LogIndex {
+  const { mode, matchIndex, lastContactTick } = progress
+  const all = snapshot.lastIncludedIndex
+  if (state.tick - lastContactTick >= state.options.electionTimeoutMaxTicks) return all
+  if (mode.kind === 'snapshot') return mode.snapshot.lastIncludedIndex
+  const hasAnsweredWhileBehind = progress.backlog.age(matchIndex, lastContactTick) > 0
+  if (!hasAnsweredWhileBehind || state.log.term(matchIndex) === null) return all
+  let bytes = 0
+  for (let index = matchIndex + 1; index <= all; index += 1) {
+    bytes += state.log.entry(index)?.encoded.length ?? 0
+    if (bytes > snapshot.size) return all
+  }
+  return matchIndex
 }

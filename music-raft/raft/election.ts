@@ -26,7 +26,7 @@ export function isPromotable(state: State): boolean {
 /** The election timeout has elapsed without contact from a leader. */
 export function electionTimeout(state: State): void {
   resetElectionTimer(state)
-  if (!isPromotable(state)) return
+  if (!isPromotable(state) || state.tick < state.abstainUntilTick) return
   state.output.events.push({ kind: 'electionTimeout', term: state.currentTerm })
   if (state.options.preVote) campaignPreVote(state)
   else campaign(state, false)
@@ -80,6 +80,7 @@ function campaign(state: State, leadershipTransfer: boolean): void {
   state.votedFor = state.id
   state.leaderContactTick = null
   state.verifiedIndex = 0
+  state.leaderCommit = 0
   state.role = { kind: 'candidate', votes: new Map(), sinceSequence: state.sequence }
   state.reads.restart()
   resetElectionTimer(state)
@@ -145,6 +146,9 @@ function isVoteSaved({ saves, currentTerm, id }: State): boolean {
 export function handleRequestVote(state: State, message: RequestVote): void {
   const reason = decideVote(state, message)
   const voteGranted = reason === 'granted'
+  if (reason === 'leaderAlive' && isVoter(state.configurations.current, message.from)) {
+    state.candidateTick = state.tick
+  }
   if (voteGranted && !message.preVote) {
     // RaftNode.ready() (node.ts) hands the vote to the loop. The loop (shell/loop.ts) saves it before the response
     // leaves.
@@ -211,6 +215,11 @@ export function handleTimeoutNow(state: State, message: TimeoutNow): void {
   const ours = role.kind === 'follower' && (role.leaderId ?? message.from) === message.from
   if (!ours || !isVoter(state.configurations.current, state.id) || !isPromotable(state)) return
   campaign(state, true)
+}
+
+/** Whether another voter is looking for a leader. Such a node asks again in each election timeout. */
+export function hearsCandidate({ candidateTick, tick, options }: State): boolean {
+  return candidateTick !== null && tick - candidateTick <= options.electionTimeoutMaxTicks
 }
 
 /** Whether we trust the responses and the terms of node `id`. */

@@ -1,3 +1,4 @@
+import { hearsCandidate } from './election.ts'
 import { appendEntries, commitTo, truncateLog } from './log-writes.ts'
 import type {
   AppendEntries,
@@ -8,6 +9,7 @@ import type {
   SnapshotMetadata,
 } from './messages.ts'
 import { replyTo, sendAfterSave } from './outbox.ts'
+import { unansweredTicks } from './read-index.ts'
 import { noteBarrier } from './recovery.ts'
 import type { State } from './state.ts'
 
@@ -16,6 +18,7 @@ const NO_CONFLICT: LogPosition = { index: 0, term: 0 }
 /** Figure 3.1, AppendEntries, receiver. The sender is the leader of the current term. */
 export function handleAppendEntries(state: State, message: AppendEntries): void {
   const { prevLogIndex, entries, leaderCommit } = message
+  state.leaderCommit = Math.max(state.leaderCommit, leaderCommit)
   const matchIndex = matchedBy(state, message)
   if (matchIndex === null) {
     respond(state, message, false, 0, conflictHint(state, prevLogIndex))
@@ -48,7 +51,7 @@ function matchedBy(state: State, message: AppendEntries): LogIndex | null {
   return compacted || held === prevLogTerm ? prevLogIndex + entries.length : null
 }
 
-/** Lists all fields and copies no object, because this runs for every message. */
+/** Lists all fields instead of using `replyTo`, because this runs for every message. */
 function respond(
   state: State,
   request: AppendEntries,
@@ -67,6 +70,8 @@ function respond(
     conflictIndex,
     conflictTerm,
     recovering: state.recovering,
+    ...(unansweredTicks(state) >= state.options.electionTimeoutMinTicks && { cutOff: true }),
+    ...(hearsCandidate(state) && { hearsCandidate: true }),
   }
   sendAfterSave(state, response, matchIndex)
 }

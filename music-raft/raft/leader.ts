@@ -1,28 +1,27 @@
-import { voterIds } from './configuration.ts'
+import { Backlog } from './backlog.ts'
 import { appendAsLeader } from './log-writes.ts'
-import { finishConfigurationChange, isRecentlyActive, syncProgress } from './membership.ts'
+import { finishConfigurationChange, syncProgress } from './membership.ts'
 import {
   type AppendEntriesResponse,
   CONFIG,
   type InstallSnapshotResponse,
   NOOP,
 } from './messages.ts'
-import type { Progress } from './progress.ts'
-import { quorum } from './quorum.ts'
 import { confirmLeaderReads, flushLeaderReads } from './read-index.ts'
 import type { Refusal, RequestId } from './ready.ts'
 import { appendRecoveryBarrier, noteRecovery } from './recovery.ts'
 import {
   advanceCommit,
+  askForOverdue,
   handleAppendEntriesResponse,
-  pauseReplication,
   replicate,
   sendCommitNotices,
 } from './replication.ts'
-import { becomeFollower, emitRoleChanged } from './role.ts'
+import { emitRoleChanged } from './role.ts'
 import { handleInstallSnapshotResponse, retrySnapshot } from './snapshot.ts'
 import { type LeaderRole, leaderHint, type State } from './state.ts'
-import { advanceTransfer, bestSuccessor, sendTimeoutNow } from './transfer.ts'
+import { isQuorumActive, stepDownIfUnfit } from './step-down.ts'
+import { advanceTransfer } from './transfer.ts'
 
 /**
  * Takes the log as it is and starts the term with a no-op entry. Entries of earlier
@@ -42,6 +41,7 @@ export function becomeLeader(state: State): void {
     heartbeatDue: true,
     commitNoticeDue: false,
     uncommittedBytes,
+    uncommitted: new Backlog(),
     transfer: null,
   }
   syncProgress(state, leader)
@@ -120,20 +120,16 @@ export function flushLeader(state: State, leader: LeaderRole): void {
 }
 
 export function tickLeader(state: State, leader: LeaderRole): void {
-  const { options, tick } = state
-  if (options.checkQuorum && !isQuorumActive(state, leader)) {
-    becomeFollower(state, state.currentTerm, null, 'quorumLost')
-    return
-  }
-  if (diskStalled(state)) {
-    // This leader can finish no write, and while it sends heartbeats, the others elect no new leader.
-    const successor = bestSuccessor(state, leader)
-    if (successor !== null) sendTimeoutNow(state, successor)
-    becomeFollower(state, state.currentTerm, null, 'diskStalled')
-    return
+  const { options, tick, log } = state
+  leader.uncommitted.update(log.lastIndex, state.commitIndex, tick)
+  if (stepDownIfUnfit(state, leader)) return
+  for (const progress of leader.progress.values()) {
+    progress.backlog.update(log.lastIndex, progress.matchIndex, tick)
+    if (tick % options.electionTimeoutMinTicks === 0) progress.inflight.endPeriod()
+    if (progress.mode.kind === 'snapshot') retrySnapshot(state, progress.mode)
+    else askForOverdue(state, progress)
   }
   const isHeartbeatDue = tick - leader.heartbeatTick >= options.heartbeatTicks
-  for (const progress of leader.progress.values()) expireInflight(state, progress)
   if (isHeartbeatDue) leader.heartbeatDue = true
   else sendCommitNotices(state, leader)
 }
@@ -142,39 +138,10 @@ export function tickLeader(state: State, leader: LeaderRole): void {
 export function idleLeaderTicks(state: State, leader: LeaderRole): number {
   if (leader.commitNoticeDue || leader.transfer !== null) return 0
   if (state.saves.pendingSince !== null) return 0
-  for (const { mode, inflight, leavingSince } of leader.progress.values()) {
+  for (const { mode, inflight, leavingSince, cutOffSince } of leader.progress.values()) {
     if (mode.kind === 'snapshot' || inflight.count > 0 || leavingSince !== null) return 0
+    if (cutOffSince !== null) return 0
   }
   const ticks = leader.heartbeatTick + state.options.heartbeatTicks - state.tick - 1
   return ticks > 0 && isQuorumActive(state, leader, ticks) ? ticks : 0
-}
-
-/**
- * Check quorum (§6.2): whether a majority has responded within the longest election timeout. With the shortest one, 1.5
- * s, a single lost heartbeat would end its leadership. With `ticksAhead`: whether that still holds this many ticks from
- * now.
- */
-function isQuorumActive(state: State, leader: LeaderRole, ticksAhead = 0): boolean {
-  const voters = voterIds(state.configurations.current)
-  const timeoutTicks = state.options.electionTimeoutMaxTicks - ticksAhead
-  const active = voters.filter((id) => isRecentlyActive(state, leader, id, timeoutTicks))
-  return active.length >= quorum(voters.length)
-}
-
-function diskStalled(state: State): boolean {
-  const since = state.saves.pendingSince
-  return since !== null && state.tick - since >= state.options.electionTimeoutMaxTicks
-}
-
-/**
- * After an election timeout without a response, the leader assumes that its messages were lost. Otherwise it would
- * wait for the responses for ever.
- */
-function expireInflight(state: State, progress: Progress): void {
-  const { mode, inflight, waitingSince } = progress
-  if (mode.kind === 'snapshot') retrySnapshot(state, mode)
-  if (mode.kind !== 'replicate' || inflight.count === 0) return
-  if (state.tick - waitingSince >= state.options.electionTimeoutMinTicks) {
-    pauseReplication(state, progress)
-  }
 }

@@ -8,7 +8,7 @@ import { commitTo } from './log-writes.ts'
 import { handleChange } from './membership.ts'
 import { type Entry, type NodeId, unreachable } from './messages.ts'
 import { checkedOptions, type Options, type RequiredOptions, type RestartState } from './options.ts'
-import { flushFollowerReads, handleRead, tickReads } from './read-index.ts'
+import { checkLinkTo, flushFollowerReads, handleRead, tickReads } from './read-index.ts'
 import type { HardState, Input, Ready, Save } from './ready.ts'
 import { receive } from './receive.ts'
 import { endRecovery } from './recovery.ts'
@@ -80,7 +80,7 @@ export class RaftNode {
   /** This many ticks would change nothing here, if nothing else happens. */
   get idleTicks(): number {
     const { role, reads, electionDeadline, tick: now } = this.#state
-    if (reads.size > 0) return 0
+    if (reads.size > 0 || reads.attempt?.kind === 'asked') return 0
     if (role.kind === 'leader') return idleLeaderTicks(this.#state, role)
     return Math.max(0, electionDeadline - now - 1)
   }
@@ -154,6 +154,7 @@ function dispatch(state: State, input: Input): void {
     case 'unreachable':
       abortTransferTo(state, input.peer)
       backOff(state, input.peer, 'replicate')
+      checkLinkTo(state, input.peer)
       break
     case 'peerDown':
       suspectLeader(state, input.peer, input.staggerTicks)
@@ -168,6 +169,8 @@ function dispatch(state: State, input: Input): void {
 
 function tick(state: State): void {
   state.tick += 1
+  const known = Math.max(state.log.lastIndex, state.leaderCommit)
+  state.unapplied.update(known, state.applied, state.tick)
   if (state.role.kind === 'leader') tickLeader(state, state.role)
   else if (state.tick >= state.electionDeadline) electionTimeout(state)
   tickReads(state)

@@ -24,6 +24,8 @@ export interface Options {
   readonly heartbeatTicks: number
   readonly electionTimeoutMinTicks: number
   readonly electionTimeoutMaxTicks: number
+  /** A leader that cannot commit an entry in this time hands over, if others could lead (step-down.ts). */
+  readonly stallTicks: number
   /** Ask for pre-votes (§9.6). */
   readonly preVote: boolean
   /** A leader without an active quorum steps down (§6.2). Nodes within a leader's lease grant no votes (§4.2.3). */
@@ -34,6 +36,8 @@ export interface Options {
   /** At most this many AppendEntries may be in flight to one follower. */
   readonly maxInflightMessages: number
   readonly maxInflightBytes: number
+  /** This much may be in flight to a follower that has acknowledged nothing lately. See `Inflight`. */
+  readonly minInflightBytes: number
   readonly maxEntryBytes: number
   /** At most this much may wait to be committed. A leader refuses commands that would exceed it. */
   readonly maxUncommittedBytes: number
@@ -66,12 +70,14 @@ export const DEFAULTS: Omit<Options, RequiredOptions> = {
   heartbeatTicks: 10,
   electionTimeoutMinTicks: 15,
   electionTimeoutMaxTicks: 30,
+  stallTicks: 50,
   preVote: true,
   checkQuorum: true,
   maxMessageBytes: MIB,
   maxMessageEntries: 4096,
   maxInflightMessages: 16,
   maxInflightBytes: 4 * MIB,
+  minInflightBytes: 32 * KIB,
   maxEntryBytes: MIB,
   maxUncommittedBytes: 16 * MIB,
   maxUncommittedEntries: 65_536,

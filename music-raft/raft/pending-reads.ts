@@ -28,6 +28,8 @@ export type ReadBatch =
       readonly sequence: number
       /** Without a response it is retried at this tick. */
       readonly retryTick: number
+      /** Since when the leader has not answered it. */
+      readonly sinceTick: number
       readonly locals: readonly LocalRead[]
     }
 

@@ -1,10 +1,27 @@
 import assert from 'node:assert/strict'
+import { Backlog } from './backlog.ts'
 import type { LogIndex, NodeId, SnapshotMetadata } from './messages.ts'
 
-/** The AppendEntries with entries that one follower has not answered yet. */
+/**
+ * The AppendEntries with entries that one follower has not answered yet. The leader lets about as much be in flight as
+ * the follower has acknowledged lately. On a fast link that doubles with each round trip. On a slow one, heartbeats wait
+ * behind the entries for seconds instead of minutes.
+ */
 class Inflight {
   #sent: { lastIndex: LogIndex; bytes: number }[] = []
   #bytes = 0
+  #acknowledgedInPeriod = 0
+  #acknowledgedBefore = 0
+
+  /** The bytes that were acknowledged in this period and in the one before. */
+  get recentBytes(): number {
+    return this.#acknowledgedInPeriod + this.#acknowledgedBefore
+  }
+
+  endPeriod(): void {
+    this.#acknowledgedBefore = this.#acknowledgedInPeriod
+    this.#acknowledgedInPeriod = 0
+  }
 
   get count(): number {
     return this.#sent.length
@@ -22,7 +39,9 @@ class Inflight {
   /** Everything up to `matchIndex` has arrived. */
   acknowledge(matchIndex: LogIndex): void {
     this.#sent = this.#sent.filter((sent) => sent.lastIndex > matchIndex)
-    this.#bytes = this.#sent.reduce((sum, sent) => sum + sent.bytes, 0)
+    const left = this.#sent.reduce((sum, sent) => sum + sent.bytes, 0)
+    this.#acknowledgedInPeriod += this.#bytes - left
+    this.#bytes = left
   }
 
   clear(): void {
@@ -61,8 +80,20 @@ export interface Progress {
   matchSequence: number
   mode: ReplicationMode
   readonly inflight: Inflight
-  /** Since when the leader waits for a response. After a while it assumes that the messages were lost. */
+  /** Since when the leader waits for a response. After a while it asks whether the messages were lost. */
   waitingSince: number
+  /** The sequences of the heartbeats that it has not answered. */
+  heartbeats: number[]
+  /** When it last got a heartbeat that was due. */
+  heartbeatTick: number
+  /** A heartbeat was due while too many were unanswered. */
+  isHeartbeatOwed: boolean
+  /** The entries that it has not acknowledged. */
+  readonly backlog: Backlog
+  /** Since when it says that its requests do not reach the leader. null: it does not. */
+  cutOffSince: number | null
+  /** See AppendEntriesResponse. */
+  hearsCandidate: boolean
   /** The newest of our messages that it answered in this term. It accepted us as its leader then (§6.4). */
   ackedSequence: number
   lastContactTick: number
@@ -95,6 +126,12 @@ export function newProgress(
     mode: { kind: 'probe', probeSent: false },
     inflight: new Inflight(),
     waitingSince: tick,
+    heartbeats: [],
+    heartbeatTick: tick,
+    isHeartbeatOwed: false,
+    backlog: new Backlog(),
+    cutOffSince: null,
+    hearsCandidate: false,
     ackedSequence: 0,
     lastContactTick: tick,
     sentCommit: 0,

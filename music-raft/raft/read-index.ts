@@ -48,10 +48,12 @@ export function handleReadIndexResponse(state: State, message: ReadIndexResponse
   if (attempt?.kind !== 'asked' || attempt.sequence !== message.sequence) return
   if (!message.success) {
     const retryTick = state.tick + state.options.heartbeatTicks
-    state.reads.attempt = { ...attempt, retryTick }
+    state.reads.attempt = { ...attempt, retryTick, sinceTick: state.tick }
+    if (attempt.locals.length === 0) state.reads.restart()
     return
   }
   state.reads.confirm(message.readIndex)
+  state.leaderCommit = Math.max(state.leaderCommit, message.readIndex)
   // The response also tells what is committed, so we need not wait for the next AppendEntries. It counts only for
   // entries that are the same as the leader's.
   commitTo(state, Math.min(message.readIndex, state.verifiedIndex))
@@ -104,9 +106,25 @@ export function flushFollowerReads(state: State): void {
   if (locals.length > 0) askLeader(state, role.leaderId, sequence, locals)
 }
 
+/**
+ * The connection to `peer` broke. Heartbeats come on one that the leader has opened, so they do not show whether the
+ * reads and writes of this node still reach it. A ReadIndex does.
+ */
+export function checkLinkTo(state: State, peer: NodeId): void {
+  const { reads, role } = state
+  if (role.kind !== 'follower' || role.leaderId !== peer || reads.attempt !== null) return
+  askLeader(state, peer, nextSequence(state), reads.takeWaiting().locals)
+}
+
+/** For how long this follower has asked its leader in vain. 0: it waits for no answer. */
+export function unansweredTicks({ reads: { attempt }, tick }: State): number {
+  return attempt?.kind === 'asked' ? tick - attempt.sinceTick : 0
+}
+
 function askLeader(state: State, to: NodeId, sequence: number, locals: readonly LocalRead[]): void {
   const retryTick = state.tick + state.options.electionTimeoutMinTicks
-  state.reads.attempt = { kind: 'asked', sequence, retryTick, locals }
+  const sinceTick = state.tick - unansweredTicks(state)
+  state.reads.attempt = { kind: 'asked', sequence, retryTick, sinceTick, locals }
   const envelope = { from: state.id, to, term: state.currentTerm, sequence }
   sendNow(state, { ...envelope, type: 'ReadIndex' })
 }
@@ -120,7 +138,8 @@ export function tickReads(state: State): void {
   const { attempt } = reads
   if (attempt?.kind !== 'asked' || tick < attempt.retryTick) return
   // The same request again, so that a late response to it still counts. On a slow network every response is late.
+  // It goes on when its reads have timed out, because only a response shows that the link works again.
   const leaderId = leaderHint(state)
-  if (leaderId === null || attempt.locals.length === 0) reads.restart()
+  if (leaderId === null) reads.restart()
   else askLeader(state, leaderId, attempt.sequence, attempt.locals)
 }

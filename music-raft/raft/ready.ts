@@ -75,7 +75,7 @@ export type Input =
   | { readonly kind: 'applied'; readonly index: LogIndex }
   /** A snapshot that was taken at a `snapshotPoint()` is on disk. The log before it may be discarded. */
   | { readonly kind: 'compact'; readonly snapshot: SnapshotMetadata }
-  /** A message to this peer could not be delivered. This is only a hint. */
+  /** A message to this peer could not be delivered, or a connection to it broke. This is only a hint. */
   | { readonly kind: 'unreachable'; readonly peer: NodeId }
   /**
    * The process of this peer seems to have died. This is only a hint, and may be wrong. If the peer is the leader, the
@@ -232,6 +232,8 @@ export type RoleReason =
   | 'leaderFound'
   | 'quorumLost' // check quorum failed for an election timeout (§6.2)
   | 'diskStalled' // a save took an election timeout
+  | 'unreachable' // the requests of too many followers do not reach the leader
+  | 'commitStalled' // an entry was not committed in time
   | 'retired' // the process ends soon
   | 'removed' // not a voter in the committed configuration (§4.2.2)
 

@@ -14,19 +14,35 @@ import {
 import { majorityIndex } from './quorum.ts'
 import { ownMatchIndex } from './role.ts'
 import { sendSnapshot } from './snapshot.ts'
-import { type LeaderRole, nextSequence, type State } from './state.ts'
+import { hasCommittedInTerm, type LeaderRole, nextSequence, type State } from './state.ts'
+
+/**
+ * Every batch of reads needs a heartbeat, and thousands of them would fill a slow link. So a follower with this many
+ * unanswered ones gets only one in each heartbeat interval.
+ */
+const MAX_UNANSWERED_HEARTBEATS = 4
+/** One message takes at most this share of the window. So a follower on a slow link hears from its leader often. */
+const MESSAGES_PER_WINDOW = 8
 
 /** Sends every follower its next entries. This runs once for each Ready, so that many commands share one message. */
 export function replicate(state: State, leader: LeaderRole): void {
-  const heartbeat = leader.heartbeatDue
   for (const progress of leader.progress.values()) {
+    const isWanted = leader.heartbeatDue || progress.isHeartbeatOwed
+    const heartbeat = isWanted && mayGetHeartbeat(state, progress)
     const sent = sendNext(state, progress, heartbeat)
     if (!sent && heartbeat) sendHeartbeat(state, progress)
+    if (heartbeat) progress.heartbeatTick = state.tick
+    progress.isHeartbeatOwed = isWanted && !heartbeat && !sent
   }
-  if (!heartbeat) return
+  if (!leader.heartbeatDue) return
   leader.heartbeatDue = false
   leader.commitNoticeDue = false
   leader.heartbeatTick = state.tick
+}
+
+function mayGetHeartbeat(state: State, { heartbeats, heartbeatTick }: Progress): boolean {
+  const isDue = state.tick - heartbeatTick >= state.options.heartbeatTicks
+  return isDue || heartbeats.length < MAX_UNANSWERED_HEARTBEATS
 }
 
 /** Runs at each tick. Tells the followers what is committed, so that they need not wait for the next heartbeat. */
@@ -35,7 +51,7 @@ export function sendCommitNotices(state: State, leader: LeaderRole): void {
   leader.commitNoticeDue = false
   for (const progress of leader.progress.values()) {
     const behind = Math.min(state.commitIndex, progress.matchIndex) > progress.sentCommit
-    if (behind) sendHeartbeat(state, progress)
+    if (behind && mayGetHeartbeat(state, progress)) sendHeartbeat(state, progress)
   }
 }
 
@@ -82,14 +98,34 @@ function startSnapshot(state: State, progress: Progress): void {
   if (progress.mode.kind === 'snapshot') sendSnapshot(state, progress, progress.mode)
 }
 
-function hasWindow(state: State, { inflight }: Progress): boolean {
+function hasWindow(state: State, progress: Progress): boolean {
   const { maxInflightMessages, maxInflightBytes } = state.options
-  return inflight.count < maxInflightMessages && inflight.bytes < maxInflightBytes
+  const { count, bytes } = progress.inflight
+  return (
+    count < maxInflightMessages && bytes < Math.min(maxInflightBytes, windowOf(state, progress))
+  )
+}
+
+function windowOf(state: State, { inflight }: Progress): number {
+  return state.options.minInflightBytes + inflight.recentBytes
 }
 
 function nextEntries(state: State, progress: Progress): Entry[] {
   const { maxMessageEntries, maxMessageBytes } = state.options
-  return state.log.slice(progress.nextIndex, maxMessageEntries, maxMessageBytes)
+  const bytes = Math.min(maxMessageBytes, windowOf(state, progress) / MESSAGES_PER_WINDOW)
+  return state.log.slice(progress.nextIndex, maxMessageEntries, bytes)
+}
+
+/**
+ * Entries without a response for an election timeout may be lost, or may only be slow. Sending them again would make a
+ * slow link slower. So the leader sends an empty AppendEntries that follows them: if they are lost, it is rejected.
+ */
+export function askForOverdue(state: State, progress: Progress): void {
+  const { mode, inflight, waitingSince, nextIndex } = progress
+  if (mode.kind !== 'replicate' || inflight.count === 0) return
+  if (state.tick - waitingSince < state.options.electionTimeoutMinTicks) return
+  progress.waitingSince = state.tick
+  if (state.log.term(nextIndex - 1) !== null) sendAppend(state, progress, nextIndex - 1, [])
 }
 
 /**
@@ -110,12 +146,16 @@ function sendAppend(
   const lastIndex = prevLogIndex + entries.length
   const barrier = progress.recovery?.barrier ?? null
   progress.sentCommit = Math.max(progress.sentCommit, Math.min(state.commitIndex, lastIndex))
+  const sequence = nextSequence(state)
+  if (entries.length === 0 && progress.heartbeats.length < MAX_UNANSWERED_HEARTBEATS) {
+    progress.heartbeats.push(sequence)
+  }
   sendNow(state, {
     type: 'AppendEntries',
     from: state.id,
     to: progress.id,
     term: state.currentTerm,
-    sequence: nextSequence(state),
+    sequence,
     prevLogIndex,
     prevLogTerm: prevLogIndex === 0 ? 0 : (state.log.term(prevLogIndex) ?? 0),
     entries,
@@ -134,6 +174,11 @@ export function handleAppendEntriesResponse(
   progress: Progress,
   message: AppendEntriesResponse,
 ): void {
+  progress.heartbeats = progress.heartbeats.filter((sequence) => sequence > message.sequence)
+  // Until this leader has committed an entry, it answers no follower's read.
+  const isCutOff = message.cutOff === true && hasCommittedInTerm(state)
+  progress.cutOffSince = isCutOff ? (progress.cutOffSince ?? state.tick) : null
+  progress.hearsCandidate = message.hearsCandidate === true
   if (!message.success) {
     handleRejection(state, progress, message)
     return

@@ -40,6 +40,7 @@ export function becomeFollower(
   state.role = { kind: 'follower', leaderId }
   // Our log was compared with the last leader's. The next leader may have another one.
   state.verifiedIndex = 0
+  state.leaderCommit = 0
   state.reads.restart()
   if (newTerm || was.kind !== 'follower') {
     resetElectionTimer(state)

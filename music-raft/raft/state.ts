@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { Backlog } from './backlog.ts'
 import { ConfigurationHistory, decodeConfiguration } from './configuration.ts'
 import { RaftLog } from './log.ts'
 import {
@@ -36,6 +37,7 @@ export interface LeaderRole {
   commitNoticeDue: boolean
   /** The encoded bytes of all entries that are not committed. */
   uncommittedBytes: number
+  readonly uncommitted: Backlog
   transfer: Transfer | null
 }
 
@@ -107,12 +109,20 @@ export interface State {
   applied: LogIndex
   /** Up to here the log is the same as the current leader's (§3.5). */
   verifiedIndex: LogIndex
+  /** The last committed entry that the current leader has named. This log may not have it yet. */
+  leaderCommit: LogIndex
+  /** The entries that this node knows of and has not applied. */
+  readonly unapplied: Backlog
   snapshot: SnapshotMetadata | null
   /** An installed snapshot that the state machine has not received yet. */
   restore: SnapshotMetadata | null
   /** Ticks since the start. */
   tick: number
   electionDeadline: number
+  /** It has handed over, and lets the others campaign until then (step-down.ts). */
+  abstainUntilTick: number
+  /** When another node last asked for a pre-vote that this one refused because it has a leader. null: never. */
+  candidateTick: number | null
   /** The last contact with a leader of the current term. null: never, or it seems to be down. */
   leaderContactTick: number | null
   /** Counts our messages. It starts at a random number, so that no reply from before a crash matches. */
@@ -173,10 +183,14 @@ export function restartedState(options: Options, restart: RestartState): State {
     lastApplied: base.index,
     applied: base.index,
     verifiedIndex: 0,
+    leaderCommit: 0,
+    unapplied: new Backlog(),
     snapshot,
     restore: null,
     tick: 0,
     electionDeadline: 0,
+    abstainUntilTick: 0,
+    candidateTick: null,
     leaderContactTick: null,
     sequence,
   }

@@ -1,8 +1,10 @@
 import { isPromotable } from './election.ts'
 import type { TermSpan } from './log.ts'
 import type { Configuration, LogIndex, NodeId, SnapshotMetadata, Term } from './messages.ts'
+import { unansweredTicks } from './read-index.ts'
 import type { PeerState, RoleKind } from './ready.ts'
 import { leaderHint, type State } from './state.ts'
+import { isCutOff } from './step-down.ts'
 import { successors } from './transfer.ts'
 
 export interface PeerStatus {
@@ -14,6 +16,10 @@ export interface PeerStatus {
   readonly inflightBytes: number
   /** Ticks since its last response. null: it has not answered in this term. */
   readonly silentTicks: number | null
+  /** How long the oldest entry that it lacks has waited. */
+  readonly behindTicks: number
+  /** It says that its requests do not reach the leader. */
+  readonly cutOff: boolean
   readonly recovering: boolean
 }
 
@@ -30,6 +36,8 @@ export interface Status {
    */
   readonly electionTicksLeft: number | null
   readonly commitIndex: LogIndex
+  /** The last committed entry that its leader has named. This log may not have it yet. */
+  readonly leaderCommit: LogIndex
   readonly lastApplied: LogIndex
   readonly firstIndex: LogIndex
   readonly lastIndex: LogIndex
@@ -45,6 +53,10 @@ export interface Status {
   /** On a leader: the nodes that could lead next, the best one first. */
   readonly successors: readonly NodeId[]
   readonly pendingReads: number
+  /** For how long this node has known of an entry that it has not applied. */
+  readonly behindTicks: number
+  /** For how long this follower has asked its leader in vain. */
+  readonly unansweredTicks: number
   /** This node lost its disk and does not vote yet. */
   readonly recovering: boolean
   /** On a leader: all followers. */
@@ -66,6 +78,7 @@ export function statusOf(state: State): Status {
     electionTicksLeft:
       role.kind === 'leader' || !isPromotable(state) ? null : state.electionDeadline - state.tick,
     commitIndex: state.commitIndex,
+    leaderCommit: state.leaderCommit,
     lastApplied: state.lastApplied,
     firstIndex: log.firstIndex,
     lastIndex: log.lastIndex,
@@ -78,6 +91,8 @@ export function statusOf(state: State): Status {
     transferTarget: role.kind === 'leader' ? (role.transfer?.target ?? null) : null,
     successors: role.kind === 'leader' ? successors(state, role) : [],
     pendingReads: state.reads.size,
+    behindTicks: state.unapplied.age(state.applied, state.tick),
+    unansweredTicks: unansweredTicks(state),
     recovering: state.recovering !== 0,
     peers: progress.map((peer) => ({
       id: peer.id,
@@ -87,6 +102,8 @@ export function statusOf(state: State): Status {
       inflightMessages: peer.inflight.count,
       inflightBytes: peer.inflight.bytes,
       silentTicks: peer.ackedSequence === 0 ? null : state.tick - peer.lastContactTick,
+      behindTicks: peer.backlog.age(peer.matchIndex, state.tick),
+      cutOff: role.kind === 'leader' && isCutOff(state, role, peer.id),
       recovering: peer.recovery !== null,
     })),
   }

@@ -1,5 +1,4 @@
 import type { Metadata, ServerWritableStream } from '@grpc/grpc-js'
-import type { FreeSpace } from '../../common/disk/free-space.ts'
 import { CodedError } from '../../common/errors.ts'
 import { matchesSecret } from '../../common/http/api-token.ts'
 import { loadService } from '../../common/rpc/proto.ts'
@@ -16,6 +15,7 @@ import { checkAddress, checkNodeId } from '../shell/member-changes.ts'
 import { Refused } from '../shell/pending-requests.ts'
 import { NoMember } from '../shell/removal.ts'
 import type { StateSaver } from '../shell/storage/state-saver.ts'
+import { orLastKnown } from './last-known.ts'
 import { refuseLossySave } from './save-guard.ts'
 import type { NodeStatus } from './status.ts'
 
@@ -30,7 +30,7 @@ export interface AdminServiceDependencies {
   readonly saver: Pick<StateSaver, 'diskState' | 'save'>
   /** Resolves with what is damaged, or with ''. */
   verifyDisk(): Promise<string>
-  freeSpace(): Promise<FreeSpace>
+  freeRatio(): Promise<number>
   status(): NodeStatus
   describe(trailer: Metadata): void
   /** Sends the events of this node, or of all nodes, until the caller ends the call. */
@@ -57,13 +57,16 @@ export function bindAdminService(deps: AdminServiceDependencies): BoundService {
       const index = await deps.node.changeMembers(change())
       return { index, members: wireMembers(deps.status()) }
     })
+  const stateOfDisk = orLastKnown(() => deps.saver.diskState(), 'in-use')
   /** Calls that come during a check share it. */
   let verifying: Promise<string> | null = null
   return bindService(adminService, {
     unary: {
       Status: async (_request, call) => {
-        const { ratio } = await deps.freeSpace().catch(() => ({ ratio: 1 }))
-        const diskState = await deps.saver.diskState()
+        const [ratio, diskState] = await Promise.all([
+          deps.freeRatio().catch(() => 1),
+          stateOfDisk(),
+        ])
         deps.describe(call.trailer)
         const diskUsedPercent = Math.floor(100 - 100 * ratio)
         return { ...wireStatus(deps.status()), diskUsedPercent, diskState }

@@ -1,6 +1,6 @@
 import { Counter, Gauge, Registry } from 'prom-client'
-import { freeSpace } from '../../common/disk/free-space.ts'
 import { registerCertificateExpiry, registerProcessMetrics } from '../../common/process/metrics.ts'
+import { FOLLOWER_TROUBLES } from '../shell/stall.ts'
 import type { EventCounts, NodeStatus } from './status.ts'
 
 const ROLES = ['follower', 'preCandidate', 'candidate', 'leader'] as const
@@ -11,7 +11,7 @@ export class Metrics {
   readonly #status: () => NodeStatus
   readonly #measured: Promise<void>
 
-  constructor(status: () => NodeStatus, counts: EventCounts, directory: string) {
+  constructor(status: () => NodeStatus, counts: EventCounts, freeRatio: () => Promise<number>) {
     this.#status = status
     this.#measured = registerProcessMetrics(this.#registry)
     registerCertificateExpiry(this.#registry)
@@ -67,7 +67,28 @@ export class Metrics {
       name: 'disk_free_ratio',
       help: 'How much of the disk with the data is free, from 0 to 1.',
       registers: [this.#registry],
-      collect: async (): Promise<void> => free.set((await freeSpace(directory)).ratio),
+      collect: async (): Promise<void> => free.set(await freeRatio()),
+    })
+    const stalled: Gauge = new Gauge({
+      name: 'disk_stalled',
+      help: '1 while the disk has room and does not finish a write.',
+      registers: [this.#registry],
+      collect: (): void => stalled.set(this.#status().diskStalled ? 1 : 0),
+    })
+    const followers = new Gauge({
+      name: 'raft_follower_trouble',
+      help: 'On the leader: 1 while a follower is silent, cannot reach the leader (cut_off), or is slow.',
+      labelNames: ['leader', 'follower', 'trouble'],
+      registers: [this.#registry],
+      collect: (): void => {
+        followers.reset()
+        const { raft, members } = this.#status()
+        for (const { id, trouble: is } of raft.role === 'leader' ? members : []) {
+          for (const trouble of id === raft.id ? [] : Object.keys(FOLLOWER_TROUBLES)) {
+            followers.set({ leader: raft.id, follower: id, trouble }, trouble === is ? 1 : 0)
+          }
+        }
+      },
     })
     const role = new Gauge({
       name: 'raft_role',

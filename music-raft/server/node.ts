@@ -33,6 +33,7 @@ import { about } from './http/about.ts'
 import { pageOrigins } from './http/cors.ts'
 import { JsonApi } from './http/json-api.ts'
 import { startHttp } from './http.ts'
+import { orLastKnown } from './last-known.ts'
 import { withBoundedLists } from './lists.ts'
 import type { Metrics } from './metrics.ts'
 import { bindQueueService } from './queue-service.ts'
@@ -112,8 +113,17 @@ export async function openRaftNode(
     if (leaderId !== null) trailer.set('x-leader', String(leaderId))
     trailer.set('x-term', String(term))
   }
+  const freeRatio = orLastKnown(async () => (await freeSpace(data.path)).ratio, 1)
+  const isReadable = orLastKnown(() => stat(data.path).then(Boolean, () => false), true)
   const queue = withBoundedLists(
-    bindQueueService({ limits: config.limits, node, replica, applied, describe }),
+    bindQueueService({
+      limits: config.limits,
+      requestTimeoutMs: config.requestTimeoutMs,
+      node,
+      replica,
+      applied,
+      describe,
+    }),
     replica,
   )
   const admin = bindAdminService({
@@ -121,14 +131,14 @@ export async function openRaftNode(
     directory: data.path,
     saver,
     verifyDisk: async () => (saver.isHalted ? '' : verifyDisk()),
-    freeSpace: () => freeSpace(disk.directory),
+    freeRatio,
     node,
     status,
     describe,
     watch: (call) => eventStreams.serveClient(call),
   })
   const clientServer = await startServer({ ...common, port: config.PORT, services: [queue, admin] })
-  const livenessFailure = () => checkLiveness(node.status(), data.path)
+  const livenessFailure = () => checkLiveness(node.status(), isReadable)
   const jsonApi = new JsonApi({ ...common, queue, admin, describe })
   const commands = new NodeCommands({
     node: String(id),
@@ -145,7 +155,7 @@ export async function openRaftNode(
     log,
     authenticate: tokenAuthenticator(config.API_TOKEN),
     metrics: () => {
-      metrics ??= import('./metrics.ts').then((it) => new it.Metrics(status, counts, data.path))
+      metrics ??= import('./metrics.ts').then((it) => new it.Metrics(status, counts, freeRatio))
       return metrics
     },
     jsonApi,
@@ -205,13 +215,8 @@ const DEAD_DISK_MS = 30_000
 /** A full disk is no reason to restart the process: that would not help. */
 async function checkLiveness(
   { stalledForMs }: Pick<NodeStatus, 'stalledForMs'>,
-  directory: string,
+  isReadable: () => Promise<boolean>,
 ): Promise<string | null> {
   if (stalledForMs > DEAD_DISK_MS) return 'The disk has finished no write for 30 seconds.'
-  try {
-    await stat(directory)
-    return null
-  } catch {
-    return 'The data directory cannot be read.'
-  }
+  return (await isReadable()) ? null : 'The data directory cannot be read.'
 }

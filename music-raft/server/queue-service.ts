@@ -26,13 +26,16 @@ import { queueService, type WriteMethod } from './wire/queue-wire.ts'
 
 export interface QueueServiceDependencies {
   readonly limits: Limits
-  readonly node: Pick<ReplicatedNode, 'write' | 'read'>
+  readonly requestTimeoutMs: number
+  readonly node: Pick<ReplicatedNode, 'write' | 'read' | 'status'>
   readonly replica: { readonly machine: QueueMachine }
   readonly applied: Pick<AppliedTimes, 'before' | 'newest'>
   describe(trailer: Metadata): void
 }
 
 const UNKNOWN_METHOD = 'the method does not write this command'
+/** A request ends a little before its deadline, so that the client still gets the response. */
+const TIMED_OUT_SHARE = 0.9
 const NO_LEADER = { message: 'No Leader Elected Yet', code: 'NO_LEADER' }
 
 /** QueueService, for clients of this node. */
@@ -49,6 +52,7 @@ function writes(deps: QueueServiceDependencies) {
     operation: () => Operation,
     noLeader?: Reply,
   ): Promise<Uint8Array | Reply> => {
+    const since = performance.now()
     try {
       return await submit(deps, method, call, operation)
     } catch (error) {
@@ -56,7 +60,7 @@ function writes(deps: QueueServiceDependencies) {
       const coded = codedError(error, 'NO_LEADER')
       const isLeaderless = coded.code === 'NO_LEADER' && !(coded instanceof NoMember)
       if (isLeaderless && noLeader !== undefined) return noLeader
-      throw coded
+      throw namingTheSlow(deps, coded, since)
     } finally {
       deps.describe(call.trailer)
     }
@@ -111,11 +115,12 @@ function writes(deps: QueueServiceDependencies) {
 function reads(deps: QueueServiceDependencies) {
   const { node, replica } = deps
   const read = async <T>(call: CallContext, view: () => T): Promise<T> => {
+    const since = performance.now()
     try {
       if (call.metadata.get('x-consistency')[0] !== 'stale') await node.read()
       return view()
     } catch (error) {
-      throw readError(error)
+      throw namingTheSlow(deps, readError(error), since)
     } finally {
       deps.describe(call.trailer)
     }
@@ -139,6 +144,23 @@ function reads(deps: QueueServiceDependencies) {
       return read(call, () => replica.machine.track(id) ?? EMPTY_TRACK)
     },
   }
+}
+
+/** If a request has timed out although there is a leader, its error says who was too slow and which setting helps. */
+function namingTheSlow(
+  { node, requestTimeoutMs }: QueueServiceDependencies,
+  error: CodedError,
+  since: number,
+): CodedError {
+  const isLate = performance.now() - since >= TIMED_OUT_SHARE * requestTimeoutMs
+  if (!isLate || (error.code !== 'OUTCOME_UNKNOWN' && error.code !== 'NO_LEADER')) return error
+  const { raft, notReadyBecause } = node.status()
+  if (raft.leaderId === null) return error
+  const who =
+    notReadyBecause === ''
+      ? `The leader, Node ${raft.leaderId}, or a link to it, was too slow.`
+      : `Node ${raft.id} is not ready. ${notReadyBecause}`
+  return new CodedError(error.code, `${who} REQUEST_TIMEOUT_MS allows ${requestTimeoutMs} ms.`)
 }
 
 /** Checks and encodes the request, and gives it to the node. */

@@ -7,6 +7,7 @@ import { ClusterIdProposer } from './cluster-id.ts'
 import { NodeEndpoint } from './endpoint.ts'
 import { CHECK, entryKinds } from './entry-kinds.ts'
 import { EventLogger } from './event-logger.ts'
+import { FollowerLog } from './follower-log.ts'
 import { Founding } from './founding.ts'
 import { Leadership, steppingDown } from './leadership.ts'
 import { Lifetime } from './lifetime.ts'
@@ -158,13 +159,14 @@ async function assemble<Outcome>(
   const endpoint = new NodeEndpoint({ member, disk, proposer, rollback, lostWrites, diskSpace })
   const autoJoin = new AutoJoin({ member, identity, transport, endpoint, settings, clock })
   const changes = new MemberChanges(member, autoJoin, clock)
-  const readiness = new Readiness(member, check, electionTimeoutMs(settings))
+  const readiness = new Readiness({ member, check, settings, log, clock })
 
   const observe = (...observers: readonly Observer[]): void => {
     for (const observer of observers) member.observers.add(observer)
   }
   observe(leadership, tracker, new ClusterIdProposer(member, platform.uuid), readiness, logger)
   observe(rollback, lostWrites, diskSpace, check, autoJoin)
+  observe(new FollowerLog(member, settings, log, clock))
   observe(new RemovalCheck(member, transport, electionTimeoutMs(settings), clock))
   if (machine.streamsSnapshots) observe(new PauseHandOver(member, clock))
   const founding = settings.guardsFounding

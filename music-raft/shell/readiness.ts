@@ -1,51 +1,75 @@
+import type { Clock } from '../../common/clock.ts'
+import type { Logger } from '../../common/process/logger.ts'
 import type { NodeId } from '../raft/messages.ts'
 import type { RaftEvent } from '../raft/ready.ts'
 import type { ClusterMember } from './member.ts'
 import type { Observer } from './observer.ts'
 import { NO_MEMBER } from './removal.ts'
+import { type StallSettings, stallOf, stallTicks } from './stall.ts'
 import type { StateCheck } from './state-check.ts'
+
+export interface ReadinessDependencies {
+  readonly member: ClusterMember
+  readonly check: Pick<StateCheck, 'divergence'>
+  readonly settings: StallSettings
+  readonly log: Logger
+  readonly clock: Pick<Clock, 'now'>
+}
+
+/** After a stall, the probe must be this much faster than the limit. So a node near the limit does not flap. */
+const RECOVERED_SHARE = 2 / 5
 
 /**
  * Whether this node can answer clients. It probes that once for each leader, by a linearizable read: that
- * succeeds only with a leader, a majority, and a state machine that has caught up.
+ * succeeds only with a leader, a majority, and a state machine that has caught up. From then on the node is ready until
+ * its work stalls (stall.ts). Then it probes again.
  */
 export class Readiness implements Observer {
   /** Called when the node becomes ready, and when it no longer is. */
   listener: (ready: boolean) => void = () => undefined
-  readonly #member: ClusterMember
-  readonly #check: Pick<StateCheck, 'divergence'>
-  readonly #stallMs: number
+  readonly #deps: ReadinessDependencies
   #readyFor: { readonly leaderId: NodeId; readonly term: number } | null = null
   #isProbing = false
   #wasReady = false
+  /** The last stall under this leader, until a probe has succeeded. */
+  #lastStall = ''
+  #hasWarned = false
 
-  /** `stallMs`: a write to the disk may take this long. */
-  constructor(member: ClusterMember, check: Pick<StateCheck, 'divergence'>, stallMs: number) {
-    this.#member = member
-    this.#check = check
-    this.#stallMs = stallMs
+  constructor(deps: ReadinessDependencies) {
+    this.#deps = deps
   }
 
   /** Why this node is not ready. '' if it is. */
   get reason(): string {
-    const { loop, isDraining, isOutside, leadership, membership } = this.#member
-    if (this.#check.divergence !== null) return "Its state differs from the leader's."
+    return this.#reasonWith(this.#stall)
+  }
+
+  get #stall(): string {
+    const { member, settings } = this.#deps
+    const { loop, isOutside, isDraining } = member
+    if (loop === null || isOutside || isDraining || loop.isRestoring) return ''
+    return stallOf(loop, settings)
+  }
+
+  #reasonWith(stall: string): string {
+    const { loop, isDraining, isOutside, leadership, membership } = this.#deps.member
+    if (this.#deps.check.divergence !== null) return "Its state differs from the leader's."
     if (isDraining) return 'It is stopping.'
     if (loop === null) return 'It does not know yet whether its cluster has begun.'
     if (isOutside) return NO_MEMBER
     if (loop.isRestoring) return 'It is loading a snapshot from the leader.'
-    // A node applies only what is on its own disk, so reads would have to wait for the disk.
-    if (loop.savingForMs > this.#stallMs) return 'Its disk has finished no write for a while.'
+    if (stall !== '') return stall
     const { leaderId, term } = leadership
     if (leaderId === null) return 'No leader is known.'
     if (this.#readyFor?.leaderId !== leaderId || this.#readyFor.term !== term) {
-      return 'It has not caught up with its leader yet.'
+      return this.#lastStall || 'It has not caught up with its leader yet.'
     }
     return membership.clusterId() === '' ? 'Its cluster has no name yet.' : '' // see proposer.ts
   }
 
   leaderChanged(): void {
-    if (this.#member.isOutside) this.ticked()
+    this.#lastStall = ''
+    if (this.#deps.member.isOutside) this.ticked()
     else this.#probe()
   }
 
@@ -56,8 +80,20 @@ export class Readiness implements Observer {
 
   /** Also called when the node begins to stop. */
   ticked(): void {
-    const isReady = this.reason === ''
-    if (!isReady) this.#probe()
+    const { member, log } = this.#deps
+    const stall = this.#stall
+    if (stall !== '') {
+      this.#lastStall = stall
+      this.#readyFor = null
+      if (!this.#hasWarned) log.warn(`Node ${member.id} is not ready · ${stall}`)
+      this.#hasWarned = true
+    }
+    const isReady = this.#reasonWith(stall) === ''
+    if (!isReady && stall === '') this.#probe()
+    if (isReady && this.#hasWarned) {
+      log.info(`Node ${member.id} is ready again`)
+      this.#hasWarned = false
+    }
     if (isReady === this.#wasReady) return
     this.#wasReady = isReady
     this.listener(isReady)
@@ -65,13 +101,17 @@ export class Readiness implements Observer {
 
   /** Tries a read, unless one is in flight or has succeeded with this leader. */
   #probe(): void {
-    const { leaderId, term } = this.#member.leadership
+    const { member, settings, clock } = this.#deps
+    const { leaderId, term } = member.leadership
     const hasSucceeded = this.#readyFor?.leaderId === leaderId && this.#readyFor.term === term
     if (this.#isProbing || leaderId === null || hasSucceeded) return
     this.#isProbing = true
-    this.#member.read().then(
+    const quickUntil = clock.now() + RECOVERED_SHARE * stallTicks(settings) * settings.tickMs
+    member.read().then(
       () => {
         this.#isProbing = false
+        if (this.#lastStall !== '' && clock.now() > quickUntil) return
+        this.#lastStall = ''
         this.#readyFor = { leaderId, term }
         if (this.reason === '') this.ticked()
       },

@@ -13,6 +13,7 @@ import type { Platform } from './platform.ts'
 import { type Recording, recordedCore } from './recorded-core.ts'
 import type { RollbackDetector } from './rollback-detector.ts'
 import type { NodeSettings } from './settings.ts'
+import { stallTicks } from './stall.ts'
 import type { StateMachine } from './state-machine.ts'
 import { Compactor, growthFor } from './storage/compaction.ts'
 import { type Disk, restartStateOf } from './storage/disk.ts'
@@ -124,6 +125,7 @@ export class Startup<Outcome> {
       heartbeatTicks: settings.heartbeatTicks,
       electionTimeoutMinTicks: settings.electionTimeoutMinTicks,
       electionTimeoutMaxTicks: settings.electionTimeoutMaxTicks,
+      stallTicks: stallTicks(settings),
       trailingEntries: Math.floor(settings.snapshotEntries / TRAILING_DIVISOR),
       maxPendingReads: settings.maxRequests,
       maxLogBytes: settings.maxLogBytes,

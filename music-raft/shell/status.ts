@@ -2,7 +2,8 @@ import type { LogIndex, LogPosition, NodeId } from '../raft/messages.ts'
 import type { Status } from '../raft/status.ts'
 import type { ClusterMember } from './member.ts'
 import type { Readiness } from './readiness.ts'
-import { electionTimeoutMs, type Timing } from './settings.ts'
+import { electionTimeoutMs } from './settings.ts'
+import { type FollowerTrouble, type StallSettings, troubleOf } from './stall.ts'
 import type { StateCheck } from './state-check.ts'
 import type { StateMachine } from './state-machine.ts'
 import type { DiskSpaceMonitor } from './storage/disk-space-monitor.ts'
@@ -20,6 +21,8 @@ export interface MemberStatus {
   readonly state: string
   /** The time since its last response to the leader. -1: there was none, or this node is not the leader. */
   readonly lastContactMs: number
+  /** Absent: there is none, or this node is not the leader. */
+  readonly trouble?: FollowerTrouble
 }
 
 /** What a node says about itself, whatever its state machine is. */
@@ -33,6 +36,8 @@ export interface ReplicaStatus {
   readonly diskTrouble: boolean
   /** How long the current write to the disk has taken. 0 if it only waits for free space. */
   readonly stalledForMs: number
+  /** That write has taken longer than an election timeout. */
+  readonly diskStalled: boolean
   readonly diverged: boolean
   /** It was removed, or has not learned yet that it was added. */
   readonly noMember: boolean
@@ -55,7 +60,7 @@ export interface DiskStatus {
 }
 
 export interface StatusSources {
-  readonly settings: Timing
+  readonly settings: StallSettings
   readonly member: ClusterMember
   readonly machine: Pick<StateMachine<unknown>, 'stateHash'>
   readonly storage: RaftStorage
@@ -72,15 +77,17 @@ export function replicaStatus(sources: StatusSources): ReplicaStatus {
   const { heard, awaited = [], predecessors = [], lostWrite = null, diverged } = identity.current
   const lastTerm = raft.terms.at(-1)?.term ?? raft.snapshot?.lastIncludedTerm ?? 0
   const stalledForMs = diskSpace.isFull ? 0 : (member.loop?.savingForMs ?? 0)
+  const diskStalled = stalledForMs > electionTimeoutMs(settings)
   const { reason } = readiness
   return {
     raft,
-    members: membersOf(raft, settings.tickMs),
+    members: membersOf(raft, settings),
     stateHash: machine.stateHash(),
     clusterId: member.membership.clusterId(),
     logVersion: member.membership.logVersion,
-    diskTrouble: diskSpace.isFull || stalledForMs > electionTimeoutMs(settings),
+    diskTrouble: diskSpace.isFull || diskStalled,
     stalledForMs,
+    diskStalled,
     diverged: diverged === true || check.divergence !== null,
     noMember,
     ready: reason === '',
@@ -93,19 +100,21 @@ export function replicaStatus(sources: StatusSources): ReplicaStatus {
 }
 
 /** The members of the cluster. On the leader, with the replication progress of each. */
-function membersOf(raft: Status, tickMs: number): MemberStatus[] {
+function membersOf(raft: Status, settings: StallSettings): MemberStatus[] {
   const { voters, learners } = raft.configuration
   const member = (voter: boolean) => (each: { id: NodeId; address: string }) => {
     const own = each.id === raft.id && raft.role === 'leader'
     const peer = raft.peers.find(({ id }) => id === each.id)
     const silentTicks = own ? 0 : (peer?.silentTicks ?? null)
+    const trouble = peer && troubleOf(peer, settings)
     return {
       id: each.id,
       address: each.address,
       voter,
       matchIndex: own ? raft.savedIndex : (peer?.matchIndex ?? 0),
       state: peer?.state ?? '',
-      lastContactMs: silentTicks === null ? -1 : silentTicks * tickMs,
+      lastContactMs: silentTicks === null ? -1 : silentTicks * settings.tickMs,
+      ...(trouble && { trouble }),
     }
   }
   return [...voters.map(member(true)), ...learners.map(member(false))].sort((a, b) => a.id - b.id)

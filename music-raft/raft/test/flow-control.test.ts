@@ -164,21 +164,36 @@ describe('the window', () => {
     )
   })
 
-  test('a window whose answers are lost is reset after an election timeout', () => {
+  /** Node 2 has not answered entries 2 and 3 for an election timeout. Returns what it is sent then. */
+  function overdue() {
     const server = replicating({ maxInflightMessages: 2 })
-    const other = () => {
-      for (const append of server.tick().sent('AppendEntries'))
-        if (append.to === 3) server.accept(append)
-    }
     server.propose().drainReady()
     server.propose().drainReady()
-    for (let i = 0; i < 9; i += 1) other()
-    assert.equal(peer(server).state, 'replicate')
-    other()
-    assert.deepEqual([peer(server).state, peer(server).inflightMessages], ['probe', 0])
-    const [probe] = toTwo(server.tick())
-    assert(probe)
-    server.accept(probe)
+    const sent = Array.from({ length: 10 }, () => {
+      const appends = server.tick().sent('AppendEntries')
+      for (const append of appends) if (append.to === 3) server.accept(append)
+      return appends.filter(({ to }) => to === 2)
+    }).flat()
+    assert(
+      sent.every(({ entries }) => entries.length === 0),
+      'they may only be slow',
+    )
+    const [question, ...others] = sent.filter(({ prevLogIndex }) => prevLogIndex === 3)
+    assert(question !== undefined && others.length === 0)
+    return { server, question }
+  }
+
+  test('a window whose answers are lost is opened by a question after an election timeout', () => {
+    const { server, question } = overdue()
+    server.accept(question)
+    assert.deepEqual([peer(server).matchIndex, peer(server).inflightMessages], [3, 0])
+  })
+
+  test('a window whose entries are lost is sent again when that question is rejected', () => {
+    const { server, question } = overdue()
+    const { term, sequence } = question
+    const rejection = { from: 2, term, sequence, success: false, conflictIndex: 2 }
+    server.receive('AppendEntriesResponse', rejection)
     assert.deepEqual(
       toTwo(server).flatMap((m) => m.entries.map(({ index }) => index)),
       [2, 3],

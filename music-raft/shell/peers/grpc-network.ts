@@ -15,6 +15,8 @@ import { raftSenders } from './wire.ts'
 /** The writes that other nodes have forwarded have this long to finish. */
 const DRAIN_MS = 3000
 const ANNOUNCEMENT_GRACE_MS = 200
+/** One message may take this long to arrive. For the largest entry, that is enough at 16 kbit/s. */
+const RECEIVE_TIMEOUT_MS = 600_000
 
 export interface GrpcOptions {
   /** Where this node listens to the others. */
@@ -81,6 +83,7 @@ class GrpcTransport extends Peers implements Transport {
       formatter,
       senders: raftSenders,
       isKnownCaller: (caller) => membership.isMember(Number(caller)),
+      limits: { receiveTimeoutMs: RECEIVE_TIMEOUT_MS },
       services: [raft, ...(services?.() ?? [])],
     })
     this.#server.setServing(true)

@@ -37,7 +37,7 @@ export interface PeerOptions {
   readonly log: Logger
   readonly formatter: LogFormatter
   readonly certificates?: Certificates | null | undefined
-  /** A connection that is idle for longer counts as lost. */
+  /** A connection is pinged after this time, and counts as lost if it is then silent for this time. */
   readonly keepaliveMs: number
 }
 
@@ -54,12 +54,21 @@ const RESPONSE_TYPE = {
   InstallSnapshot: 'InstallSnapshotResponse',
 } as const
 
+export type ConnectionKind = 'elections' | 'entries'
+
+/**
+ * There are two connections to each peer, so that messages of an election never wait behind entries. Snapshots and
+ * forwarded writes go with the entries. So does ReadIndex, so that a read proves the way of a write too.
+ */
+export function connectionFor(kind: Request['type']): ConnectionKind {
+  return kind === 'RequestVote' || kind === 'TimeoutNow' ? 'elections' : 'entries'
+}
+
 type Stream = ClientDuplexStream<object, { readonly envelope?: Envelope__Output | null }>
 
 /**
  * Sends messages to one peer. Each kind of RPC has its own stream, which opens with the first message and
- * again after it broke. There are two connections, so that messages of an election never wait behind
- * entries.
+ * again after it broke.
  */
 export class Peer {
   readonly address: string
@@ -198,7 +207,7 @@ export class Peer {
   }
 
   #open(kind: StreamedKind): Stream {
-    const client = kind === 'AppendEntries' ? this.#entries : this.#elections
+    const client = connectionFor(kind) === 'entries' ? this.#entries : this.#elections
     const stream: Stream = client.bidirectional(kind, NO_DEADLINE)
     const ended = () => {
       if (this.#streams.get(kind) !== stream) return

@@ -19,7 +19,7 @@ export interface PeersOptions {
   readonly log: Logger
   readonly formatter: LogFormatter
   readonly certificates: Certificates | null | undefined
-  /** A connection that is idle for longer counts as lost. */
+  /** See PeerOptions. */
   readonly keepaliveMs: number
 }
 

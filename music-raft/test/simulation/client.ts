@@ -1,5 +1,6 @@
 import { Random } from '../../../lab/world/random.ts'
 import type { Operation } from '../linearizability/history.ts'
+import type { NodeProcess } from './node-process.ts'
 import { nameOf } from './plan.ts'
 import type { Answer, Call } from './workload.ts'
 import type { World } from './world.ts'
@@ -17,6 +18,8 @@ interface PendingOperation {
   attempts: number
   /** One of the attempts may still take effect. */
   isDoubtful: boolean
+  /** The only node that is asked, and only once. */
+  readonly only: NodeProcess | undefined
 }
 
 /** Sends one request after another to any node, and repeats those that were not answered. */
@@ -29,7 +32,7 @@ export class Client {
   #requestId = 0
   #pending: PendingOperation | null = null
   #phase: 'busy' | 'reading' | 'done' = 'busy'
-  #onIdle: () => void = () => undefined
+  #onIdle: (isAnswered: boolean) => void = () => undefined
 
   constructor(world: World, number: number) {
     this.name = `c${number}`
@@ -72,6 +75,12 @@ export class Client {
     this.#ask(this.#world.workload.probe(this.name))
   }
 
+  /** One attempt at this node, with all the time that the node allows. */
+  askOnce(node: NodeProcess, input: unknown, done: (isAnswered: boolean) => void): void {
+    this.#onIdle = done
+    this.#ask(input, node)
+  }
+
   #later(run: () => void): void {
     const { scheduler, plan } = this.#world
     scheduler.after(this.#random.waiting(plan.clients.pause), () => {
@@ -79,7 +88,7 @@ export class Client {
     })
   }
 
-  #ask(input: unknown): void {
+  #ask(input: unknown, only?: NodeProcess): void {
     const { scheduler } = this.#world
     let identity: Call['identity'] = null
     if (this.#clientId !== null && !this.#world.workload.isRead(input)) {
@@ -88,7 +97,7 @@ export class Client {
     }
     const since = scheduler.now
     const call = { input, identity, triedFrom: 0 }
-    this.#pending = { call, since, attempts: 0, isDoubtful: false }
+    this.#pending = { call, since, attempts: 0, isDoubtful: false, only }
     this.#attempt(this.#pending)
   }
 
@@ -101,9 +110,11 @@ export class Client {
       over = true
       if (this.#pending === asking) this.#answered(asking, answer)
     }
-    const timeoutMs = random.pick(ATTEMPT_TIMEOUTS_MS)
+    const timeoutMs = asking.only
+      ? Math.max(...ATTEMPT_TIMEOUTS_MS)
+      : random.pick(ATTEMPT_TIMEOUTS_MS)
     world.scheduler.after(timeoutMs, () => settle({ kind: 'unknown' }))
-    const node = random.any(world.reachable)
+    const node = asking.only ?? random.any(world.reachable)
     if (node === undefined) return
     const { call } = asking
     // What is applied now is before the first attempt in the log.
@@ -128,7 +139,7 @@ export class Client {
     const isAnyGone = this.#world.reachable.some(({ goneSince }) => goneSince !== null)
     const isInVain = answer.kind === 'refused' && answer.needsAll === true && isAnyGone
     const patient = (this.#world.isHealed && !isInVain) || asking.attempts < MAX_ATTEMPTS
-    if (mayRepeat && patient) {
+    if (mayRepeat && patient && asking.only === undefined) {
       this.#world.count('attempts repeated')
       this.#world.scheduler.after(this.#random.between(0, RETRY_MS), () => this.#attempt(asking))
     } else this.#record(asking, null)
@@ -155,7 +166,7 @@ export class Client {
     }
     this.#world.trace(() => `${this.name} ${JSON.stringify(input)} ${JSON.stringify(output)}`)
     this.#pending = null
-    this.#onIdle()
+    this.#onIdle(output !== null)
     this.start()
   }
 }

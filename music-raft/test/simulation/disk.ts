@@ -9,6 +9,8 @@ export type Step = 'write' | 'sync' | 'name'
 export interface DiskOwner {
   /** Milliseconds that the next operation takes. */
   latency(): number
+  /** While the disk hangs: resolves when that ends. */
+  readonly hang: Promise<void> | null
   /** Whether, and when, the process dies at this step. */
   dies(step: Step): 'before' | 'within' | 'after' | null
   /** Kills the process. `torn`: power is cut in the middle of this step. */
@@ -111,6 +113,10 @@ export class SimulatedDisk implements FileSystem {
 
   async #change<T>(step: Step, change: () => Promise<T>): Promise<T> {
     if (this.#life.isOver) return never
+    if (this.#owner.hang !== null) {
+      await this.#owner.hang
+      if (this.#life.isOver) return never
+    }
     const delay = step === 'name' ? 0 : this.#owner.latency()
     if (delay > 0) {
       await new Promise<void>((resolve) => this.#life.after(delay, resolve))

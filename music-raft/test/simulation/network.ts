@@ -11,16 +11,29 @@ import type {
   TransportOptions,
 } from '../../shell/network.ts'
 import { checkMembership } from '../../shell/peers/membership-check.ts'
-import { isResponse, type Sender, type WireEnvelope, wireEnvelope } from '../../shell/peers/wire.ts'
+import { connectionFor } from '../../shell/peers/peer.ts'
+import {
+  isResponse,
+  KIND_OF,
+  type Sender,
+  type WireEnvelope,
+  wireEnvelope,
+} from '../../shell/peers/wire.ts'
 import { Refused } from '../../shell/pending-requests.ts'
 import { NOTHING_KNOWN } from '../../shell/rollback-detector.ts'
+import { electionTimeoutMs } from '../../shell/settings.ts'
 import type { Proposal } from '../../shell/state-machine.ts'
 import type { DiskLogPosition } from '../../shell/storage/identity.ts'
+import type { Connection, Firewall } from './links.ts'
 import type { NodeIncarnation } from './node-incarnation.ts'
-import { nameOf } from './plan.ts'
+import { ENTRY_WEIGHT, nameOf } from './plan.ts'
 
 /** After a leader change, a write in flight to the old leader is cancelled after this long. */
 const DRAIN_GRACE_MS = 300
+/** A write waits this long for a connection. */
+const CONNECT_TIMEOUT_MS = 1_000
+/** What a message takes on a slow link besides its entries. */
+const HEADER_BYTES = 100
 
 /** The network of one simulated process, in place of gRPC. */
 export class SimulatedNetwork implements Network {
@@ -67,6 +80,8 @@ class SimulatedTransport implements Transport {
   readonly #of: NodeIncarnation
   readonly #options: TransportOptions
   readonly #forwarded = new Set<{ readonly to: NodeId; cancel(): void }>()
+  /** The nodes to which this one has an open stream. It notices when that breaks. */
+  readonly #streams = new Set<NodeId>()
 
   constructor(of: NodeIncarnation, options: TransportOptions) {
     this.#of = of
@@ -98,6 +113,14 @@ class SimulatedTransport implements Transport {
     })
   }
 
+  /** A firewall begins to drop this node's packets to `peer`. Keepalive notices that after one or two timeouts. */
+  firewalled(peer: NodeId, firewall: Firewall): void {
+    if (firewall === 'new' || !this.#streams.has(peer)) return
+    const { life, node } = this.#of
+    const afterMs = node.random.between(1, 2) * electionTimeoutMs(this.#options.settings)
+    life.after(afterMs, () => this.#submit({ kind: 'unreachable', peer }))
+  }
+
   position(id: NodeId, withinMs: number, own: DiskLogPosition | null = null) {
     const { life, node, world } = this.#of
     const clusterId = own === null ? '' : this.#options.membership.clusterId()
@@ -118,6 +141,9 @@ class SimulatedTransport implements Transport {
           return true
         })
       }
+      if (!world.links.connect({ opener: node.id, other: id, kind: 'elections' })) {
+        return void world.scheduler.after(withinMs, () => settle(null))
+      }
       world.network.send({ from: nameOf(node.id), to: nameOf(id), message: null }, () => {
         const asked = world.node(id)?.running ?? null
         if (asked === null || asked.life.isPaused || asked.network.transport?.isClosed) return false
@@ -137,14 +163,22 @@ class SimulatedTransport implements Transport {
     return new Promise<ForwardResult>((resolve, reject) => {
       call.cancel = () => reject(new CodedError('OUTCOME_UNKNOWN'))
       life.after(Math.max(0, timeoutMs), call.cancel)
+      const connection: Connection = { opener: node.id, other: to, kind: 'entries' }
       const back = (arrive: () => void) =>
-        world.call(nameOf(to), nameOf(node.id), () => life.enter(arrive))
-      world.call(nameOf(node.id), nameOf(to), () => {
+        world.links.pass(connection, to, HEADER_BYTES, () =>
+          world.call(nameOf(to), nameOf(node.id), () => life.enter(arrive)),
+        )
+      const refuse = () => reject(new Refused('notLeader', null))
+      const arrive = () => {
         const leader = this.#listening(to)
         // Connection refused: the write has certainly not arrived.
-        if (leader === null) back(() => reject(new Refused('notLeader', null)))
+        if (leader === null) back(refuse)
         else leader.#serveWrite(write, (result) => back(() => resolve(result)))
-      })
+      }
+      const bytes = HEADER_BYTES + ENTRY_WEIGHT * write.data.length
+      const send = () => world.call(nameOf(node.id), nameOf(to), arrive)
+      if (!world.links.pass(connection, node.id, bytes, send))
+        life.after(CONNECT_TIMEOUT_MS, refuse)
     }).finally(() => this.#forwarded.delete(call))
   }
 
@@ -183,7 +217,10 @@ class SimulatedTransport implements Transport {
       if (other !== null) other.#of.life.enter(() => arrive(other))
       return other !== null
     }
-    this.#of.world.network.send(letter, deliver, lose)
+    const { links, network } = this.#of.world
+    if (!isResponse(message)) this.#streams.add(message.to)
+    const send = () => network.send(letter, deliver, lose)
+    links.pass(connectionOf(message), message.from, bytesOf(message), send)
   }
 
   #receive(message: Message, envelope: WireEnvelope): void {
@@ -216,6 +253,7 @@ class SimulatedTransport implements Transport {
   async #sendSnapshot(message: InstallSnapshot): Promise<void> {
     const { life, node, world } = this.#of
     const unavailable = { kind: 'snapshotUnavailable', peer: message.to } as const
+    if (world.links.isBusy(connectionOf(message), node.id)) return // one transfer at a time
     try {
       const file = await this.#options.snapshot.openChecked(message.snapshot)
       if (file === null) return this.#submit(unavailable)
@@ -254,4 +292,19 @@ class SimulatedTransport implements Transport {
       },
     )
   }
+}
+
+function connectionOf(message: Message): Connection {
+  const { from, to } = message
+  if (isResponse(message)) {
+    return { opener: to, other: from, kind: connectionFor(KIND_OF[message.type]) }
+  }
+  const kind = message.type === 'InstallSnapshot' ? 'snapshot' : connectionFor(message.type)
+  return { opener: from, other: to, kind }
+}
+
+function bytesOf(message: Message): number {
+  if (message.type === 'InstallSnapshot') return ENTRY_WEIGHT * message.snapshot.size
+  const entries = message.type === 'AppendEntries' ? message.entries : []
+  return entries.reduce((sum, { encoded }) => sum + ENTRY_WEIGHT * encoded.length, HEADER_BYTES)
 }

@@ -61,6 +61,10 @@ export class NodeProcess extends Machine implements DiskOwner {
   goneSince: number | null = null
   /** Operations take so many times as long. */
   slowness = 1
+  hang: Promise<void> | null = null
+  #endHang: () => void = () => undefined
+  /** What each operation takes while the disk crawls. 0: it does not. */
+  #crawlMs = 0
   #disk = new MemoryDisk()
   #roomLeft = Number.POSITIVE_INFINITY
   #hasFailed = false
@@ -298,7 +302,25 @@ export class NodeProcess extends Machine implements DiskOwner {
     this.#disk.limit = this.#roomLeft
   }
 
+  /** No change of the disk ends until `healDisk`. */
+  hangDisk(): void {
+    this.hang ??= new Promise((resolve) => {
+      this.#endHang = resolve
+    })
+  }
+
+  crawl(latencyMs: number): void {
+    this.#crawlMs = latencyMs
+  }
+
+  healDisk(): void {
+    this.#crawlMs = 0
+    this.hang = null
+    this.#endHang()
+  }
+
   latency(): number {
+    if (this.#crawlMs > 0) return this.#crawlMs
     const { latency, writeMode } = this.world.plan.disk
     if (this.world.isHealed) return writeMode === 'blocking' ? 0.1 : 0.5
     return Math.min(this.random.between(...latency) * this.slowness, LONGEST_STALL_MS)

@@ -2,7 +2,7 @@ import type { WriteMode } from '../../../common/record-log/forced-writer.ts'
 import { type FaultModel, noFaults } from '../../../lab/world/network.ts'
 import { Random } from '../../../lab/world/random.ts'
 import type { NodeId } from '../../raft/messages.ts'
-import type { Options } from '../../raft/options.ts'
+import { DEFAULTS, type Options } from '../../raft/options.ts'
 
 /** What can go wrong at any time, besides single messages. */
 const COMMON_FAULTS = [
@@ -13,6 +13,21 @@ const COMMON_FAULTS = [
 const DISK_FAULTS = ['oldDisk', 'foreignDisk'] as const
 export const FAULTS = [...COMMON_FAULTS, ...DISK_FAULTS]
 export type FaultKind = (typeof FAULTS)[number]
+
+/** Faults that leave a process alive, and last. `frozen` is what a hung disk does to a write that blocks. */
+const OF_DISKS = ['hungDisk', 'crawlingDisk', 'frozen'] as const
+const OF_CONNECTIONS = ['noWayIn', 'noWayOut', 'oneWayLink', 'cutLink'] as const
+export const HALF_FAILURES = [...OF_DISKS, ...OF_CONNECTIONS, 'slowLinks', 'slowLink'] as const
+export type HalfFailure = (typeof HALF_FAILURES)[number]
+
+export interface HalfFailureModel {
+  readonly faults: readonly HalfFailure[]
+  /** No client asks anything while they begin. */
+  readonly isIdle: boolean
+}
+
+/** On a slow link, each byte of an entry or a snapshot stands for so many. So a few clients can fill the link. */
+export const ENTRY_WEIGHT = 32
 
 /** Nodes that are far from all others, from the start of the run to its end. */
 export interface FarNodes {
@@ -87,6 +102,8 @@ export interface Plan {
   readonly askLeader: number
   /** Virtual milliseconds of the first phase. */
   readonly safety: number
+  /** They take the place of the first phase. */
+  readonly halfFailures?: HalfFailureModel
 }
 
 /** The most processes there ever are. */
@@ -117,6 +134,36 @@ export function planOf(seed: number): Plan {
   const disks = new Random(seed, 'disks')
   const others = DISK_FAULTS.filter(() => disks.chance(0.5))
   return { ...placed, faults: [...placed.faults, ...others] }
+}
+
+/** A cluster with the shipped timeouts, in which nothing goes wrong but one or two half failures. */
+export function halfFailurePlanOf(seed: number): Plan {
+  const random = new Random(seed, 'half failure plan')
+  const plan = anyPlan(seed, random, true)
+  const faults = Array.from({ length: random.pick([1, 2]) }, () => random.pick(HALF_FAILURES))
+  // A disk that has nothing to write cannot be seen to hang.
+  const isIdle =
+    faults.every((each) => OF_CONNECTIONS.some((kind) => kind === each)) && random.chance(0.5)
+  return {
+    ...plan,
+    cluster: {
+      ...plan.cluster,
+      ...{ tickMs: 50, heartbeatTicks: 20, electionTicks: [30, 60], requestTimeoutMs: 5_000 },
+      voters: random.pick([3, 5, 5]),
+      snapshotEntries: random.pick([100, 10_000]),
+      snapshotIntervalMs: 3_600_000,
+      trailingEntries: 10,
+      maxLogBytes: AMPLE,
+      options: { minInflightBytes: DEFAULTS.minInflightBytes / ENTRY_WEIGHT },
+      drift: 0.02,
+    },
+    clients: { count: 6, pause: random.pick([50, 150, 500]), tracks: 20, reads: 0.3, plain: 0 },
+    disk: { ...plan.disk, writeMode: 'threaded', segmentBytes: 1 << 18 },
+    staggerTicks: null,
+    changeEvery: null,
+    transferEvery: null,
+    halfFailures: { faults, isIdle },
+  }
 }
 
 function anyPlan(seed: number, random: Random, faultless: boolean): Plan {

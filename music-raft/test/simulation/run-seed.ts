@@ -1,4 +1,4 @@
-import { planOf } from './plan.ts'
+import { halfFailurePlanOf, type Plan, planOf } from './plan.ts'
 import type { Workload } from './workload.ts'
 import { World } from './world.ts'
 
@@ -9,8 +9,21 @@ export interface Result {
 }
 
 /** Runs one cluster from its start to the last check. */
-export async function runSeed(seed: number, tracing = false, workload?: Workload): Promise<Result> {
-  const world = new World(planOf(seed), tracing, workload)
+export function runSeed(seed: number, tracing = false, workload?: Workload): Promise<Result> {
+  return run(planOf(seed), tracing, workload)
+}
+
+/** The same for a cluster with half failures. */
+export function runHalfFailures(
+  seed: number,
+  tracing = false,
+  workload?: Workload,
+): Promise<Result> {
+  return run(halfFailurePlanOf(seed), tracing, workload)
+}
+
+async function run(plan: Plan, tracing: boolean, workload?: Workload): Promise<Result> {
+  const world = new World(plan, tracing, workload)
   await world.run()
   return { world, failure: world.failure }
 }

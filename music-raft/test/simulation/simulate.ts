@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import type { LongRun } from '../../../test/proof/long-run.ts'
-import { FAULTS } from './plan.ts'
-import { runSeed } from './run-seed.ts'
+import { FAULTS, HALF_FAILURES } from './plan.ts'
+import { runHalfFailures, runSeed } from './run-seed.ts'
 import type { Workload } from './workload.ts'
 
 /** Lines of the trace that a failure ends with. */
@@ -29,12 +29,15 @@ const NAMES: Readonly<Record<string, string>> = {
   'disks recovered': 'disksRecovered',
   'rot found': 'rotFound',
   repeats: 'repeatsRecognised',
-  ...Object.fromEntries(FAULTS.map((fault) => [fault, `fault.${fault}`])),
+  'served by a ready node': 'servedByAReadyNode',
+  'majorities ready': 'majoritiesReady',
+  ...Object.fromEntries([...FAULTS, ...HALF_FAILURES].map((fault) => [fault, `fault.${fault}`])),
 }
 
 /**
  * Whole Raft clusters under virtual time, one seed after the other, until the command is over: a
- * safety phase, a heal and a liveness phase, with every checker looking on. Rejects at the first thing
+ * safety phase, a heal and a liveness phase, with every checker looking on. Each seed also runs a cluster
+ * with half failures. Rejects at the first thing
  * that is wrong, with its seed and the end of its trace, and when not one cluster was run.
  */
 export async function simulateRaft(command: LongRun): Promise<void> {
@@ -42,12 +45,14 @@ export async function simulateRaft(command: LongRun): Promise<void> {
   let minutes = 0
   for (let { seed } = command; !command.over(); seed += 1) {
     const began = process.cpuUsage()
-    const { world, failure } = await runSeed(seed)
-    if (failure !== null) throw new Error(await story(seed))
+    for (const run of [runSeed, runHalfFailures]) {
+      const { world, failure } = await run(seed)
+      if (failure !== null) throw new Error(await story(seed, undefined, run))
+      minutes += world.scheduler.now / 60_000
+      command.count({ 'raft.clusters': 1, ...figures(world.counts) })
+    }
     const { user, system } = process.cpuUsage(began)
     spent += (user + system) / 60_000_000
-    minutes += world.scheduler.now / 60_000
-    command.count({ 'raft.clusters': 1, ...figures(world.counts) })
     command.set({
       'raft.clusterMinutes': Math.round(minutes),
       'raft.clusterMinutesPerCpuMinute': Math.round(minutes / spent),
@@ -67,8 +72,8 @@ function figures(counts: ReadonlyMap<string, number>): Record<string, number> {
 }
 
 /** How to repeat the run, the end of its trace, and what went wrong. */
-export async function story(seed: number, workload?: Workload): Promise<string> {
-  const { world, failure } = await runSeed(seed, true, workload)
+export async function story(seed: number, workload?: Workload, run = runSeed): Promise<string> {
+  const { world, failure } = await run(seed, true, workload)
   const trace = (world.lines ?? []).slice(-TRACE_LINES).join('\n')
   return `raft seed ${seed}: ${again(seed)}\n${trace}\n\n${failure}`
 }

@@ -9,6 +9,8 @@ import { Checks } from './checkers/all.ts'
 import { checkLinearizability } from './checkers/linearizability.ts'
 import { Client } from './client.ts'
 import { FailureHints } from './failure-hints.ts'
+import { HalfFailures } from './half-failures.ts'
+import { Links } from './links.ts'
 import { Nemesis } from './nemesis.ts'
 import { NodeProcess } from './node-process.ts'
 import { Operator } from './operator.ts'
@@ -28,10 +30,13 @@ export class World {
   readonly scheduler = new AsyncScheduler()
   /** It carries messages of Raft, and calls, which have none. */
   readonly network: Network<Message | null>
+  readonly links = new Links(this.scheduler)
   readonly operator: Operator
   readonly hints: FailureHints
   readonly checks: Checks
   readonly clients: readonly Client[]
+  /** They ask only what a check tells them to. */
+  readonly inspectors: Client[] = []
   readonly nodes: NodeProcess[] = []
   readonly counts = new Map<string, number>()
   /** Every event as a line, if asked for. */
@@ -207,7 +212,9 @@ export class World {
     this.operator.start()
     this.#nemesis.start()
     this.hints.start()
-    await this.scheduler.run(this.plan.safety, () => this.failure !== null)
+    const { halfFailures, safety } = this.plan
+    if (halfFailures !== undefined) await new HalfFailures(this, halfFailures).run()
+    else await this.scheduler.run(safety, () => this.failure !== null)
     if (this.failure !== null) return
     this.#heal()
     const within = await this.scheduler.run(LIVENESS, () => this.#isOver())
@@ -221,10 +228,12 @@ export class World {
     this.trace(() => 'all is repaired')
     this.isHealed = true
     this.network.heal()
+    this.links.heal()
     this.#placeFarNodes()
     for (const client of this.clients) client.settle()
     for (const node of this.nodes) {
       node.slowness = 1
+      node.healDisk()
       node.empty()
       if (node.running !== null) node.running.disk.failNext = null
       node.resume()
@@ -293,7 +302,7 @@ export class World {
     this.count('entries', this.checks.raft.applied)
     this.count('repeats', this.checks.exactlyOnce.repeats)
     this.count('states compared', this.checks.hashes.compared)
-    const history = this.clients.flatMap((client) => client.history)
+    const history = [...this.clients, ...this.inspectors].flatMap((client) => client.history)
     const decided = checkLinearizability(this.workload.model, history, (what) => this.fail(what))
     this.count(decided ? 'histories' : 'undecided')
   }

@@ -21,6 +21,8 @@ const WHY_ROLE: Readonly<Record<RoleReason, string>> = {
   leaderFound: 'there is a leader',
   quorumLost: 'it heard no majority',
   diskStalled: 'its disk was stuck',
+  unreachable: 'too many could not reach it',
+  commitStalled: 'it could not commit in time',
   retired: 'it is stopping',
   removed: 'it is no voter any more',
 }

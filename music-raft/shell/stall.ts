@@ -1,0 +1,71 @@
+import type { NodeId } from '../raft/messages.ts'
+import type { PeerStatus } from '../raft/status.ts'
+import type { ReadyLoop } from './loop.ts'
+import { electionTimeoutMs, type NodeSettings, type Timing } from './settings.ts'
+
+// A node is judged by the work that it has under way, not by its connections. Times are counted in ticks of the core,
+// which leave out a pause of the process.
+
+export type StallSettings = Timing & Pick<NodeSettings, 'requestTimeoutMs'>
+
+type Work = Pick<ReadyLoop<unknown>, 'status' | 'savingForMs' | 'isPaused'>
+
+/** A shorter request timeout does not make a node under load count as broken. */
+const MIN_STALL_MS = 5000
+/** A node says that it is not ready a little before its requests time out. */
+const READY_SHARE = 4 / 5
+
+/** Work that has waited this many ticks is stalled: a request would have timed out. */
+export function stallTicks(settings: StallSettings): number {
+  const ms = Math.max(MIN_STALL_MS, settings.requestTimeoutMs, electionTimeoutMs(settings))
+  return Math.ceil(ms / settings.tickMs)
+}
+
+/** Which work keeps this node from answering its clients in time, as a sentence. '': none does. */
+export function stallOf(
+  { status: raft, savingForMs, isPaused }: Work,
+  settings: StallSettings,
+): string {
+  // A node applies only what is on its own disk, so reads would have to wait for the disk.
+  if (savingForMs > electionTimeoutMs(settings))
+    return 'Its disk has finished no write for a while.'
+  const { leaderId, configuration, commitIndex, savedIndex, lastApplied, lastIndex } = raft
+  if (leaderId === null) return ''
+  const limit = READY_SHARE * stallTicks(settings)
+  if (raft.unansweredTicks >= limit) {
+    const address = configuration.voters.find(({ id }) => id === leaderId)?.address
+    return `Its requests get no answer from its leader, Node ${leaderId}${address ? ` at ${address}` : ''}.`
+  }
+  if (raft.behindTicks < limit) return ''
+  if (isPaused) return 'It is writing a snapshot.'
+  if (savedIndex < Math.min(commitIndex, lastIndex)) return 'Its disk is too slow for the writes.'
+  if (lastApplied < commitIndex) return 'It applies the entries too slowly.'
+  if (raft.role === 'leader') {
+    const lacking = raft.peers.filter(({ matchIndex }) => matchIndex <= commitIndex)
+    return `No majority stores its entries in time: it waits for ${named(lacking)}.`
+  }
+  return raft.leaderCommit > commitIndex
+    ? `It is behind its leader, Node ${leaderId}: the link between them, or its disk, is too slow.`
+    : `Its leader, Node ${leaderId}, commits no entries in time.`
+}
+
+function named(nodes: readonly { readonly id: NodeId }[]): string {
+  return nodes.length === 0 ? 'its own disk' : nodes.map(({ id }) => `Node ${id}`).join(', ')
+}
+
+/** What a leader can find wrong with a follower, or with the link to it. */
+export const FOLLOWER_TROUBLES = {
+  silent: 'does not answer',
+  cut_off: 'answers, but its own requests do not reach the leader',
+  slow: 'is behind: the link to it, or its disk, is too slow',
+} as const
+
+export type FollowerTrouble = keyof typeof FOLLOWER_TROUBLES
+
+export function troubleOf(peer: PeerStatus, settings: StallSettings): FollowerTrouble | null {
+  const limit = stallTicks(settings)
+  // One that has not answered in this term lacks the first entry of the term.
+  if ((peer.silentTicks ?? peer.behindTicks) >= limit) return 'silent'
+  if (peer.cutOff) return 'cut_off'
+  return peer.behindTicks >= limit ? 'slow' : null
+}

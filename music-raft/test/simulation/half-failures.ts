@@ -1,0 +1,199 @@
+import { Random } from '../../../lab/world/random.ts'
+import { quorum } from '../../raft/quorum.ts'
+import { Client } from './client.ts'
+import type { Firewall } from './links.ts'
+import type { NodeProcess } from './node-process.ts'
+import { ENTRY_WEIGHT, type HalfFailure, type HalfFailureModel } from './plan.ts'
+import type { World } from './world.ts'
+
+/** The rules hold once a fault has lasted this long. */
+const LASTING_MS = 15_000
+/** A node that only falls behind may cross the limit at any time. Then a new leader needs this long. */
+const HAND_OVER_MS = 10_000
+const START_MS = 60_000
+
+const GRADUAL: readonly HalfFailure[] = ['crawlingDisk', 'slowLinks', 'slowLink']
+const BITS_PER_SECOND = [64_000, 128_000, 128_000, 2_000_000] as const
+
+/** A phase with one or two faults that last. The rules are checked at its end, before anything is repaired. */
+export class HalfFailures {
+  readonly #world: World
+  readonly #model: HalfFailureModel
+  readonly #random: Random
+  readonly #bitsPerSecond: number
+  /** The nodes whose disk or process does not work as it should. */
+  readonly #ill = new Set<NodeProcess>()
+
+  constructor(world: World, model: HalfFailureModel) {
+    this.#world = world
+    this.#model = model
+    this.#random = new Random(world.plan.seed, 'half failures')
+    this.#bitsPerSecond = this.#random.pick(BITS_PER_SECOND)
+  }
+
+  async run(): Promise<void> {
+    const world = this.#world
+    const { faults, isIdle } = this.#model
+    await this.#until(START_MS, () => world.nodes.every(isReady))
+    await this.#until(this.#random.between(1_000, 4_000))
+    if (isIdle) {
+      for (const client of world.clients) client.finish()
+      await this.#until(this.#random.between(1_000, 4_000))
+    }
+    const leader = this.#leader
+    if (leader === undefined) return world.fail('No leader, although nothing is wrong')
+    const term = leader.server?.leadership.term
+    for (const fault of faults) {
+      this.#inject(fault, this.#random.chance(0.5) ? leader : this.#anyOther(leader))
+    }
+    const mustStay = this.#hasSoundMajority(leader)
+    await this.#until(LASTING_MS + this.#random.pick([0, 0, 5_000, 20_000]))
+    await this.#checkMajorityIsReady()
+    await this.#checkReadyNodesServe()
+    if (mustStay && (this.#leader !== leader || leader.server?.leadership.term !== term)) {
+      world.fail(`Needless election: n${leader.id} had a sound majority`)
+    }
+    if (mustStay) await this.#checkSlowFollowersCatchUp(leader)
+    world.count(this.#leader === leader ? 'leaders kept' : 'leaders replaced')
+  }
+
+  #inject(fault: HalfFailure, victim: NodeProcess): void {
+    const { links, nodes } = this.#world
+    const others = nodes.filter((node) => node !== victim)
+    const one = this.#anyOther(victim)
+    const firewall = this.#random.pick<Firewall>(['all', 'all', 'new'])
+    const rate = this.#bitsPerSecond / 8
+    const latencyMs = this.#random.pick([200, 700, 1_400, 2_500, 4_000, 8_000])
+    const actions: Record<HalfFailure, () => unknown> = {
+      hungDisk: () => this.#ill.add(victim) && victim.hangDisk(),
+      crawlingDisk: () => this.#ill.add(victim) && victim.crawl(latencyMs),
+      frozen: () => this.#ill.add(victim) && victim.pause(),
+      noWayIn: () => others.map((other) => this.#block(other, victim, firewall)),
+      noWayOut: () => others.map((other) => this.#block(victim, other, firewall)),
+      oneWayLink: () => this.#block(one, victim, firewall),
+      cutLink: () => [this.#block(one, victim, 'all'), this.#block(victim, one, 'all')],
+      slowLinks: () => others.map(({ id }) => links.throttle(victim.id, id, rate)),
+      slowLink: () => links.throttle(victim.id, one.id, rate),
+    }
+    actions[fault]()
+    this.#world.count(fault)
+    const drawn = `with n${one.id}, ${firewall}, ${this.#bitsPerSecond} bit/s, ${latencyMs} ms`
+    this.#world.trace(() => `lasting: ${fault} n${victim.id} (${drawn})`)
+  }
+
+  #block(opener: NodeProcess, other: NodeProcess, firewall: Firewall): void {
+    opener.running?.network.transport?.firewalled(other.id, firewall)
+    this.#world.links.block(opener.id, other.id, firewall)
+  }
+
+  /** Rule 2: a majority is ready whenever a majority has working disks and reaches each other both ways. */
+  async #checkMajorityIsReady(): Promise<void> {
+    const { nodes } = this.#world
+    if (!nodes.some((node) => this.#hasSoundMajority(node))) return
+    const holds = () => nodes.filter(isReady).length >= quorum(nodes.length)
+    if (this.#isGradual && !holds()) await this.#until(HAND_OVER_MS, holds)
+    if (!holds()) this.#world.fail(`No majority is ready: ${this.#describe()}`)
+    this.#world.count('majorities ready')
+  }
+
+  /** Rule 1: a node that is ready serves a write and a read. */
+  async #checkReadyNodesServe(): Promise<void> {
+    const world = this.#world
+    const ready = world.nodes.filter(isReady)
+    world.count('nodes not ready', world.nodes.length - ready.length)
+    let open = ready.length
+    const ask = (client: Client, node: NodeProcess, [input, ...rest]: readonly unknown[]): void => {
+      if (input === undefined) return void open--
+      let wasAlwaysReady = true
+      node.running?.replicated?.observe({
+        ticked: () => {
+          wasAlwaysReady &&= isReady(node)
+        },
+      })
+      client.askOnce(node, input, (isServed) => {
+        if (isServed) world.count('served by a ready node')
+        else if (!this.#isGradual || (wasAlwaysReady && isReady(node))) {
+          world.fail(
+            `n${node.id} is ready and does not serve ${JSON.stringify(input)}: ${this.#describe()}`,
+          )
+        }
+        ask(client, node, isServed ? rest : [])
+      })
+    }
+    for (const node of ready) {
+      const client = new Client(world, 100 + node.id)
+      client.finish()
+      world.inspectors.push(client)
+      ask(client, node, [world.workload.probe(client.name), world.workload.read])
+    }
+    await this.#until(START_MS, () => open === 0)
+  }
+
+  /** Rule 3: when the writes end, a follower needs about as long as its link takes for what it lacks. */
+  async #checkSlowFollowersCatchUp(leader: NodeProcess): Promise<void> {
+    const { nodes, links, clients } = this.#world
+    const isSlow = ({ id }: NodeProcess) =>
+      !links.isSound(id, leader.id) && !links.isBlocked(id, leader.id)
+    const slow = nodes.filter((node) => node !== leader && !this.#ill.has(node) && isSlow(node))
+    if (slow.length === 0 || leader.server === null) return
+    for (const client of clients) client.settle()
+    await this.#until(LASTING_MS, () => clients.every(({ isSettled }) => isSettled))
+    const { raft, log } = leader.server
+    const from = Math.min(...slow.map(({ server }) => server?.raft.lastIndex ?? 0))
+    // One snapshot may be on its way, and out of date.
+    let bytes = from < log.firstIndex - 1 ? 2 * (raft.snapshot?.size ?? 0) : 0
+    for (let index = from + 1; index <= raft.lastIndex; index += 1) {
+      bytes += log.entry(index)?.encoded.length ?? 0
+    }
+    const withinMs = 5_000 + (1.5 * 8_000 * ENTRY_WEIGHT * bytes) / this.#bitsPerSecond
+    const holds = () => slow.every(({ server }) => (server?.raft.lastIndex ?? 0) >= raft.lastIndex)
+    if (!holds()) await this.#until(withinMs, holds)
+    if (!holds()) this.#world.fail(`A slow follower has not caught up: ${this.#describe()}`)
+    this.#world.count('slow followers caught up')
+  }
+
+  /** Whether this node is one of a majority whose disks work, and who reach each other both ways and fast. */
+  #hasSoundMajority(node: NodeProcess): boolean {
+    const { nodes, links } = this.#world
+    const grows = (chosen: readonly NodeProcess[], rest: readonly NodeProcess[]): boolean =>
+      chosen.length >= quorum(nodes.length) ||
+      rest.some(
+        (next, at) =>
+          chosen.every(({ id }) => links.isSound(id, next.id)) &&
+          grows([...chosen, next], rest.slice(at + 1)),
+      )
+    const sound = nodes.filter((each) => each !== node && !this.#ill.has(each))
+    return !this.#ill.has(node) && grows([node], sound)
+  }
+
+  get #isGradual(): boolean {
+    return this.#model.faults.some((fault) => GRADUAL.includes(fault))
+  }
+
+  get #leader(): NodeProcess | undefined {
+    return this.#world.nodes.find(
+      ({ server, isRunning }) => isRunning && server?.leadership.role === 'leader',
+    )
+  }
+
+  #anyOther(than: NodeProcess): NodeProcess {
+    return this.#random.any(this.#world.nodes.filter((node) => node !== than)) ?? than
+  }
+
+  async #until(ms: number, holds: () => boolean = () => false): Promise<void> {
+    await this.#world.scheduler.run(ms, () => this.#world.failure !== null || holds())
+  }
+
+  #describe(): string {
+    const lines = this.#world.nodes.map(({ id, running }) => {
+      const { raft, notReadyBecause } = running?.replicated?.status() ?? {}
+      return `n${id} ${raft?.role} term=${raft?.currentTerm} last=${raft?.lastIndex} ${notReadyBecause || 'ready'}`
+    })
+    return `${this.#model.faults.join(' and ')}; ${lines.join('; ')}`
+  }
+}
+
+/** A process that is frozen says nothing. */
+function isReady({ isRunning, running }: NodeProcess): boolean {
+  return isRunning && running?.replicated?.status().ready === true
+}
