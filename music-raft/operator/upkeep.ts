@@ -25,7 +25,11 @@ export function diskFindings(node: NodeDescription): Finding[] {
   const isFull = status?.freeRatio === 0 || freeBytes === 0
   if (isFull || status?.hasDiskTrouble === true) {
     const text = `The disk of ${name} is ${isFull ? 'full' : 'full or stuck'}.`
-    return [fault('disk-full', [node], text, next)]
+    const stuck = {
+      when: 'If it has room',
+      steps: [manual(`Find out why the disk of ${name} finishes no write, or replace it.`)],
+    }
+    return [fault('disk-full', [node], text, next, isFull ? [] : [stuck])]
   }
   if (status === null || status.freeRatio > LOW_FREE_RATIO) return []
   const text = `Less than ${LOW_FREE_RATIO * 100}% of the disk of ${name} is free.`

@@ -8,7 +8,7 @@ import { commitTo } from './log-writes.ts'
 import { handleChange } from './membership.ts'
 import { type Entry, type NodeId, unreachable } from './messages.ts'
 import { checkedOptions, type Options, type RequiredOptions, type RestartState } from './options.ts'
-import { checkLinkTo, flushFollowerReads, handleRead, tickReads } from './read-index.ts'
+import { flushFollowerReads, handleRead, tickReads } from './read-index.ts'
 import type { HardState, Input, Ready, Save } from './ready.ts'
 import { receive } from './receive.ts'
 import { endRecovery } from './recovery.ts'
@@ -154,7 +154,6 @@ function dispatch(state: State, input: Input): void {
     case 'unreachable':
       abortTransferTo(state, input.peer)
       backOff(state, input.peer, 'replicate')
-      checkLinkTo(state, input.peer)
       break
     case 'peerDown':
       suspectLeader(state, input.peer, input.staggerTicks)

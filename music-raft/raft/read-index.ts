@@ -106,16 +106,6 @@ export function flushFollowerReads(state: State): void {
   if (locals.length > 0) askLeader(state, role.leaderId, sequence, locals)
 }
 
-/**
- * The connection to `peer` broke. Heartbeats come on one that the leader has opened, so they do not show whether the
- * reads and writes of this node still reach it. A ReadIndex does.
- */
-export function checkLinkTo(state: State, peer: NodeId): void {
-  const { reads, role } = state
-  if (role.kind !== 'follower' || role.leaderId !== peer || reads.attempt !== null) return
-  askLeader(state, peer, nextSequence(state), reads.takeWaiting().locals)
-}
-
 /** For how long this follower has asked its leader in vain. 0: it waits for no answer. */
 export function unansweredTicks({ reads: { attempt }, tick }: State): number {
   return attempt?.kind === 'asked' ? tick - attempt.sinceTick : 0

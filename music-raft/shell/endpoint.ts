@@ -59,6 +59,16 @@ export class NodeEndpoint implements Endpoint {
     const { member, lostWrites } = this.#deps
     if (member.loop === null || member.isEnded) return
     if (input.kind !== 'receive' || lostWrites.admits(input.message)) member.loop.submit(input)
+    if (input.kind === 'unreachable' && input.peer === member.leadership.leaderId) this.#checkLink()
+  }
+
+  /**
+   * A connection to the leader broke. Heartbeats come on one that the leader has opened, so they do not show whether the
+   * requests of this node still reach it. A read does: the core repeats it until the leader answers (stall.ts).
+   */
+  #checkLink(): void {
+    const { member } = this.#deps
+    if (member.raft.unansweredTicks === 0) member.read().catch(() => undefined)
   }
 
   async position(
