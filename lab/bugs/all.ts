@@ -1,5 +1,6 @@
 import { drivers } from './drivers.ts'
 import { halfFailures2pc } from './half-failures-2pc.ts'
+import { halfFailuresRaft } from './half-failures-raft.ts'
 import type { Mutation } from './mutation.ts'
 import { ownBugs } from './own-bugs.ts'
 import { raftElections } from './raft-elections.ts'
@@ -19,5 +20,6 @@ export const mutations: readonly Mutation[] = [
   ...twoPhaseCommit,
   ...drivers,
   ...halfFailures2pc,
+  ...halfFailuresRaft,
   ...ownBugs,
 ]

@@ -40,8 +40,8 @@ export function becomeFollower(
   state.role = { kind: 'follower', leaderId }
   // Our log was compared with the last leader's. The next leader may have another one.
   state.verifiedIndex = 0
-  state.leaderCommit = 0
   state.reads.restart()
+  state.leaderCommit = 0
   if (newTerm || was.kind !== 'follower') {
     resetElectionTimer(state)
     emitRoleChanged(state, reason)

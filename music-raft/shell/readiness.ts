@@ -16,6 +16,7 @@ export interface ReadinessDependencies {
   readonly clock: Pick<Clock, 'now'>
 }
 
+const NO_LEADER = 'No leader is known.'
 /** After a stall, the probe must be this much faster than the limit. So a node near the limit does not flap. */
 const RECOVERED_SHARE = 2 / 5
 
@@ -33,7 +34,7 @@ export class Readiness implements Observer {
   #wasReady = false
   /** The last stall under this leader, until a probe has succeeded. */
   #lastStall = ''
-  #hasWarned = false
+  #logged: 'starting' | 'ready' | 'trouble' = 'starting'
 
   constructor(deps: ReadinessDependencies) {
     this.#deps = deps
@@ -60,7 +61,7 @@ export class Readiness implements Observer {
     if (loop.isRestoring) return 'It is loading a snapshot from the leader.'
     if (stall !== '') return stall
     const { leaderId, term } = leadership
-    if (leaderId === null) return 'No leader is known.'
+    if (leaderId === null) return NO_LEADER
     if (this.#readyFor?.leaderId !== leaderId || this.#readyFor.term !== term) {
       return this.#lastStall || 'It has not caught up with its leader yet.'
     }
@@ -80,23 +81,35 @@ export class Readiness implements Observer {
 
   /** Also called when the node begins to stop. */
   ticked(): void {
-    const { member, log } = this.#deps
     const stall = this.#stall
     if (stall !== '') {
       this.#lastStall = stall
       this.#readyFor = null
-      if (!this.#hasWarned) log.warn(`Node ${member.id} is not ready · ${stall}`)
-      this.#hasWarned = true
     }
-    const isReady = this.#reasonWith(stall) === ''
+    const reason = this.#reasonWith(stall)
+    const isReady = reason === ''
     if (!isReady && stall === '') this.#probe()
-    if (isReady && this.#hasWarned) {
-      log.info(`Node ${member.id} is ready again`)
-      this.#hasWarned = false
-    }
+    this.#logChange(reason, stall !== '')
     if (isReady === this.#wasReady) return
     this.#wasReady = isReady
     this.listener(isReady)
+  }
+
+  /** A start or an election is no trouble. A stall is, and so is a lost leader whom no other follows. */
+  #logChange(reason: string, isStalled: boolean): void {
+    const { member, settings, log } = this.#deps
+    if (reason === '') {
+      if (this.#logged === 'trouble') log.info(`Node ${member.id} is ready again`)
+      this.#logged = 'ready'
+      return
+    }
+    const isLeaderless =
+      this.#logged === 'ready' &&
+      reason === NO_LEADER &&
+      member.leadership.leaderlessForMs > stallTicks(settings) * settings.tickMs
+    if (this.#logged === 'trouble' || !(isStalled || isLeaderless)) return
+    log.warn(`Node ${member.id} is not ready · ${reason}`)
+    this.#logged = 'trouble'
   }
 
   /** Tries a read, unless one is in flight or has succeeded with this leader. */

@@ -261,6 +261,25 @@ describe('sending', () => {
     assert.equal(cluster.server(3).status.snapshot?.lastIncludedIndex, 21)
     assert.equal(cluster.server(3).commands.length, 40)
   })
+
+  for (const [lacking, firstIndex, what] of [
+    [10, 22, 'stay, if they are smaller than the snapshot'],
+    [100, 120, 'go, if the snapshot is smaller'],
+  ] as const) {
+    test(`the entries that a slow follower lacks ${what}`, () => {
+      const cluster = new Cluster({ size: 3, trailingEntries: 2 })
+      cluster.elect(1)
+      for (let i = 0; i < 20; i += 1) cluster.propose(1, `song ${i}`)
+      cluster.settle()
+      cluster.server(3).slowDisk = true
+      for (let i = 0; i < lacking; i += 1) cluster.propose(1, `more ${i}`)
+      cluster.tick(3)
+      const point = cluster.server(1).node.snapshotPoint() ?? assert.fail()
+      const snapshot = { ...point, size: 500, checksum: 0 }
+      cluster.server(1).node.step({ kind: 'compact', snapshot })
+      assert.equal(cluster.server(1).status.firstIndex, firstIndex)
+    })
+  }
 })
 
 describe('restarting', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { runSeed } from './run-seed.ts'
+import { runHalfFailures, runSeed } from './run-seed.ts'
 import { story } from './simulate.ts'
 
 /** `npm test` runs only these. simulation.slow.test.ts runs more clusters, and some new ones each time. */
@@ -10,5 +10,12 @@ test('a few clusters by seed: safe while all goes wrong, live once it is repaire
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const { failure } = await runSeed(seed)
     if (failure !== null) assert.fail(await story(seed))
+  }
+})
+
+test('a few clusters with half failures: the rules hold while the faults last', async () => {
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
+    const { failure } = await runHalfFailures(seed)
+    if (failure !== null) assert.fail(await story(seed, undefined, runHalfFailures))
   }
 })

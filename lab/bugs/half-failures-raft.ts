@@ -1,0 +1,106 @@
+import { edit, killedBy, type Mutation } from './mutation.ts'
+
+const stepDown = 'music-raft/raft/step-down.ts'
+const replication = 'music-raft/raft/replication.ts'
+const stall = 'music-raft/shell/stall.ts'
+const TABLE = 'test/half-failures/music.ci.test.ts'
+const CORE = 'music-raft/raft/test/half-failures.test.ts'
+
+function seenBySimulation(what: RegExp) {
+  const file = 'music-raft/test/simulation/half-failures.slow.test.ts'
+  return killedBy(file, 'the queue under lasting faults', what)
+}
+
+/** Known bugs by which the music fails beside a node that half works. */
+export const halfFailuresRaft: readonly Mutation[] = [
+  {
+    id: 'L12-unreachable-leader-stays',
+    story: 'No follower can open a connection to the leader. Its heartbeats arrive, so it stays.',
+    rule: 'A leader whom no majority reaches hands over.',
+    edits: [edit(stepDown, "return 'unreachable';", 'return null;')],
+    killer: killedBy(TABLE, 'packets to its peer port are dropped', /get no answer/),
+    also: seenBySimulation(/No majority is ready/),
+  },
+  {
+    id: 'L12-one-follower-deposes',
+    story: 'One follower with a bad link deposes a leader whom all others reach.',
+    rule: 'A leader stays while a majority reaches it.',
+    edits: [
+      edit(
+        stepDown,
+        'served.length < quorum(',
+        'served.length < activeVoters(state, leader).length || 0 > quorum(',
+      ),
+    ],
+    killer: killedBy(CORE, 'stays while a majority reaches it'),
+    also: seenBySimulation(/Needless election/),
+  },
+  {
+    id: 'L12-slow-leader-stays',
+    story: 'The links of the leader are too slow for the writes. It commits too late, and stays.',
+    rule: 'A leader that cannot commit in time hands over.',
+    edits: [edit(stepDown, 'waited >= state.options.stallTicks', 'waited < 0')],
+    killer: killedBy(CORE, 'hands over after the stall time'),
+  },
+  {
+    id: 'L12-ready-by-heartbeats',
+    story:
+      'A follower that cannot reach its leader says that it is ready, because it gets heartbeats.',
+    rule: 'A node whose requests get no answer is not ready.',
+    edits: [edit(stall, 'raft.unansweredTicks >= limit', 'false')],
+    killer: seenBySimulation(/is ready and does not serve/),
+  },
+  {
+    id: 'L12-ready-though-behind',
+    story: 'A follower that is minutes behind says that it is ready, and its reads time out.',
+    rule: 'A node that does not apply its entries in time is not ready.',
+    edits: [edit(stall, 'raft.behindTicks < limit', 'true')],
+    killer: seenBySimulation(/is ready and does not serve/),
+  },
+  {
+    id: 'L12-read-on-another-connection',
+    story:
+      'A follower proves its link by a read, but its writes need another connection, which cannot be opened.',
+    rule: 'Reads and writes go to the leader on the same connection.',
+    edits: [
+      edit(
+        'music-raft/shell/peers/peer.ts',
+        "kind === 'TimeoutNow' ?",
+        "kind === 'TimeoutNow' || kind === 'ReadIndex' ?",
+      ),
+    ],
+    killer: killedBy(
+      'test/half-failures/music.long.test.ts',
+      'leader: new connections to it are dropped',
+      /serves/,
+    ),
+  },
+  {
+    id: 'L12-ping-behind-entries',
+    story:
+      'On a slow link the keepalive ping waits behind the entries, and the connection is closed again and again.',
+    rule: 'A connection lives while its bytes move.',
+    edits: [edit('common/rpc/keepalive.ts', 'hasRead || now.unsent < before.unsent', 'false')],
+    killer: killedBy(
+      'common/rpc/keepalive.versions.test.ts',
+      'a request on a link of 128 kbit/s',
+      /Connection dropped/,
+    ),
+  },
+  {
+    id: 'L12-slow-entries-sent-again',
+    story:
+      'A leader takes slow entries for lost ones and sends them again, until the link carries nothing else.',
+    rule: 'Entries are sent again only when the follower says that it lacks them.',
+    edits: [
+      edit(
+        replication,
+        'progress.waitingSince = state.tick; if (state.log.term(nextIndex - 1) !== null)',
+        'pauseReplication(state, progress); if (false)',
+      ),
+      edit(replication, 'state.options.minInflightBytes + inflight.recentBytes', 'Infinity'),
+    ],
+    killer: killedBy(TABLE, 'links of 128 kbit/s', /has caught up/),
+    also: seenBySimulation(/has not caught up/),
+  },
+]

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict'
+import { randomInt } from 'node:crypto'
+import { test } from 'node:test'
+import { exampleMachine } from '../../library/test/example.ts'
+import { keyValueWorkload } from '../library/key-value-workload.ts'
+import { HALF_FAILURES } from './plan.ts'
+import { runHalfFailures } from './run-seed.ts'
+import { story } from './simulate.ts'
+import type { Workload } from './workload.ts'
+
+const FRESH = 5
+const { SEED: given, MUTATION_SEES: wanted = '' } = process.env
+
+/** How often this must at least happen in 100 seeds, because a calm run proves nothing. */
+const worthwhile: Readonly<Record<string, number>> = {
+  'served by a ready node': 400,
+  'nodes not ready': 50,
+  'majorities ready': 70,
+  'leaders kept': 40,
+  'leaders replaced': 15,
+  'slow followers caught up': 5,
+  ...Object.fromEntries(HALF_FAILURES.map((fault) => [fault, 5])),
+}
+
+async function run(fixed: number, workload?: Workload): Promise<Map<string, number>> {
+  const seeds = Array.from({ length: fixed + FRESH }, (_, at) =>
+    at < fixed ? at + 1 : randomInt(2 ** 31),
+  )
+  const totals = new Map<string, number>()
+  for (const seed of given === undefined ? seeds : [Number(given)]) {
+    const { world, failure } = await runHalfFailures(seed, false, workload)
+    if (failure?.match(wanted)) assert.fail(await story(seed, workload, runHalfFailures))
+    for (const [what, times] of world.counts) totals.set(what, (totals.get(what) ?? 0) + times)
+  }
+  return totals
+}
+
+test('the queue under lasting faults: who is ready serves, and a sound majority is ready', async () => {
+  const totals = await run(100)
+  for (const [what, least] of given === undefined ? Object.entries(worthwhile) : []) {
+    assert((totals.get(what) ?? 0) >= least, `${what}: only ${totals.get(what)} times`)
+  }
+})
+
+test('the same holds for the library', async () => {
+  await run(30, keyValueWorkload(await exampleMachine()))
+})
