@@ -119,3 +119,24 @@ tests:
         exp_alerts:
           - exp_labels: {node: grpc-node1}
             exp_annotations: {summary: The certificate of grpc-node1 expires in 13d 23h 59m 55s.}
+
+  - name: one music node is not ready for an election, and another one cannot reach its leader
+    interval: 5s
+    input_series:
+      - {series: 'raft_ready{instance="a"}', values: '1 0 0 1x30'}
+      - {series: 'raft_ready{instance="b"}', values: '1 0x30'}
+      - {series: 'raft_follower_trouble{leader="1", follower="2", trouble="cut_off"}', values: '0 1x30'}
+      - {series: 'raft_follower_trouble{leader="1", follower="2", trouble="slow"}', values: '0x30'}
+    alert_rule_test:
+      - {eval_time: 15s, alertname: NodeNotReady}
+      - {eval_time: 15s, alertname: FollowerInTrouble}
+      - eval_time: 20s
+        alertname: NodeNotReady
+        exp_alerts:
+          - exp_labels: {instance: b}
+            exp_annotations: {summary: b runs and serves no client. Its /readyz says why.}
+      - eval_time: 20s
+        alertname: FollowerInTrouble
+        exp_alerts:
+          - exp_labels: {leader: '1', follower: '2', trouble: cut_off}
+            exp_annotations: {summary: 'The leader, node 1, reports node 2 as cut_off.'}

@@ -27,6 +27,18 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is more than a minute behind the leader.'
 
+      - alert: NodeNotReady
+        expr: raft_ready == 0
+        for: 15s
+        annotations:
+          summary: '{{ $labels.instance }} runs and serves no client. Its /readyz says why.'
+
+      - alert: FollowerInTrouble
+        expr: raft_follower_trouble == 1
+        for: 15s
+        annotations:
+          summary: 'The leader, node {{ $labels.leader }}, reports node {{ $labels.follower }} as {{ $labels.trouble }}.'
+
       - alert: InDoubtForLong
         expr: picture_in_doubt_seconds > 60
         annotations:
