@@ -1,12 +1,14 @@
 import { Comparison, type Task } from './compare.ts'
 import type { Options } from './options.ts'
-import type { Measured } from './raft.ts'
+import type { Fact, Measured } from './raft.ts'
+import { spreadOf } from './rows.ts'
 import { Etcd } from './systems/etcd.ts'
-import { Library } from './systems/library.ts'
+import { hashicorpProgram, Library, ourProgram, type Program } from './systems/library.ts'
 import { NODE_INDEXES } from './systems/system.ts'
 
 /** Both systems overwrite this many keys. Otherwise the faster one would be measured with the larger state. */
 const KEYS = 10_000
+const STARTS = 3
 
 const WRITES: Task = {
   what: 'writes at the leader',
@@ -28,23 +30,49 @@ const TASKS: readonly Task[] = [WRITES, READS].flatMap((task): Task[] => [
   { ...task, ...MANY, what: `${task.operation}s at all nodes`, everywhere: true },
 ])
 
-/** Measures `write` and `read` of examples/key-value in five programs. `versus`: beside five nodes of `etcd`. */
+/** Measures `write` and `read` of examples/key-value in five programs. `versus`: beside `etcd` or `hashicorp`. */
 export async function benchLibrary({ versus, effort }: Options): Promise<Measured> {
   const systems: (Library | Etcd)[] = []
+  const peer = versus === 'hashicorp' ? hashicorpProgram() : null
+  const facts = peer === null ? [] : [await timeToStart([ourProgram(), peer])]
+  // hashicorp/raft takes calls at its leader only.
+  const tasks =
+    peer === null
+      ? TASKS
+      : TASKS.filter((task) => !task.everywhere && !AT_A_FOLLOWER.includes(task))
   try {
     // The other system first, because it may not be installed.
     if (versus === 'etcd') systems.push(await Etcd.start())
-    systems.unshift(await Library.start())
+    if (peer !== null) systems.push(await Library.start(peer))
+    systems.unshift(await Library.start(ourProgram()))
     const comparison = new Comparison(systems, nodesFor)
     // The reads need what these calls write.
     const cold = await comparison.cold(WRITES, 'writes')
-    await comparison.warm(TASKS)
-    const { rows, rounds } = await comparison.measure(TASKS, effort)
+    await comparison.warm(tasks)
+    const { rows, rounds } = await comparison.measure(tasks, effort)
     await comparison.stop()
     const versions = Object.fromEntries(systems.map(({ name, version }) => [name, version]))
-    return { rounds, versions, rows: [cold, ...rows], facts: [] }
+    return { rounds, versions, rows: [cold, ...rows], facts }
   } finally {
     await Promise.all(systems.map((system) => system.stop()))
+  }
+}
+
+async function timeToStart(programs: readonly Program[]): Promise<Fact> {
+  const times = new Map(programs.map(({ name }) => [name, [] as number[]]))
+  for (let round = 0; round < STARTS; round += 1) {
+    for (const program of programs) {
+      const began = performance.now()
+      const system = await Library.start(program)
+      times.get(program.name)?.push(performance.now() - began)
+      await system.stop()
+    }
+  }
+  const figures = Object.fromEntries([...times].map(([name, all]) => [name, spreadOf(all).median]))
+  return {
+    what: 'from the start of a new cluster until it has committed an entry and all nodes are ready',
+    unit: 'ms',
+    figures,
   }
 }
 

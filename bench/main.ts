@@ -11,6 +11,7 @@ import {
   photosOptions,
   queueOptions,
   raftOptions,
+  snapshotsOptions,
   twoPhaseCommitOptions,
 } from './options.ts'
 import { benchPhotos } from './photos.ts'
@@ -37,14 +38,15 @@ npm run bench -- 2pc [--vs postgres|record] [--before DIR] [--quick] [--out FILE
   raft --writes N           more writes before the memory is measured
   raft --load-processes N   that make the load
   2pc --concurrency N,...   deletes under way at a time (1,8,32,128)
-npm run bench -- library [--vs etcd] [--quick] [--seconds N] [--rounds N] [--out FILE.json]
+npm run bench -- library [--vs hashicorp|etcd] [--quick] [--seconds N] [--rounds N] [--out FILE.json]
   measures write and read of examples/key-value, inside five programs
+npm run bench -- snapshots [--nodes N] [--out FILE.json]
+  measures the cost of a write and the longest stall of its programs, with 100,000 keys and with 3 million
 npm run bench -- photos [--vs seaweedfs|record] [--before DIR] [--seconds N] [--rounds N] [--idle N] [--out FILE.json]
   measures uploads and downloads of 3 MB, in at most two minutes
   --idle N      then leaves the nodes idle for N seconds, and measures again
 npm run bench -- builds --before DIR  is short for raft --only writes,reads --rounds 10 --before DIR
 npm run bench -- queue [--out FILE]   measures the CPU time of the music queue alone, from 1,000 to 100,000 tracks
-npm run bench -- snapshots            measures how long a snapshot of examples/key-value blocks its program
 npm run bench -- idle                 starts both clusters with Docker, and measures what they need while nobody uses them
 npm run bench -- tricks               measures the nodes with and without each trick that tunes V8 or a library
 npm run bench -- timeline             measures where the time of one delete goes
@@ -57,7 +59,7 @@ const [, , what = '', ...words] = process.argv
 if (what === 'raft') await measure('raft', read(raftOptions), benchRaft)
 else if (what === 'builds') await measure('raft', read(buildsOptions), benchRaft)
 else if (what === 'library') await measure('library', read(libraryOptions), benchLibrary)
-else if (what === 'snapshots') await benchSnapshots()
+else if (what === 'snapshots') await measure('library', read(snapshotsOptions), benchSnapshots)
 else if (what === '2pc') await measure('2pc', read(twoPhaseCommitOptions), benchTwoPhaseCommit)
 else if (what === 'photos') await measure('photos', read(photosOptions), benchPhotos)
 else if (what === 'queue') benchQueue(read(queueOptions).out)

@@ -33,6 +33,10 @@ export interface TwoPhaseCommitOptions extends Options {
   readonly concurrencies: readonly number[]
 }
 
+export interface SnapshotsOptions extends Options {
+  readonly nodes: number
+}
+
 export interface PhotosOptions extends Options {
   /** After its rounds, the systems are idle for so many seconds, and are measured again. 0: they are measured once. */
   readonly idle: number
@@ -119,8 +123,15 @@ export function photosOptions(words: readonly string[]): PhotosOptions {
 export function libraryOptions(words: readonly string[]): Options {
   const { before: _, ...options } = SHARED
   const { values } = parseArgs({ args: [...words], options })
-  if (values.vs === 'record') throw new Error('--vs takes etcd, not record')
-  return sharedOptions(values, 'etcd')
+  const { vs = 'etcd' } = values
+  if (vs !== 'etcd' && vs !== 'hashicorp')
+    throw new Error(`--vs takes hashicorp or etcd, not ${vs}`)
+  return sharedOptions(values, vs)
+}
+
+export function snapshotsOptions(words: readonly string[]): SnapshotsOptions {
+  const { values } = parseArgs({ args: [...words], options: { out: TEXT, nodes: TEXT } })
+  return { ...sharedOptions(values, ''), nodes: wholeIn('nodes', values.nodes ?? '3') }
 }
 
 export function queueOptions(words: readonly string[]): Pick<Options, 'out'> {

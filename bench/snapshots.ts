@@ -1,45 +1,64 @@
-import { Readable } from 'node:stream'
-import type { AnyMachine } from '../music-raft/library/machine.ts'
-import { Replica } from '../music-raft/library/replica.ts'
-import { exampleMachine } from '../music-raft/library/test/example.ts'
-import { table } from './report.ts'
-import { spreadOf } from './rows.ts'
+import { progress } from './compare.ts'
+import { ask, Load } from './load/load.ts'
+import type { SnapshotsOptions } from './options.ts'
+import type { Fact, Measured } from './raft.ts'
+import { Library, ourProgram, type Program } from './systems/library.ts'
+import type { Stalls } from './systems/library-node.ts'
 
-const KEYS = [10_000, 100_000, 1_000_000, 2_000_000]
-const ROUNDS = 3
+const KEYS = [100_000, 3_000_000]
+/** Enough for a snapshot of the large state on every node. */
+const WRITES = 3_000_000
 
-/** Measures for how long `save` and `load` of examples/key-value block the event loop. Each value has 100 bytes. */
-export async function benchSnapshots(): Promise<void> {
-  const machine = await exampleMachine()
-  const lines = [['keys', 'snapshot, MB', 'save, ms', 'load, ms']]
-  for (const keys of KEYS) {
-    const saves: number[] = []
-    const loads: number[] = []
-    const timed: typeof machine = {
-      ...machine,
-      initial: () => new Map(Array.from({ length: keys }, (_, at) => rowAt(at))),
-      load: (rows) => timeOf(loads, () => machine.load(rows)),
+const FACTS = {
+  loadMicros: ['CPU time of all nodes for a new key, 4,096 at a time', 'µs'],
+  writeMicros: ['CPU time of all nodes for a write, 256 at a time', 'µs'],
+  stallMs: ['the longest stall of a program during these writes, in CPU time', 'ms'],
+  slowestMs: ['the slowest write', 'ms'],
+  snapshots: ['snapshots of all nodes', 'taken'],
+  electionTimeouts: ['election timeouts', 'in all'],
+} as const
+
+type Figures = Record<keyof typeof FACTS, number>
+
+/** Fills examples/key-value with a small state and with a large one, and overwrites it. Each value has 100 bytes. */
+export async function benchSnapshots({ nodes }: SnapshotsOptions): Promise<Measured> {
+  const program = ourProgram('watched')
+  const found: [string, Figures][] = []
+  for (const keys of KEYS)
+    found.push([`at ${keys.toLocaleString('en-US')} keys`, await measure(program, nodes, keys)])
+  progress('')
+  const facts = Object.entries(FACTS).map(([key, [what, unit]]): Fact => {
+    const figures = found.map(([name, all]) => [name, all[key as keyof Figures]] as const)
+    return { what, unit, figures: Object.fromEntries(figures) }
+  })
+  const name = `${program.name} on ${nodes === 1 ? 'one node' : `${nodes} nodes`}`
+  return { rounds: 0, versions: { [name]: program.version }, rows: [], facts }
+}
+
+async function measure(program: Program, size: number, names: number): Promise<Figures> {
+  const system = await Library.start(program, size)
+  try {
+    const write = async (atATime: number, calls: number) => {
+      progress(`${names} keys: ${calls} writes, ${atATime} at a time`)
+      const work = { operation: 'write', label: '', atATime, length: { calls }, names } as const
+      return new Load(system).run({ ...work, nodes: [await system.leader()] })
     }
-    const replica = new Replica(timed as unknown as AnyMachine)
-    let bytes = 0
-    for (let round = 0; round < ROUNDS; round += 1) {
-      const chunks = [...timeOf(saves, () => replica.snapshot())]
-      bytes = chunks.reduce((sum, { length }) => sum + length, 0)
-      await replica.restore(Readable.from(chunks))
+    const askAll = () => Promise.all(system.programs.map((each) => ask<Stalls>(each, 'stalls?')))
+    const filled = await write(4096, names)
+    await system.leader()
+    await askAll()
+    const steady = await write(256, WRITES)
+    const all = await askAll()
+    const sum = (key: keyof Stalls) => all.reduce((total, each) => total + each[key], 0)
+    return {
+      loadMicros: filled.serverMicros,
+      writeMicros: steady.serverMicros,
+      stallMs: Math.max(...all.map(({ stallMs }) => stallMs)),
+      slowestMs: steady.latencies.maxValue / 1000,
+      snapshots: sum('snapshots'),
+      electionTimeouts: sum('electionTimeouts'),
     }
-    const figures = [keys, bytes / 1e6, spreadOf(saves).median, spreadOf(loads).median]
-    lines.push(figures.map((figure) => Math.round(figure).toLocaleString('en-US')))
+  } finally {
+    await system.stop()
   }
-  console.log(table(lines))
-}
-
-function rowAt(at: number): [string, unknown] {
-  return [`key-${at}`, String(at).padEnd(100, 'v')]
-}
-
-function timeOf<T>(times: number[], work: () => T): T {
-  const began = performance.now()
-  const result = work()
-  times.push(performance.now() - began)
-  return result
 }

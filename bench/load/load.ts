@@ -73,7 +73,10 @@ export class Load {
     const sum = (of: (report: Report) => number) => all.reduce((total, each) => total + of(each), 0)
     const answered = sum((report) => report.answered)
     const times = latencies()
-    for (const each of all) times.add(decodeFromCompressedBase64(each.latencies))
+    for (const { latencies: each } of all) {
+      if (typeof each === 'string') times.add(decodeFromCompressedBase64(each))
+      else for (const micros of each) times.recordValue(micros)
+    }
     return {
       perSecond: sum(({ calls }) => calls) / seconds,
       latencies: times,

@@ -21,8 +21,8 @@ export interface Order {
 export interface Report extends Omit<Counts, 'latencies'> {
   /** The CPU time of this process for all calls that were answered. */
   readonly cpuMicros: number
-  /** A histogram in microseconds, encoded in base 64. */
-  readonly latencies: string
+  /** In microseconds: a histogram, encoded in base 64, or one number for each call. */
+  readonly latencies: string | readonly number[]
 }
 
 const hooks = { now: () => performance.now(), sleep }

@@ -1,4 +1,4 @@
-import { type ChildProcess, fork } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { eventually, nodeArguments } from '../../test/child.ts'
@@ -8,25 +8,55 @@ import { ask } from '../load/load.ts'
 import { commit } from '../machine.ts'
 import { type Embedded, NODE_INDEXES } from './system.ts'
 
-const PROGRAM = join(import.meta.dirname, 'library-node.js')
+const ROOT = join(import.meta.dirname, '../../..')
 
-/** Five programs with a node of examples/key-value each. They run without any flag of Node.js. */
+/** A program with a node of a Raft library. Its further arguments are its id, its data directory, and all addresses. */
+export interface Program {
+  readonly name: string
+  readonly version: string
+  readonly command: readonly [string, ...string[]]
+}
+
+/** examples/key-value, without any flag of Node.js. `watched`: it answers `stalls?` (library-node.ts). */
+export function ourProgram(mode: 'plain' | 'watched' = 'plain'): Program {
+  const main = join(import.meta.dirname, 'library-node.js')
+  return {
+    name: 'votelab/raft',
+    version: commit('.'),
+    command: [process.execPath, ...nodeArguments, main, mode],
+  }
+}
+
+/** Builds the program. The first time, that downloads Go and the library. */
+export function hashicorpProgram(): Program {
+  const folder = join(ROOT, 'node_modules/.cache/bench-hashicorp')
+  const words = [join(ROOT, 'bench/systems/hashicorp/build.sh'), folder]
+  const version = execFileSync('bash', words, { encoding: 'utf8' }).trim()
+  return { name: 'hashicorp/raft', version, command: [join(folder, 'node')] }
+}
+
+/** Programs with one node each, which form a cluster. */
 export class Library implements Embedded {
-  readonly name = 'votelab/raft'
-  readonly version = commit('.')
+  readonly name: string
+  readonly version: string
   readonly programs: readonly ChildProcess[]
   readonly #folder = temporaryFolder('bench-library-')
 
-  private constructor(ports: readonly number[]) {
+  private constructor(
+    { name, version, command: [file, ...first] }: Program,
+    ports: readonly number[],
+  ) {
+    this.name = name
+    this.version = version
     const addresses = ports.map((port) => `127.0.0.1:${port}`)
-    this.programs = NODE_INDEXES.map((at) => {
-      const words = [String(at + 1), join(this.#folder, `n${at}`), ...addresses]
-      return watchProcess(fork(PROGRAM, words, { execArgv: nodeArguments }))
+    this.programs = ports.map((_, at) => {
+      const words = [...first, String(at + 1), join(this.#folder, `n${at}`), ...addresses]
+      return watchProcess(spawn(file, words, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }))
     })
   }
 
-  static async start(): Promise<Library> {
-    const system = new Library(await freePorts(NODE_INDEXES.length))
+  static async start(program: Program, size = NODE_INDEXES.length): Promise<Library> {
+    const system = new Library(program, await freePorts(size))
     await system.leader()
     return system
   }
@@ -35,10 +65,10 @@ export class Library implements Embedded {
     return this.programs.flatMap(({ pid }) => pid ?? [])
   }
 
-  /** Waits until all nodes follow one leader. */
+  /** Waits until all nodes follow one leader, which has committed an entry. */
   async leader(): Promise<number> {
     let ids: (number | null)[] = []
-    await eventually('five nodes follow one leader', async () => {
+    await eventually('all nodes follow one leader', async () => {
       ids = await Promise.all(this.programs.map((each) => ask<number | null>(each, 'leader?')))
       return ids.every((id) => id !== null && id === ids[0])
     })
