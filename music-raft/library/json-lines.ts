@@ -2,13 +2,18 @@ import { StringDecoder } from 'node:string_decoder'
 import { asBuffer } from '../../common/as-buffer.ts'
 
 const CHUNK_LENGTH = 256 * 1024
+/** Short lines may be slow to make. So after this many, an empty chunk lets the reader do other work. */
+const LINES_AT_A_TIME = 32
+const EMPTY = new Uint8Array()
 
 /** Joins lines of JSON, which contain no line break, into chunks. Each chunk is made when it is asked for. */
 export function* chunksOf(...parts: readonly Iterable<string>[]): Generator<Uint8Array> {
   let text = ''
+  let count = 0
   for (const lines of parts) {
     for (const line of lines) {
       text += `${line}\n`
+      if (++count % LINES_AT_A_TIME === 0) yield EMPTY
       if (text.length < CHUNK_LENGTH) continue
       yield Buffer.from(text)
       text = ''

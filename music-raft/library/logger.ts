@@ -1,8 +1,10 @@
 import pino from 'pino'
-import { messageOf } from '../../common/errors.ts'
+import { CodedError, messageOf } from '../../common/errors.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import { reworded } from './explain.ts'
 import type { RaftOptions } from './options.ts'
+
+const STARTING = new CodedError('STARTING').message
 
 /** A logger that writes nothing, and gives each line to the user's function, except those about single RPCs and entries. */
 export function loggerFor(log: RaftOptions<unknown>['log']): Logger {
@@ -13,6 +15,8 @@ export function loggerFor(log: RaftOptions<unknown>['log']): Logger {
     const fields: Partial<Record<'rpc' | 'command' | 'err', unknown>> = Object(first)
     if (level === 'info' && (fields.rpc ?? fields.command) !== undefined) return
     const text = String(typeof first === 'string' ? first : second)
+    // These refusals are part of a start and of a hand-over.
+    if (fields.rpc === 'TimeoutNow' || text.endsWith(STARTING)) return
     try {
       const line = reworded(fields.err === undefined ? text : `${text}: ${messageOf(fields.err)}`)
       const returned: unknown = log?.(level, line)

@@ -9,8 +9,8 @@ import { RaftError } from './error.ts'
 import { explain } from './explain.ts'
 import { loggerFor } from './logger.ts'
 import { type AnyMachine, type Commands, defineMachine, type Machine } from './machine.ts'
+import { MemberWarnings } from './member-warnings.ts'
 import { checkOptions, listenAddress, type RaftOptions } from './options.ts'
-import { checkPeers } from './peers-check.ts'
 import type { RaftNode } from './raft-node.ts'
 import { Replica } from './replica.ts'
 import { reloaded, rowsOf } from './rows.ts'
@@ -69,14 +69,13 @@ export async function openRaft<State, C extends Commands<State>, Row>(
     const replica = new Replica(machine, warnings)
     const node = await openNode({ machine: replica, platform, settings, log })
     const stopWatching = certificates?.watch(log)
-    node.observe({ started: () => checkPeers(members, running.status(), warnings, true) })
-    const running: RunningNode = new RunningNode(node, replica, { ...platform, log }, async () => {
+    const memberWarnings = new MemberWarnings(node.member, members, log, platform.clock)
+    node.observe(memberWarnings)
+    const running = new RunningNode(node, replica, { ...platform, log }, async () => {
       stopWatching?.()
       await data?.close()
     })
-    running.onStatus((status) => {
-      if (status.ready) checkPeers(members, status, warnings, false)
-    })
+    running.onStatus(({ ready }) => ready && memberWarnings.checkPeers())
     running.stopped.catch((error: unknown) => log.error(explain(error)))
     return running as RaftNode<State, C>
   } catch (cause) {

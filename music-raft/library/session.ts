@@ -120,6 +120,7 @@ export class Session {
       if (response === 'tooLarge') return await this.#largeResults(own, until)
       if (response !== 'noSession') return await this.#withStacks(own, response)
     } catch (cause) {
+      if (own.collected !== null) return own.collected // no answer came, but this node has applied the batch
       if (!mayHaveEffect(cause)) throw cause
       const message =
         'No leader has confirmed the write. It may have taken effect, or may do so later.'

@@ -15,12 +15,12 @@ export type KeyValueCommands = {
 /** The machine of examples/key-value, which is JavaScript. */
 export type KeyValue = Machine<Values, KeyValueCommands, [string, unknown]>
 
-const EXAMPLE = join(import.meta.dirname, '../../../../examples/key-value')
+const EXAMPLES = join(import.meta.dirname, '../../../../examples')
 
-/** A folder with the files of examples/key-value, in which `votelab/raft` is that of the test build. */
-export function exampleProject(): string {
-  const folder = temporaryFolder('key-value-')
-  cpSync(EXAMPLE, folder, { recursive: true })
+/** A folder with the files of an example, in which `votelab/raft` is that of the test build. */
+export function exampleProject(name = 'key-value'): string {
+  const folder = temporaryFolder(`${name}-`)
+  cpSync(join(EXAMPLES, name), folder, { recursive: true })
   const votelab = join(folder, 'node_modules/votelab')
   mkdirSync(votelab, { recursive: true })
   const manifest = { type: 'module', exports: { './raft': './raft.js' } }

@@ -1,8 +1,11 @@
-import { type Clock, nextTurn } from '../../../common/clock.ts'
+import { type Clock, nextTurn, sleep } from '../../../common/clock.ts'
 
 /** A time slice is as long as all other work took since the last one, within these bounds. */
 const MIN_SLICE_MS = 2
 const MAX_SLICE_MS = 10
+/** With many more chunks in memory, V8 would collect the whole heap again and again. */
+const CHUNKS_AHEAD = 16
+const WAIT_MS = 1
 
 export interface ReadAheadOptions {
   readonly clock: Clock
@@ -13,9 +16,9 @@ export interface ReadAheadOptions {
 }
 
 /**
- * Gives `write` the chunks, which are made in time slices, with a turn of the event loop after each. They do not wait for
- * `write`: those that it has not taken yet stay in memory. So a slow disk does not make the pause of a node longer.
- * Settles like `write`, which gets the error of `chunks`.
+ * Gives `write` the chunks, which are made in time slices, with a turn of the event loop after each. They wait for `write`
+ * at most as long as it takes to make them. After that, those that it has not taken stay in memory. So a slow disk at
+ * most doubles the pause of a node. Settles like `write`, which gets the error of `chunks`.
  */
 export async function readAhead<T>(
   chunks: Iterable<Uint8Array>,
@@ -28,16 +31,27 @@ export async function readAhead<T>(
   let wake: () => void = () => undefined
 
   async function make(): Promise<void> {
-    let until = clock.now()
+    const began = clock.now()
+    let until = began
+    let waitedMs = 0
+    const mayWait = () => made.length >= CHUNKS_AHEAD && 2 * waitedMs < clock.now() - began
     for (const chunk of chunks) {
-      made.push(chunk)
-      wake()
+      if (chunk.length > 0) {
+        made.push(chunk)
+        wake()
+      }
       const now = clock.now()
       if (now < until) continue
       await nextTurn(clock)
+      const sliceMs = Math.min(Math.max(clock.now() - now, MIN_SLICE_MS), MAX_SLICE_MS)
+      while (mayWait() && isWanted) {
+        const from = clock.now()
+        await sleep(clock, WAIT_MS)
+        waitedMs += clock.now() - from
+      }
       signal?.throwIfAborted()
       if (!isWanted) return
-      until = clock.now() + Math.min(Math.max(clock.now() - now, MIN_SLICE_MS), MAX_SLICE_MS)
+      until = clock.now() + sliceMs
     }
   }
 

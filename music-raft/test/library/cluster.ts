@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { eventually } from '../../../test/child.ts'
@@ -11,6 +12,8 @@ import type { Commands } from '../../library/machine.ts'
 export class Cluster<State, C extends Commands<State>, Row> {
   readonly folder = temporaryFolder('library-')
   readonly peers: Record<number, string>
+  /** What the nodes have given to `log`: `2 warn …`. */
+  readonly lines: string[] = []
   readonly #machine: Machine<State, C, Row>
   readonly #nodes = new Map<number, RaftNode<State, C>>()
 
@@ -57,13 +60,28 @@ export class Cluster<State, C extends Commands<State>, Row> {
   }
 
   async open(id: number, changes: object = {}): Promise<RaftNode<State, C>> {
-    this.#nodes.set(id, await openRaft({ ...this.options(id), ...changes }))
+    const log = (level: string, line: string) => this.lines.push(`${id} ${level} ${line}`)
+    this.#nodes.set(id, await openRaft({ ...this.options(id), log, ...changes }))
     return this.node(id)
   }
 
   /** Resolves when all are ready. */
   async openAll(changesOf: (id: number) => object = () => ({})): Promise<void> {
     await Promise.all(this.ids.map(async (id) => (await this.open(id, changesOf(id))).ready()))
+  }
+
+  linesWith(pattern: RegExp): string[] {
+    return this.lines.filter((line) => pattern.test(line))
+  }
+
+  /** Resolves when `log` has got such a line. */
+  logs(pattern: RegExp): Promise<void> {
+    return eventually(`a line ${pattern}`, () => this.linesWith(pattern).length > 0)
+  }
+
+  async wipe(id: number): Promise<void> {
+    await this.node(id).close()
+    await rm(this.options(id).dataDir, { recursive: true })
   }
 
   async leader(): Promise<RaftNode<State, C>> {

@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { eventually } from '../../../test/child.ts'
+import { freePort } from '../../../test/ports.ts'
+import { type NodeOf, type RaftError, type RaftStatus, restoreBackup } from '../../library/index.ts'
+import { exampleMachine } from '../../library/test/example.ts'
+import { Cluster } from './cluster.ts'
+
+const machine = await exampleMachine()
+const ONE = { key: 'n', amount: 1 }
+const STALE = { stale: true }
+const count = (values: Map<string, unknown>) => values.get('n')
+
+describe('what a node tells its program', { concurrency: 3 }, () => {
+  test('onChange follows the last change on every node, whatever other listeners do', async (context) => {
+    const cluster = await Cluster.start(context, machine, 3)
+    assert.deepEqual(cluster.linesWith(/^\d (warn|error)/), [], 'a start is no trouble')
+    const seen = new Map<NodeOf<typeof machine>, unknown>()
+    let calls = 0
+    const offs = cluster.nodes.map((node) => {
+      node.onChange(() => assert.fail('at once'))
+      node.onChange(async () => assert.fail('later'))
+      return node.onChange(async () => {
+        calls += 1
+        seen.set(node, await node.read(count, STALE))
+      })
+    })
+    for (let round = 1; round <= 10; round += 1) {
+      await Promise.all(cluster.nodes.map((node) => node.write('add', ONE)))
+      const hasAll = () => cluster.nodes.every((node) => seen.get(node) === 3 * round)
+      await eventually('all have seen the last write', hasAll)
+    }
+    await cluster.logs(/error A listener of onChange threw: at once/)
+    await cluster.logs(/error A listener of onChange threw: later/)
+
+    const before = calls
+    await cluster.node(1).read(count)
+    await sleep(300)
+    for (const off of offs) off()
+    await cluster.node(1).write('add', ONE)
+    await Promise.all(cluster.nodes.map((node) => node.read(count)))
+    assert.equal(calls, before, 'neither without a change, nor after its end')
+    assert.throws(() => cluster.node(1).onChange(1 as never), { code: 'NO_EFFECT', final: true })
+    assert.deepEqual(cluster.linesWith(/Applying/), [])
+  })
+
+  test('onStatus tells of a new leader, a removal and the end, and of nothing else', async (context) => {
+    const cluster = await Cluster.start(context, machine, 3)
+    const [leader, follower] = [await cluster.leader(), await cluster.follower()]
+    const told = new Map(cluster.nodes.map((node) => [node, [] as RaftStatus[]]))
+    for (const [node, list] of told) node.onStatus((status) => list.push(status))
+    const last = (node: typeof leader) => told.get(node)?.at(-1)
+    await follower.write('add', ONE)
+    assert.deepEqual([...told.values()].flat(), [])
+
+    const { id } = leader.status()
+    await leader.removeMember(id)
+    await eventually('another one leads', () => {
+      const status = last(follower)
+      return status?.ready === true && status.leader !== id && status.members.length === 2
+    })
+    await eventually('it knows', () => /no member/.test(last(leader)?.notReadyBecause ?? ''))
+    const waiting = assert.rejects(leader.ready(), { final: true })
+    await cluster.logs(new RegExp(`^${id} warn .*no member`))
+    await leader.close()
+    await waiting
+    await eventually('it has stopped', () => last(leader)?.role === 'stopped')
+  })
+
+  test('status has the addresses to which the nodes were moved', async (context) => {
+    const cluster = await Cluster.start(context, machine, 2)
+    await cluster.close()
+    cluster.peers[2] = `127.0.0.1:${await freePort()}`
+    await cluster.openAll()
+    for (const node of cluster.nodes) {
+      const addresses = node.status().members.map(({ address }) => address)
+      assert.deepEqual(addresses, Object.values(cluster.peers))
+    }
+    await (await cluster.leader()).addMember(2, cluster.peers[2])
+  })
+
+  test('the error of a command has its stack, on any node', async (context) => {
+    const cluster = await Cluster.start(context, machine, 3)
+    await cluster.node(1).write('put', { key: 'n', value: 'text' })
+    for (const node of cluster.nodes) {
+      const error = await node.write('add', ONE).catch((thrown: RaftError) => thrown)
+      assert.match(
+        ((error as RaftError).cause as Error).stack ?? '',
+        /^TypeError: only.*\n.*machine\.mjs/,
+      )
+    }
+  })
+
+  test('a loop that repeats a failed call lets timers run', async (context) => {
+    const node = (await Cluster.start(context, machine, 1)).node(1)
+    const repeat = async (call: () => Promise<unknown>) => {
+      let hasTurned = false
+      setTimeout(() => {
+        hasTurned = true
+      })
+      for (let times = 0; !hasTurned; times += 1) {
+        assert(times < 10_000, `${call} keeps the event loop from turning`)
+        await assert.rejects(call, { code: 'NO_EFFECT', final: true })
+      }
+    }
+    await repeat(() => node.write('missing' as 'add', ONE))
+    await repeat(() => node.read(1 as never))
+    await repeat(() => node.addMember(0, ''))
+    await node.close()
+    await repeat(() => node.write('add', ONE))
+    await repeat(() => node.read(count))
+    await repeat(() => node.read(count, STALE))
+    await repeat(() => node.ready())
+    await repeat(() => node.backup('never'))
+    await repeat(() => node.removeMember(1))
+  })
+
+  for (const isRestarted of [false, true]) {
+    test(`the survivor of three disks backs up all that it holds${isRestarted ? ', after a restart' : ''}`, async (context) => {
+      const cluster = await Cluster.start(context, machine, 3)
+      const leader = await cluster.leader()
+      const { id } = leader.status()
+      for (let sum = 1; sum <= 20; sum += 1) await leader.write('add', ONE)
+      await Promise.all(cluster.nodes.filter((node) => node !== leader).map((node) => node.close()))
+      // To this node, the entry looks like one that was acknowledged just before its leader died.
+      leader.write('add', ONE).catch(() => undefined)
+      await sleep(100)
+      if (isRestarted) await leader.close()
+      const survivor = isRestarted ? await cluster.open(id) : leader
+
+      assert.equal(await survivor.read(count, STALE), 20)
+      const file = join(cluster.folder, 'backup')
+      await survivor.backup(file, STALE)
+      assert.equal(await survivor.read(count, STALE), 20, 'a read shows only what is committed')
+      const fresh = await Cluster.plan(context, machine, 1)
+      await restoreBackup(file, fresh.options(1))
+      assert.equal(await (await fresh.open(1)).read(count), 21)
+    })
+  }
+
+  test('a node with an empty disk replaces no backup', async (context) => {
+    const cluster = await Cluster.plan(context, machine, 3)
+    const node = await cluster.open(1)
+    assert.equal(await node.read(count, STALE), undefined)
+    await assert.rejects(node.backup(join(cluster.folder, 'backup'), STALE), /holds no data/)
+  })
+})
