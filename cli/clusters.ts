@@ -50,6 +50,11 @@ export function clusters(
   }
 }
 
+/** Where the supervisor serves the pages. Under Compose, nginx has this port. */
+export function gatewayPort(dataFolder: string): number {
+  return readPortMap(dataFolder)(RAFT_HTTP_PORT)
+}
+
 /** The host in the address of a node that listens at `host`. */
 export function reachable(host: string): string {
   if (host === '0.0.0.0') return '127.0.0.1'

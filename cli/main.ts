@@ -34,7 +34,8 @@ program
   .description('run both clusters, or one of them, until Ctrl-C')
   .argument('[cluster...]', 'raft or 2pc')
   .option('--record', 'record what happens; the last recording is saved as a file first')
-  .action(async (names: string[], { record }: { readonly record?: true }) => {
+  .option('--room', 'let guests in the local network look, add, vote, upload and like')
+  .action(async (names: string[], { record, room }: Partial<Record<'record' | 'room', true>>) => {
     const wrong = names.find((name) => !['raft', '2pc'].includes(name))
     if (wrong !== undefined) {
       program.error(`error: there is no ${wrong}\nusage: ${called('start [raft | 2pc]')}`, {
@@ -44,7 +45,7 @@ program
     const { start } = await import('./start.ts')
     const name = new Date().toISOString().slice(0, 19).replaceAll(':', '-')
     const env = record === true ? { ...environment, RECORD: name } : environment
-    process.exit(await start(names, here(), { called, environment: env }))
+    process.exit(await start(names, here(), { called, environment: env, hasRoom: room === true }))
   })
 program
   .command('nodes')

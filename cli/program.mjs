@@ -34,5 +34,8 @@ async function lookAtPorts() {
   const { runnerImport } = await import('vite')
   const source = join(root, 'cli/preflight.ts')
   const { module } = await runnerImport(source, { configFile: false, root, logLevel: 'error' })
-  await module.preflight(process.argv.slice(3), process.env).catch(({ message }) => end(message))
+  const words = process.argv.slice(3)
+  // In a room, HOST is not for the nodes.
+  const environment = words.includes('--room') ? {} : process.env
+  await module.preflight(words, environment).catch(({ message }) => end(message))
 }

@@ -14,12 +14,12 @@ import { createLogger } from '../common/process/logger.ts'
 import { Child } from '../test/child.ts'
 import { temporaryFolder } from '../test/leftovers.ts'
 import { freePort } from '../test/ports.ts'
-import { clusters } from './clusters.ts'
+import { pagesOf } from './addresses.ts'
+import { clusters, gatewayPort } from './clusters.ts'
 import { byName, byNpm, withData } from './command-formatter.ts'
 import { askControl, type ControlAddress } from './control.ts'
 import { directories } from './directories.ts'
 import { portsFree } from './ports.ts'
-import { pagesOf } from './supervise.ts'
 
 const isWindows = process.platform === 'win32'
 const RUNNER = 'cli/test/runner.js'
@@ -238,15 +238,17 @@ test('nodes find each other where HOST has them listen', () => {
   assert.match(everywhere ?? '', /^1=127\.0\.0\.1:15151,/)
 })
 
-test('the README names the addresses of the pages that start and Compose log, and PAGES has that of start', async () => {
+test('start and Compose log the same addresses of the pages, and the README names them', async () => {
   const read = (file: string) => readFile(join(import.meta.dirname, '../..', file), 'utf8')
   const readme = await read('README.md')
   const members = Object.values(clusters('/data')).flatMap((cluster) => cluster.members)
-  const logged = pagesOf(members, '127.0.0.1').match(/http:[^\s,]+\d/g) ?? []
+  const teacher = `http://localhost:${gatewayPort('/data')}`
+  const logged =
+    pagesOf(members, '127.0.0.1', { teacher, room: null }).match(/http:[^\s,]+\d/g) ?? []
   const [, gateway = ''] = /GATEWAY_PAGE: (\S+)\//.exec(await read('docker-compose.raft.yml')) ?? []
   assert.equal(logged.length, 2)
-  for (const address of [...logged, gateway]) assert.ok(readme.includes(`](${address}/)`), address)
-  assert.ok(members[0]?.env['PAGES']?.startsWith(`1=${logged[0]}/,`))
+  for (const address of logged) assert.ok(readme.includes(`](${address}/)`), address)
+  assert.equal(logged[0], gateway)
 })
 
 test('options that npm has taken for itself change nothing, and the answer says what to write', async () => {

@@ -1,16 +1,25 @@
 import { access, constants, mkdir } from 'node:fs/promises'
+import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { messageOf } from '../common/errors.ts'
-import { clusters } from './clusters.ts'
+import { clusters, gatewayPort } from './clusters.ts'
 import { type CommandFormatter, template } from './command-formatter.ts'
 import type { Directories } from './directories.ts'
+import { roomAddresses } from './gateway/room-address.ts'
 import { nodeFlagsFor } from './node-flags.ts'
-import { chosenOf, preflight } from './preflight.ts'
+import { addressOf, chosenOf, preflight } from './preflight.ts'
 import { offerRecordings } from './recordings.ts'
 import { supervise } from './supervise.ts'
 import { readTlsSetup } from './tls-setup.ts'
 
 const BUILD = join(import.meta.dirname, '..')
+
+interface StartOptions {
+  readonly called: CommandFormatter
+  readonly environment: NodeJS.ProcessEnv
+  /** Whether guests in the local network are let in. */
+  readonly hasRoom: boolean
+}
 
 /**
  * Runs the clusters with these names, or all, as processes of this machine until Ctrl-C. Resolves with the exit code.
@@ -19,12 +28,10 @@ const BUILD = join(import.meta.dirname, '..')
 export async function start(
   names: readonly string[],
   { data, certificates }: Directories,
-  {
-    called,
-    environment,
-  }: { readonly called: CommandFormatter; readonly environment: NodeJS.ProcessEnv },
+  { called, environment, hasRoom }: StartOptions,
 ): Promise<number> {
-  const host = await preflight(names, environment, data)
+  const room = hasRoom ? await chooseRoom(environment, certificates) : null
+  const host = await preflight(names, hasRoom ? {} : environment, data)
   try {
     await mkdir(data, { recursive: true })
     await access(data, constants.W_OK)
@@ -50,6 +57,8 @@ export async function start(
     const next = environment['RECORD']
     await offerRecordings(name, members, { data, next, called, say: console.log })
   }
+  // The pictures alone leave the port free, for the music in another terminal or in containers.
+  const hasGateway = hasRoom || chosen.some(([name]) => name === 'raft')
   return supervise({
     members: chosen.flatMap(([, { members }]) =>
       members.map((member) => ({
@@ -63,5 +72,26 @@ export async function start(
     host,
     process,
     called,
+    gateway: hasGateway ? { port: gatewayPort(data), room } : null,
   })
+}
+
+/** The address for the guests. HOST chooses among several, and the nodes stay on loopback. Rejects if there can be no room. */
+async function chooseRoom(environment: NodeJS.ProcessEnv, certificates: string): Promise<string> {
+  const setting = ['API_TOKEN', 'TLS_CERT'].find((name) => environment[name])
+  if (setting !== undefined || readTlsSetup(certificates) !== null) {
+    const remedy =
+      setting === undefined
+        ? `Move ${certificates} away, or choose other data with --data DIR`
+        : `Leave ${setting} empty`
+    throw new Error(
+      `--room lets guests in without a password, but the nodes would ask them for one. ${remedy}.`,
+    )
+  }
+  const host = await addressOf(environment['HOST'] || '127.0.0.1')
+  const [address = '', ...others] = roomAddresses(host, networkInterfaces())
+  if (others.length > 0) {
+    console.log(`The room is at ${address}. For another network, set HOST: ${others.join(', ')}.`)
+  }
+  return address
 }

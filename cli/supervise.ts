@@ -1,11 +1,14 @@
 import { randomBytes } from 'node:crypto'
 import { messageOf } from '../common/errors.ts'
-import { type Member, reachable, siteOf } from './clusters.ts'
+import { codeOf, invitationTo, listed, pagesOf } from './addresses.ts'
+import type { Member } from './clusters.ts'
 import { byNpm, type CommandFormatter } from './command-formatter.ts'
 import { type ControlAddress, serveControl } from './control.ts'
+import { type GatewayOptions, openGateway } from './gateway/gateway.ts'
 import { readKeys } from './keys.ts'
 import { NodeProcess } from './node-process.ts'
 import { portsFree } from './ports.ts'
+import { Screen } from './screen.ts'
 
 export interface Supervised {
   /** `main` is an absolute path, and `env` has all variables that the process gets. */
@@ -14,6 +17,8 @@ export interface Supervised {
   readonly host: string
   readonly process: NodeJS.Process
   readonly called?: CommandFormatter
+  /** Null: only the nodes listen. */
+  readonly gateway?: GatewayOptions | null
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
@@ -31,9 +36,11 @@ export async function supervise({
   host,
   process,
   called = byNpm,
+  gateway: wanted = null,
 }: Supervised): Promise<number> {
   const { stdout } = process
-  const say = (line: string) => void stdout.write(`--> ${line}\n`)
+  const screen = new Screen(stdout, process.env)
+  const say = (line: string) => screen.line(`--> ${line}`)
   let stop: (why: string) => void = () => undefined
   const stopRequested = new Promise<string>((resolve) => {
     stop = resolve
@@ -48,7 +55,7 @@ export async function supervise({
   let hadLeader = false
   const sayPages = () => {
     hadLeader = true
-    say(`The first leader is elected. ${pagesOf(members, host)}`)
+    say(`The first leader is elected. ${pages}`)
   }
   const [control] = controls
   // This gives the pages buttons that inject faults and start nodes. Only if no other machine can reach the ports.
@@ -61,15 +68,15 @@ export async function supervise({
           CONTROL_SECRET: secret,
           no_proxy: '127.0.0.1', // with NODE_USE_ENV_PROXY, a node would ask a proxy for that address
         }
-  const nodes = members.map((member, index) => {
+  const served = members.map((member, index) => {
     const { name, main, flags = [], env } = member
-    return new NodeProcess({
+    const node = new NodeProcess({
       name,
       main,
       flags,
       env: { ...env, ...forPages },
       print: (line) => {
-        stdout.write(`${prefixes[index]} ${line}\n`)
+        screen.line(`${prefixes[index]} ${line}`)
         // The addresses that were printed at the start are out of sight by now.
         if (!hadLeader && line.includes(' became LEADER ')) sayPages()
       },
@@ -81,7 +88,11 @@ export async function supervise({
       },
       portsFree: () => portsFree([member], host, say),
     })
+    return { member, process: node }
   })
+  const nodes = served.map((each) => each.process)
+  const gateway = wanted && (await openGateway(wanted, served, host, say))
+  const pages = pagesOf(members, host, gateway ?? { teacher: null, room: null })
   const controlled = { nodes, host, stop: () => stop(called('reset')) }
   await Promise.all(controls.map((address) => serveControl(address, secret, controlled)))
   const orSay = (done: Promise<void>) => done.catch((error) => say(messageOf(error)))
@@ -108,12 +119,23 @@ export async function supervise({
   const example = called(`nodes kill ${members[0]?.name}`)
   say(`In another terminal: ${example} (or stop, pause, resume, start).`)
   say('Ctrl-C stops all.')
+  const room = gateway?.room ?? null
+  const picture = room === null ? [] : codeOf(room)
+  const invitation = room === null ? [] : [invitationTo(room)]
+  for (const row of picture) screen.line(screen.painted(row))
+  if (room !== null) for (const sentence of [...invitation, pages]) say(sentence)
+  if (members.some(({ page }) => page !== undefined)) {
+    const keys = endKeys === null ? '' : `Keys 1 to ${nodes.length} kill and start a node. `
+    screen.pin({ sentences: [pages, ...invitation, `${keys}Ctrl-C stops all.`], picture })
+  }
   void startInTurn()
 
   const why = await stopRequested
   stopping = true
+  screen.pin(null)
   say(`${why}: stopping all`)
   const inOrder = await Promise.all(nodes.map((node) => node.close()))
+  await gateway?.close()
   endKeys?.()
   if (inOrder.includes(false)) return 1
   say('all stopped')
@@ -127,23 +149,4 @@ function prefixesOf(members: readonly Member[], stdout: NodeJS.WriteStream): rea
     const prefix = `${name.padEnd(width)} |`
     return colored ? `\x1b[${COLORS[index % COLORS.length]}m${prefix}\x1b[0m` : prefix
   })
-}
-
-function listed(ports: Member['ports'], host: string): string {
-  const at = reachable(host)
-  const urls = Object.entries(ports).map(([what, port]) =>
-    what.startsWith('HTTP')
-      ? `${what.toLowerCase()}://${siteOf(host)}:${port}`
-      : `${what} ${at}:${port}`,
-  )
-  return urls.join(', ')
-}
-
-/** The sentence that names the page of each cluster. */
-export function pagesOf(members: readonly Member[], host: string): string {
-  const pages = members.flatMap(({ page, ports }) => {
-    const [address] = listed(ports, host).split(', ')
-    return page === undefined ? [] : [`${page} at ${address}`]
-  })
-  return `Open ${pages.join(', ')}.`
 }

@@ -22,7 +22,7 @@ export interface EventLogDependencies<S> {
 }
 
 /** This many events are retained for viewers that come later. */
-const MAX_RETAINED = 256
+export const MAX_RETAINED = 256
 const STATUS_MS = 1000
 /** After an event the new state follows this soon, so that nobody has to work it out from the events. */
 const STATUS_AFTER_EVENT_MS = 100

@@ -25,6 +25,10 @@ export interface FeedDependencies {
   onActiveChange(active: boolean): void
   /** How many events are kept. */
   readonly capacity?: number
+  /** How many viewers of each kind are served. */
+  readonly maxViewers?: number
+  /** The ids of its events begin with this. By default it is `start`, which is right for the node's own feed only. */
+  readonly idPrefix?: string
 }
 
 const CAPACITY = 4096
@@ -55,6 +59,7 @@ export interface Subscription {
 export class Feed {
   active = false
   readonly #deps: FeedDependencies
+  readonly #idPrefix: string
   readonly #ring: RingBuffer<Item>
   readonly #viewers = new Map<Viewer, ViewerKind>()
   #activeFrom = 0
@@ -65,6 +70,7 @@ export class Feed {
 
   constructor(deps: FeedDependencies) {
     this.#deps = deps
+    this.#idPrefix = deps.idPrefix ?? deps.start
     this.#ring = new RingBuffer(deps.capacity ?? CAPACITY)
   }
 
@@ -94,7 +100,7 @@ export class Feed {
   attach(sink: Sink, { after = '', kind = 'person' as ViewerKind } = {}): Subscription {
     if (this.#closed) throw new CodedError('STOPPING')
     const count = [...this.#viewers.values()].filter((each) => each === kind).length
-    if (count >= MAX_VIEWERS && !this.#evictOldest(kind)) {
+    if (count >= (this.#deps.maxViewers ?? MAX_VIEWERS) && !this.#evictOldest(kind)) {
       throw new CodedError('TOO_MANY_VIEWERS', `there are ${count}`)
     }
     const from = this.#resume(after)
@@ -149,7 +155,7 @@ export class Feed {
       sink,
       clock,
       after,
-      idOf: (number) => `${this.#deps.start}-${number}`,
+      idOf: (number) => `${this.#idPrefix}-${number}`,
       droppedText: (count) => this.#serialize({ kind: 'dropped', count }),
     })
   }
@@ -168,7 +174,7 @@ export class Feed {
     if (id === '') return { after: last, resumed: 'fresh', missed: 0 }
     const [, start, number = ''] = /^([0-9a-z]{1,32})-(\d{1,15})$/.exec(id) ?? []
     const after = Number(number)
-    if (start !== this.#deps.start || after > last) {
+    if (start !== this.#idPrefix || after > last) {
       return { after: last, resumed: 'restarted', missed: null }
     }
     // While there were no viewers, events were not counted.

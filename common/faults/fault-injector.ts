@@ -15,7 +15,7 @@ export interface Fault {
 }
 
 /** This exceeds the election and vote timeouts, so the other nodes notice the pause. */
-const PAUSE_MS = 6000
+export const PAUSE_MS = 6000
 /** A node ends or pauses itself only after this time, so that its response has been sent. */
 const REPLY_GRACE_MS = 100
 
