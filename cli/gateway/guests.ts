@@ -55,7 +55,7 @@ function holdPermit(queue: AdmissionQueue, { request, response }: Exchange): Pro
 }
 
 async function about(halves: Halves, half: Half, exchange: Exchange): Promise<void> {
-  const shown = Object.entries(await half.about(exchange)).filter(([key]) => ABOUT.includes(key))
+  const shown = Object.entries(await half.about()).filter(([key]) => ABOUT.includes(key))
   const own = { supervisor: true, guest: true, other_page: otherPage(halves, half) }
   const body = { ...Object.fromEntries(shown), ...own }
   send(exchange.request, exchange.response, { status: 200, body })

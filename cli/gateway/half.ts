@@ -38,7 +38,8 @@ const CALL_BODY: BodyLimits = { maxBytes: 64 * 1024, timeoutMs: 5000 }
 const CALL_IDLE_MS = 15_000
 /** The coordinator lets a transfer wait for a minute. */
 const TRANSFER_IDLE_MS = 90_000
-const ABOUT_IDLE_MS = 3000
+/** A page waits for `GET /about` before it shows anything. */
+const ABOUT_MS = 1500
 /** These concern one connection, and are not passed on in either direction. */
 const HOP_BY_HOP = /^(connection|keep-alive|transfer-encoding|upgrade|te|expect|proxy-.*)$/
 
@@ -81,10 +82,10 @@ export class Half {
   }
 
   /** What a node answers to `GET /about`, or has answered last. */
-  async about({ signal }: Exchange, authorization?: string): Promise<Record<string, unknown>> {
+  async about(authorization?: string): Promise<Record<string, unknown>> {
     const headers = authorization === undefined ? {} : { authorization }
-    const read = { method: 'GET', path: '/about', headers, isRepeatable: true }
-    const answer = await call(this.pool, { ...read, idleMs: ABOUT_IDLE_MS }, false, signal).catch(
+    const read = { method: 'GET', path: '/about', headers, isRepeatable: true, idleMs: ABOUT_MS }
+    const answer = await call(this.pool, read, false, AbortSignal.timeout(ABOUT_MS)).catch(
       () => null,
     )
     if (answer?.status === 200) this.#about = fieldsOf(parsed(String(answer.body)))

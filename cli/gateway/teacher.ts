@@ -32,8 +32,12 @@ export function teacherRights({ halves, token, about }: TeacherOptions): Rights 
       const { authorization } = request.headers
       if (isRead(exchange) && path === '/about') {
         const own = { control: true, supervisor: true, other_page: otherPage(halves, half) }
-        const body = { ...(await half.about(exchange, authorization)), ...own, ...about }
+        const body = { ...(await half.about(authorization)), ...own, ...about }
         return send(request, response, { status: 200, body })
+      }
+      if (isRead(exchange) && path === '/nodes') {
+        const states = [...half.processes].map(([id, { state }]) => [id, state])
+        return send(request, response, { status: 200, body: Object.fromEntries(states) })
       }
       if (isRead(exchange) && path === '/events' && query.get('cluster') === '1') {
         return half.serveEvents(exchange, authorization)

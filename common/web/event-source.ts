@@ -1,5 +1,5 @@
 import { type BackOffOptions, backOffMs } from './model/back-off.ts'
-import type { Connection } from './model/connection.ts'
+import { type Cause, type Connection, causeOfSilence } from './model/connection.ts'
 import { fieldsOf, parsed, textOf } from './model/json.ts'
 import { SseParser } from './model/sse-parser.ts'
 import { waited } from './waited.ts'
@@ -22,6 +22,8 @@ const HUNG_MS = 10_000
 const HIDDEN_MS = 5000
 const WATCH_MS = 500
 const BACK_OFF: BackOffOptions = { firstMs: 400, mostMs: 5000 }
+/** For a server that is well: it has ended the stream in order, or it is a gateway that waits for a node. */
+const SHORT_BACK_OFF: BackOffOptions = { firstMs: 100, mostMs: 1000 }
 /** For a node that has too many viewers. It is retried less often. */
 const BUSY_BACK_OFF: BackOffOptions = { firstMs: 3000, mostMs: 20_000 }
 /** Events that come this close together are batched. */
@@ -61,22 +63,25 @@ export class EventClient {
   /** Reads for as long as the page is open. */
   async run(): Promise<never> {
     let failures = 0
-    for (;;) {
-      this.#deps.connection({ kind: 'connecting', before: this.#receivedAt })
+    for (let isLost = false; ; ) {
+      // While it retries, the reason of the last failure stays in view.
+      if (!isLost) this.#deps.connection({ kind: 'connecting', before: this.#receivedAt })
       const began = Date.now()
       const moved = this.#stay.signal
       const refusal = await this.#listen(moved)
+      isLost = !moved.aborted && refusal.cause !== null
       if (moved.aborted) continue
       failures = refusal.wasConnected && Date.now() - began > 5000 ? 1 : failures + 1
-      const wait = backOffMs(failures, refusal.busy ? BUSY_BACK_OFF : BACK_OFF, Math.random)
-      this.#lost(refusal.reason)
+      const wait = backOffMs(failures, refusal.backOff, Math.random)
+      if (refusal.cause !== null) this.#lost(refusal.cause, refusal.reason)
+      else this.#deps.connection({ kind: 'connecting', before: this.#receivedAt })
       await waited(wait, moved)
       await seen()
     }
   }
 
-  #lost(reason: string): void {
-    this.#deps.connection({ kind: 'lost', before: this.#receivedAt, reason })
+  #lost(cause: Cause, reason: string): void {
+    this.#deps.connection({ kind: 'lost', before: this.#receivedAt, cause, reason })
   }
 
   async #listen(moved: AbortSignal): Promise<Refusal> {
@@ -94,7 +99,7 @@ export class EventClient {
       if (now - receivedAt > HUNG_MS || now - seenAt > HIDDEN_MS) end.abort()
       else if (isLive && now - receivedAt > IDLE_TIMEOUT_MS) {
         isLive = false
-        this.#lost('it is silent')
+        this.#lost(silence(), 'no events come')
       }
     }, WATCH_MS)
     let wasConnected = false
@@ -109,13 +114,14 @@ export class EventClient {
       for (;;) {
         live()
         const { done, value } = await reader.read()
-        if (done) return { wasConnected, busy: false, reason: 'the node ended the stream' }
+        if (done) return { wasConnected, backOff: SHORT_BACK_OFF, cause: null, reason: '' }
         this.#receive(parser.push(value))
         if (this.#waiting.length >= MAX_WAITING) await this.#makeRoom()
       }
     } catch {
-      const reason = end.signal.aborted ? 'it is silent' : 'the node does not answer'
-      return { wasConnected, busy: false, reason }
+      const reason = end.signal.aborted ? 'no events come' : 'there is no connection'
+      const cause = end.signal.aborted && document.hidden ? null : silence()
+      return { wasConnected, backOff: BACK_OFF, cause, reason }
     } finally {
       clearInterval(watch)
       end.abort()
@@ -159,15 +165,25 @@ async function seen(): Promise<void> {
   })
 }
 
+function silence(): Cause {
+  return causeOfSilence(location.hostname, navigator.onLine)
+}
+
 interface Refusal {
   readonly wasConnected: boolean
-  readonly busy: boolean
+  readonly backOff: BackOffOptions
+  /** Null: nothing has failed yet. The server has ended the stream, or this page has, because it is hidden. */
+  readonly cause: Cause | null
   readonly reason: string
 }
 
 async function refusalOf(response: Response): Promise<Refusal> {
-  const busy = response.status === 503 || response.status === 403 || response.status === 429
-  const message = textOf(fieldsOf(parsed(await response.text().catch(() => '')))['message'])
-  const status = `the node answered ${response.status}`
-  return { wasConnected: false, busy, reason: message === '' ? status : `${status}: ${message}` }
+  const { code, message } = fieldsOf(parsed(await response.text().catch(() => '')))
+  if (code === 'NOTHING_SENT') {
+    const reason = 'the gateway reaches no node'
+    return { wasConnected: false, backOff: SHORT_BACK_OFF, cause: 'noNode', reason }
+  }
+  const backOff = [403, 429, 503].includes(response.status) ? BUSY_BACK_OFF : BACK_OFF
+  const reason = [`the server answered ${response.status}`, textOf(message)].filter(Boolean)
+  return { wasConnected: false, backOff, cause: 'server', reason: reason.join(': ') }
 }

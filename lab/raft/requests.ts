@@ -4,7 +4,7 @@ import { shortened } from './songs.ts'
 
 /** What a client wants to have in the log. */
 export interface Asked {
-  /** It as a part of a sentence: `song A`, `an upvote for song A`. */
+  /** It as a part of a sentence: `song A`, `one vote more for song A`. */
   readonly what: string
   /** Whether it adds one song or a list. Null: it is no request for new songs. */
   readonly adds: 'one' | 'many' | null
@@ -44,8 +44,9 @@ export class RequestWords {
       case 'ADDS':
         return askedList(details?.songs?.map((each) => each.text) ?? text)
       case 'VOTE':
+        // The log does not say whether a vote is cast or taken back.
         return other(
-          `${details === undefined ? 'a vote' : details.up ? 'an upvote' : 'a downvote'} for ${song()}`,
+          `${details === undefined ? 'a vote' : `one vote ${details.up ? 'more' : 'less'}`} for ${song()}`,
         )
       case 'REMOVE':
         return other(`the removal of ${song()}`)

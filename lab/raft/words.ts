@@ -39,6 +39,9 @@ export const RULES = {
   recovery: rule('lost disk', null, 'recovery.ts', 'noteRecovery'),
 } as const
 
+/** A recording holds the log, and not the answers of the queue. A vote for a song that has just been played is committed too. */
+const MAY_REFUSE = 'The queue may still refuse it.'
+
 export function nodeWords(name: Name): string {
   return `Node ${name.slice(1)}`
 }
@@ -50,6 +53,7 @@ export function wordsOf(
 ): Words | null {
   const who = nodeWords(node)
   const { size } = recording.moments
+  const isReal = recording.real !== null
   switch (event.kind) {
     case 'electionTimeout': {
       const timer = recording.moment(node, at - 1)?.view.timer
@@ -90,7 +94,7 @@ export function wordsOf(
       return { text, weight: 'main', rule: RULES.won }
     }
     case 'taken': {
-      const text = `${who} took ${event.asked.what} and sends it to the others. It is not safe yet.`
+      const text = `${who} took ${event.asked.what} and sends it to the others. It is not ${isReal ? 'committed' : 'safe'} yet.`
       return { text, weight: 'main', rule: RULES.propose }
     }
     case 'acknowledged': {
@@ -106,7 +110,8 @@ export function wordsOf(
       const known = logs.filter((log) => log !== undefined && (log[0]?.index ?? 0) <= index)
       const isCounted = having.length > size / 2 || known.length === size
       const disks = isCounted ? `${having.length} of ${size}` : 'most'
-      const text = `${capitalized(asked.what)} is on ${disks} disks. ${who} calls it safe.`
+      const verdict = isReal ? `has committed the request. ${MAY_REFUSE}` : 'calls it safe.'
+      const text = `${capitalized(asked.what)} is on ${disks} disks. ${who} ${verdict}`
       return { text, weight: 'main', rule: RULES.commit }
     }
     case 'hearsay':
@@ -158,7 +163,7 @@ function hearsayWords(event: Hearsay): Words {
       }
     case 'committed':
       return {
-        text: `The others hear from ${who} that ${event.asked.what} is safe.`,
+        text: `The others hear from ${who} that ${event.asked.what} is committed. ${MAY_REFUSE}`,
         weight: 'main',
         rule: RULES.commit,
       }

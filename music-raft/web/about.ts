@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals'
 import { fieldsOf } from '../../common/web/model/json.ts'
+import { readAbout, server } from '../../common/web/server.ts'
 
 /** The answer of `GET /about`, which does not change while a node runs. docs/HTTP.md explains it. */
 export interface About {
@@ -22,8 +23,7 @@ export const about = signal<About | null>(null)
 
 export async function fetchAbout(): Promise<void> {
   try {
-    const response = await fetch('./about', { cache: 'no-store' })
-    if (response.ok) about.value = aboutOf(await response.json())
+    about.value = aboutOf(await readAbout())
   } catch {
     // The next connection asks again.
   }
@@ -47,6 +47,7 @@ function aboutOf(body: unknown): About {
 }
 
 export function throughGateway(): boolean {
+  if (server.value.isSupervisor) return true
   const gateway = about.value?.gateway
   return gateway != null && new URL(gateway).origin === location.origin
 }

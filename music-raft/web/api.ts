@@ -10,6 +10,9 @@ export type ListName = 'GetQueue' | 'GetHistory'
 /** Longer than a node lets a call wait, unless its REQUEST_TIMEOUT_MS was raised. */
 const TIMEOUT_MS = 8000
 
+/** The page cannot know whether the node or the network has failed. */
+const NO_ANSWER = 'no answer came'
+
 /** The id under which the cluster knows this page. A page that is opened again gets a new one. */
 export const clientId = uuid()
 
@@ -58,7 +61,7 @@ export async function sendChange(
     const answer = await callQueue(rpc, body, headers, signal)
     return outcomeOf(answer.status, answer.body)
   } catch {
-    return { kind: 'unknown', message: 'no answer from the node' }
+    return { kind: 'unknown', message: NO_ANSWER }
   }
 }
 
@@ -100,7 +103,7 @@ export async function administer(
       message: textOf(message) || `answer ${answer.status}`,
     }
   } catch {
-    return { kind: 'unknown', message: 'no answer from the node' }
+    return { kind: 'unknown', message: NO_ANSWER }
   }
 }
 

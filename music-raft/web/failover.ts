@@ -1,4 +1,5 @@
 import { computed, signal } from '@preact/signals'
+import { server } from '../../common/web/server.ts'
 import { about, pageOf } from './about.ts'
 import { chooseRoute, type Probe, type Route } from './model/node-choice.ts'
 
@@ -34,7 +35,8 @@ export function untilMoved(): AbortSignal {
 
 /** Call this when a node has failed the page. It probes the nodes until the page is back at its own one. */
 export async function findNode(): Promise<void> {
-  if (isProbing) return
+  // The supervisor finds a node by itself.
+  if (isProbing || server.peek().isSupervisor) return
   isProbing = true
   do {
     await chooseAgain()

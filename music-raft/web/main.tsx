@@ -3,10 +3,14 @@ import './style/index.css'
 import { render } from 'preact'
 import { initTheme } from '../../common/web/theme.ts'
 import { startClock } from '../../common/web/view/use-now.ts'
+import { fetchAbout } from './about.ts'
 import { initPage, Page } from './view/Page.tsx'
 
 initTheme()
 startClock()
-initPage()
-const app = document.getElementById('app')
-if (app !== null) render(<Page />, app)
+// What the page offers depends on who serves it.
+void fetchAbout().then(() => {
+  initPage()
+  const app = document.getElementById('app')
+  if (app !== null) render(<Page />, app)
+})

@@ -1,5 +1,6 @@
 import { computed, signal } from '@preact/signals'
 import { EventClient } from '../../common/web/event-source.ts'
+import { processes } from '../../common/web/server.ts'
 import { throttled } from '../../common/web/throttled.ts'
 import { now } from '../../common/web/view/use-now.ts'
 import { base, findNode } from './failover.ts'
@@ -35,11 +36,14 @@ const client = new EventClient({
   },
 })
 
+/** The nodes that the supervisor runs. They have a card even if none of them was ever heard. */
+const supervised = computed(() => [...(processes.value?.keys() ?? [])].map(Number))
+
 /** Everything that the page now says about the cluster. */
 export const view = computed(() => {
   // This reads the signal, so that the view is made anew whenever the signal changes.
   void version.value
-  return clusterView(model, Math.max(now.value, model.heardAt))
+  return clusterView(model, Math.max(now.value, model.heardAt), supervised.value)
 })
 
 /** Call once. */

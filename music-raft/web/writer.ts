@@ -41,6 +41,12 @@ export function abandon(requestId: number): void {
   abandonCurrent(requestId)
 }
 
+/** See `Outbox.doubtDone`. */
+export function doubtDone(): void {
+  outbox.doubtDone()
+  show()
+}
+
 /** Called whenever a write was answered. */
 export const answered = signal(0)
 

@@ -1,4 +1,5 @@
 import { fieldsOf, parsed, textOf, textsOf } from '../../common/web/model/json.ts'
+import { readAbout } from '../../common/web/server.ts'
 import { type RequestState, type Result, stateOfAnswer, unknown } from './model/answers.ts'
 import { type ListPage, type Picture, pageOf } from './model/shelf.ts'
 
@@ -44,7 +45,7 @@ export interface Change {
 
 /** Rejects if there is no useful answer. */
 export async function about(): Promise<About> {
-  const body = await json('about')
+  const body = await readAbout()
   const { node, participants, max_picture_bytes: most, machine, ...may } = fieldsOf(body)
   const startedAt = Date.parse(String(may['started_at']))
   return {
@@ -210,7 +211,7 @@ async function get(url: string, method: 'GET' | 'HEAD' = 'GET'): Promise<Respons
   try {
     return await fetch(url, { method, cache: 'no-store', signal: AbortSignal.timeout(IDLE_MS) })
   } catch {
-    throw new Error('The coordinator does not answer.') // browsers do not say why a request failed
+    throw new Error('No answer came.') // browsers do not say why a request failed
   }
 }
 
@@ -228,6 +229,7 @@ export async function attempt(method: string, url: string, body?: FormData): Pro
 /** The coordinator's own sentence is not shown, because it may name addresses. */
 async function sentenceOf(response: Response): Promise<string> {
   const code = textOf(fieldsOf(parsed(await response.text()))['code'])
+  if (code === 'NOTHING_SENT') return 'The coordinator does not answer.'
   if (code === 'UNREACHABLE') return 'No participant answers.'
   return `The coordinator answered ${response.status}${code === '' ? '' : ` (${code})`}.`
 }

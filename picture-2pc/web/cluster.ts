@@ -56,6 +56,7 @@ export function beginListening(listener: Listener): void {
     connection: (state) => {
       connection.value = state
       if (state.kind === 'live') void recall()
+      else if (facts.peek().node === '') void fetchFacts()
     },
   })
   void client.run()
@@ -95,6 +96,10 @@ function offsetOf(node: string): ClockOffset {
 /** Turns a time of a node's clock into one of this page's clock. So ages are right even if the clocks differ. */
 export function toHere(node: string, time: number): number {
   return offsetOf(node).toHere(time)
+}
+
+export async function fetchFacts(): Promise<void> {
+  facts.value = await about().catch(() => facts.peek())
 }
 
 /** Reads what the coordinator did before this page was opened, and who the participants are. */

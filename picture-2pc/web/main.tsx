@@ -3,7 +3,7 @@ import './style/index.css'
 import { render } from 'preact'
 import { initTheme } from '../../common/web/theme.ts'
 import { startClock } from '../../common/web/view/use-now.ts'
-import { beginListening } from './cluster.ts'
+import { beginListening, fetchFacts } from './cluster.ts'
 import { reload, renew, touch } from './gallery.ts'
 import { followAddress } from './navigation.ts'
 import { guardUnload } from './requests.ts'
@@ -12,11 +12,14 @@ import { Page } from './view/Page.tsx'
 initTheme()
 startClock()
 guardUnload()
-followAddress()
-beginListening(({ touched, renewed, others, begunAnew }) => {
-  for (const name of renewed) renew(name)
-  if (begunAnew) void reload()
-  touch(touched, others)
+// What the page offers depends on who serves it.
+void fetchFacts().then(() => {
+  followAddress()
+  beginListening(({ touched, renewed, others, begunAnew }) => {
+    for (const name of renewed) renew(name)
+    if (begunAnew) void reload()
+    touch(touched, others)
+  })
+  const app = document.getElementById('app')
+  if (app !== null) render(<Page />, app)
 })
-const app = document.getElementById('app')
-if (app !== null) render(<Page />, app)

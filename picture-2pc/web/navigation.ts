@@ -1,15 +1,20 @@
-import { signal } from '@preact/signals'
-import { HOME, hashOf, type Route, routeOf } from './model/route.ts'
+import { computed, effect, signal } from '@preact/signals'
+import { server } from '../../common/web/server.ts'
+import { GUEST_VIEWS, HOME, hashOf, type Route, routeOf, VIEWS } from './model/route.ts'
 
-export const route = signal<Route>(routeOf(location.hash) ?? HOME)
+export const views = computed(() => (server.value.isGuest ? GUEST_VIEWS : VIEWS))
+export const route = signal<Route>(HOME)
 
 /** The state of a history entry that this page added for the viewer. Closing the viewer goes back from it. */
 const OPENED_HERE = 'viewer'
 
 /** Follows the address. Call it once. */
 export function followAddress(): void {
+  effect(() => {
+    route.value = routeOf(location.hash, views.value) ?? { ...HOME, view: views.value[0].id }
+  })
   addEventListener('hashchange', () => {
-    route.value = routeOf(location.hash) ?? route.value
+    route.value = routeOf(location.hash, views.value) ?? route.value
   })
 }
 

@@ -12,6 +12,8 @@ export interface PictureRequest extends Change {
   readonly state: RequestState
   /** How its last attempt has ended. Null before that. */
   readonly last: Result | null
+  /** When that was. Its outcome is a fact of that time: a restore may have undone it since. */
+  readonly endedAt: number
 }
 
 /** If there are more requests than this, the oldest finished ones are removed, and failed ones last. */
@@ -41,6 +43,7 @@ export function ask(wanted: Omit<Change, 'key' | 'mayReplace'>): number {
     id: lastId,
     state: { kind: 'queued' },
     last: null,
+    endedAt: 0,
   }
   requests.value = trimmed([request, ...requests.value])
   begin(request)
@@ -61,6 +64,15 @@ export function askAgain(id: number, mayReplace = false): void {
   }
   replace(renewed)
   begin(renewed)
+}
+
+/** For guests, who may replace nothing. Many phones give all their photos the same name. */
+export function askUnderNewName(id: number): void {
+  const request = requests.value.find((each) => each.id === id)
+  if (request === undefined) return
+  requests.value = requests.value.filter((each) => each !== request)
+  const filename = request.filename.replace(/(\.[^.]*)?$/, `-${newKey().slice(0, 4)}$1`)
+  ask({ kind: 'upload', filename, nodes: null, file: request.file })
 }
 
 /** Ends the uploads that wait. Those that were never sent are dropped. The one that is being sent goes on. */
@@ -139,7 +151,7 @@ async function attempt(before: PictureRequest): Promise<Ended> {
   const result =
     tooLarge(request) ?? (await change(request, (state) => replace({ ...request, state })))
   const state = before.last?.kind === 'unknown' ? afterUnknown(result) : result
-  return { ...request, state, last: state }
+  return { ...request, state, last: state, endedAt: Date.now() }
 }
 
 function tooLarge({ file }: PictureRequest): Result | null {

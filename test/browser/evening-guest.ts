@@ -46,7 +46,7 @@ export class Guest {
   static async arrive(
     browser: Browser,
     place: number,
-    node: Node,
+    node: Node | string,
     pictures: string,
     isCurious: boolean,
   ): Promise<Guest> {
@@ -70,15 +70,36 @@ export class Guest {
     return this.told.filter(({ kind, isDone }) => isDone && kinds.includes(kind)).length
   }
 
+  /** Loads both pages again. No change may be under way, because the guest would not learn what became of it. */
+  async reload(): Promise<void> {
+    for (const found of this.#socketWords.splice(0)) assert.deepEqual(await found(), [])
+    for (const { page } of [this.#queue, this.#gallery]) {
+      await page.reload()
+      await page.getByTestId('intro').waitFor()
+      this.#socketWords.push(await watchSocketWords(page))
+    }
+  }
+
+  /** Adds a song with this mark in its title, and votes. */
+  async addAndVote(mark: string, choice: number): Promise<void> {
+    const title = `Song ${mark} of ${this.#name}`
+    await this.#changeQueue(() => this.#queue.add({ title }).then(() => true))
+    await this.#changeQueue(() => this.#press('[data-testid=track] [aria-label^=Upvote]', choice))
+  }
+
+  async uploadAndLike(round: number): Promise<void> {
+    const { page } = this.#gallery
+    const name = `photo ${round} of ${this.#name}.png`
+    const file = { name, mimeType: 'image/png', buffer: plain(round) }
+    await page.getByTestId('file-input').setInputFiles(file)
+    await this.#readGallery('upload', name)
+    await page.getByRole('button', { name: `Like ${LIKED}` }).press('Enter')
+    await this.#readGallery('like', LIKED)
+  }
+
   async useQueue(evening: AbortSignal): Promise<void> {
     for (let round = 0; !evening.aborted; round += 1) {
-      for (const side of 'AB') {
-        const title = `Song ${round}${side} of ${this.#name}`
-        await this.#changeQueue(() => this.#queue.add({ title }).then(() => true))
-        await this.#changeQueue(() =>
-          this.#press('[data-testid=track] [aria-label^=Upvote]', round),
-        )
-      }
+      for (const side of 'AB') await this.addAndVote(`${round}${side}`, round)
       await this.#changeQueue(() => this.#press('.playing button:enabled', 0))
       if (!this.#isCurious) continue
       await this.#queue.show('Cluster')
@@ -112,15 +133,7 @@ export class Guest {
   }
 
   async useGallery(evening: AbortSignal): Promise<void> {
-    const { page } = this.#gallery
-    for (let round = 0; !evening.aborted; round += 1) {
-      const name = `photo ${round} of ${this.#name}.png`
-      const file = { name, mimeType: 'image/png', buffer: plain(round) }
-      await page.getByTestId('file-input').setInputFiles(file)
-      await this.#readGallery('upload', name)
-      await page.getByRole('button', { name: `Like ${LIKED}` }).press('Enter')
-      await this.#readGallery('like', LIKED)
-    }
+    for (let round = 0; !evening.aborted; round += 1) await this.uploadAndLike(round)
   }
 
   /** As long as the outcome is not known, the guest asks again. */

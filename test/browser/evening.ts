@@ -61,13 +61,17 @@ export async function playEvening(
     t.diagnostic(`${kind}: ${done(told, kind).length} of ${asked} done`)
     assert.ok(kind === 'take back' || done(told, kind).length > 0, `no ${kind} was done`)
   }
-  const queued = await assertMusic(music, told)
+  const leader = await music.leader()
+  await music.agree()
+  const read = async (method: string) =>
+    (await leader.call<QueueList__Output>('queue', method)).reply.queue
+  const queued = await assertMusic(read, told)
   await assertPictures(pictures, told)
   for (const guest of guests) await guest.assertSees(queued, done(told, 'upload'))
 }
 
 /** Waits until each guest has got one more change of these kinds done. */
-async function allGoOn(
+export async function allGoOn(
   guests: readonly Guest[],
   when: string,
   ...kinds: readonly Told['kind'][]
@@ -118,16 +122,15 @@ async function failPictures(
   }
 }
 
-function done(told: readonly Told[], kind: Told['kind']): readonly string[] {
+export function done(told: readonly Told[], kind: Told['kind']): readonly string[] {
   return told.filter((each) => each.kind === kind && each.isDone).map(({ subject }) => subject)
 }
 
 /** The cluster holds exactly what the pages have called done. Returns the length of the queue. */
-async function assertMusic(music: RaftCluster, told: readonly Told[]): Promise<number> {
-  const leader = await music.leader()
-  await music.agree()
-  const read = async (method: string) =>
-    (await leader.call<QueueList__Output>('queue', method)).reply.queue
+export async function assertMusic(
+  read: (method: string) => Promise<readonly { title: string; votes: number }[]>,
+  told: readonly Told[],
+): Promise<number> {
   const [queue, history] = [await read('GetQueue'), await read('GetHistory')]
   const count = (kind: Told['kind'], title: string) =>
     done(told, kind).filter((each) => each === title).length
@@ -148,7 +151,11 @@ async function assertMusic(music: RaftCluster, told: readonly Told[]): Promise<n
   return queue.length
 }
 
-async function assertPictures(pictures: PictureCluster, told: readonly Told[]): Promise<void> {
+interface Pictures {
+  get(path: string): Promise<{ status: number; body: unknown; headers: Pick<Headers, 'get'> }>
+}
+
+export async function assertPictures(pictures: Pictures, told: readonly Told[]): Promise<void> {
   await eventually(
     'all decisions are delivered',
     async () => (await pictures.get('/drain')).status === 200,

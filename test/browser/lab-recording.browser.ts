@@ -92,7 +92,7 @@ test('lab: a chapter, a mark, a line and “next event” each go to their momen
   const { page } = tab
   await give(page, gunzipSync(sample('leader-killed')))
   await page.locator(byId('step')).click()
-  await shows(page, 'caption', /Node 3 stopped|is safe|calls it safe/)
+  await shows(page, 'caption', /Node 3 stopped|is committed|has committed/)
   await chapter(page, 'wins term 2').click()
   await shows(page, 'node-n4', 'Candidate')
   await page.locator(byId('story')).getByText('took song Heartbeat').click()
@@ -168,8 +168,11 @@ test('lab: a recording shows the time of the logs, and Back leads through the le
   const restart = new Date(Number(starts.at(-1)?.[1])).toISOString().slice(11, 19)
   await chapter(page, new RegExp(`^${restart}\\.\\d The coordinator starts again`)).waitFor()
   await chapter(page, new RegExp(`The coordinator stops between \\S+ and ${restart}`)).waitFor()
+  await give(page, sample('leader-killed'))
+  await chapter(page, 'Election').first().waitFor()
+  titles.push(await title())
   await choose(page, 'figure-8', 'mouse')
-  assert.equal(new Set(titles).size, 4)
+  assert.equal(new Set(titles.slice(0, 4)).size, 4)
   for (const name of titles.toReversed()) {
     await page.goBack()
     await page.getByRole('heading', { name }).waitFor()

@@ -62,7 +62,7 @@ test('nodes in doubt are shown while a vote is missing, and not after the coordi
   )
   await cluster.coordinator.end('SIGKILL')
   await pictures.connected('lost')
-  await voting.getByText(/^The coordinator does not answer, and has told no decision/).waitFor()
+  await voting.getByText(/^This page has heard no decision, and hears nothing now/).waitFor()
   assert.equal(
     await pictures.page.locator('[data-testid=node][data-heard=yes]').count(),
     0,
@@ -89,7 +89,7 @@ test('the page does not show a coordinator that hangs as alive', async (t) => {
   t.after(() => cluster.coordinator.signal('SIGCONT'))
   cluster.coordinator.signal('SIGSTOP')
   await pictures.connected('lost')
-  await pictures.page.getByText(/^This server has been silent for \d s$/).waitFor()
+  await pictures.page.getByText(/^This page has had no news for \d s$/).waitFor()
   assert.equal(await pictures.page.locator('[data-testid=node][data-heard=yes]').count(), 0)
   cluster.coordinator.signal('SIGCONT')
   await pictures.connected('live')

@@ -121,7 +121,7 @@ test('if the page’s node hangs, the page says that, and does not ask to start 
     said.add(await banner.innerText())
     return (await raft.heard()) === 0
   })
-  await raft.page.getByText(/^This server has been silent for \d s$/).waitFor()
+  await raft.page.getByText(/^This page has had no news for \d s$/).waitFor()
   said.add(await banner.innerText())
   assert.doesNotMatch([...said].join(), /Nothing can be written/)
   assert.equal(await raft.page.getByRole('button', { name: 'Start' }).count(), 0)

@@ -25,11 +25,14 @@ export class RaftPage implements AsyncDisposable {
     this.tab = tab
   }
 
-  /** Opens the page of this node and waits until it is live. */
-  static async open(browser: Browser, node: Node, options: TabOptions = {}): Promise<RaftPage> {
-    const opened = new RaftPage(
-      await Tab.open(browser, `http://127.0.0.1:${node.httpPort}/`, options),
-    )
+  /** Opens the page of this node, or at this address, and waits until it is live. */
+  static async open(
+    browser: Browser,
+    at: Node | string,
+    options: TabOptions = {},
+  ): Promise<RaftPage> {
+    const url = typeof at === 'string' ? at : `http://127.0.0.1:${at.httpPort}/`
+    const opened = new RaftPage(await Tab.open(browser, url, options))
     await opened.connected('live')
     return opened
   }

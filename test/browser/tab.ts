@@ -34,9 +34,9 @@ interface Shift {
   readonly of: readonly string[]
 }
 
-/** A headless Chromium of this machine. The caller closes it. */
-export function openBrowser(): Promise<Browser> {
-  return chromium.launch({ executablePath: chromiumOrInstall(), args: [...chromiumFlags()] })
+/** A headless Chromium of this machine. `executablePath` may name a script that starts it. The caller closes it. */
+export function openBrowser(executablePath = chromiumOrInstall()): Promise<Browser> {
+  return chromium.launch({ executablePath, args: [...chromiumFlags()] })
 }
 
 /** One page, and everything that went wrong in it. */

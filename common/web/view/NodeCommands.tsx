@@ -1,4 +1,5 @@
 import { useSignal } from '@preact/signals'
+import { processes } from '../server.ts'
 import { Dialog } from './Dialog.tsx'
 import { Button } from './parts.tsx'
 import { toast } from './Toasts.tsx'
@@ -9,10 +10,12 @@ interface NodeCommandsProps {
   /** The name for people. */
   readonly name: string
   readonly answers: boolean
-  /** True while the page has no connection to its own node, because that node forwards the commands. */
+  /** True while the page has no connection to its own node, which forwards the commands. The supervisor needs none. */
   readonly disabled: boolean
   /** Whether `npm start` runs the node, and so can start it. If not, its container starts it again. */
   readonly canStart: boolean
+  /** Whether it can be partitioned. */
+  readonly canCut: boolean
   /** Whether it can be made to campaign. */
   readonly canElect?: boolean
   /** The other nodes, by their names in paths. */
@@ -23,7 +26,9 @@ interface NodeCommandsProps {
 
 /** The buttons that inject faults into a node and restart it. */
 export function NodeCommands(props: NodeCommandsProps) {
-  const { node, name, answers, disabled, canStart, canElect, cutOff } = props
+  const { node, name, answers, canStart, canCut, canElect, cutOff } = props
+  const state = processes.value?.get(node)
+  const disabled = state === undefined && props.disabled
   const choosing = useSignal(false)
   const button = (words: string, command: string, label = `${words} ${name}`) => (
     <Button label={label} disabled={disabled} onClick={() => void sendCommand(node, command)}>
@@ -31,24 +36,28 @@ export function NodeCommands(props: NodeCommandsProps) {
     </Button>
   )
   // While the page's own node does not answer, the page cannot know whether this one is dead.
-  const isDead = !answers && !disabled
+  const isDead = state === undefined ? !answers && !disabled : state === 'dead'
   return (
     <div class="node-commands" data-testid={`commands-${node}`}>
       {!isDead && (
         <>
           {button('Kill', 'kill')}
-          {button('Pause', 'pause', `Pause ${name} for a few seconds`)}
-          <Button
-            label={`Cut off ${name}`}
-            disabled={disabled}
-            pressed={cutOff.length > 0}
-            onClick={() => {
-              choosing.value = true
-            }}
-          >
-            Cut off
-          </Button>
-          {canElect === true && button('Elect', 'elect')}
+          {state === 'paused'
+            ? button('Resume', 'start')
+            : button('Pause', 'pause', `Pause ${name} for a few seconds`)}
+          {canCut && (
+            <Button
+              label={`Cut off ${name}`}
+              disabled={disabled || !answers}
+              pressed={cutOff.length > 0}
+              onClick={() => {
+                choosing.value = true
+              }}
+            >
+              Cut off
+            </Button>
+          )}
+          {canElect === true && state !== 'paused' && button('Elect', 'elect')}
         </>
       )}
       {isDead && canStart && button('Start', 'start')}

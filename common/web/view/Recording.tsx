@@ -98,7 +98,7 @@ function MissingNodes() {
   if (completeness === 'failed') {
     return (
       <Notice tone="bad">
-        The node of this page does not answer. Start it again, or save on the page of another node.
+        No node answers this page. Start one, or save on the page of another node.
       </Notice>
     )
   }

@@ -1,8 +1,9 @@
-import type { ComponentChildren } from 'preact'
+import type { ComponentChildren, ComponentProps } from 'preact'
 import type { Connection } from '../model/connection.ts'
 import { ageText } from '../model/time-format.ts'
 import { nextTheme, theme } from '../theme.ts'
 import { Icon, type IconName } from './Icon.tsx'
+import { Intro } from './Intro.tsx'
 import { LaneShapes } from './Lanes.tsx'
 import { Badge, Button } from './parts.tsx'
 import { Recording } from './Recording.tsx'
@@ -12,6 +13,7 @@ interface ShellProps {
   readonly title: string
   readonly icon: IconName
   readonly tabs?: ComponentChildren
+  readonly intro: ComponentProps<typeof Intro>
   readonly connection: Connection
   /** Whether the nodes record what happens. */
   readonly records: boolean
@@ -21,7 +23,8 @@ interface ShellProps {
 }
 
 /** The frame of a page: its name, tabs, connection and theme. */
-export function Shell({ title, icon, tabs, connection, records, now, children }: ShellProps) {
+export function Shell(props: ShellProps) {
+  const { title, icon, tabs, intro, connection, records, now, children } = props
   return (
     <div class="shell">
       <a class="skip-link" href="#main">
@@ -48,6 +51,7 @@ export function Shell({ title, icon, tabs, connection, records, now, children }:
           </div>
         </div>
       </header>
+      <Intro {...intro} />
       <main class="shell-main" id="main" tabIndex={-1}>
         {children}
       </main>
@@ -79,7 +83,7 @@ export function ConnectionBadge({ connection, now }: ConnectionBadgeProps) {
             'Connecting…'
           ) : (
             <span>
-              <span class="wide-only">This server has been </span>silent for {ageText(now - silent)}
+              <span class="wide-only">This page has had </span>no news for {ageText(now - silent)}
             </span>
           )}
         </Badge>

@@ -108,7 +108,7 @@ test('a leader without a part is unknown, and the others tell its term, its song
   const { seen, lines, story, chapters } = told({ ...music, parts, missing: [KILLED] })
   assert.match(
     story,
-    /node 3 leads term 1.*song Heartbeat from node 3.*song Heartbeat is safe.*no recorded node hears from node 3\. It has stopped.*leads term 2/s,
+    /node 3 leads term 1.*song Heartbeat from node 3.*song Heartbeat is committed.*no recorded node hears from node 3\. It has stopped.*leads term 2/s,
   )
   const at = lines.find(({ text }) => text.includes('song Heartbeat from'))?.at ?? 0
   const lookAt = (time: number) => {

@@ -100,13 +100,13 @@ test('lists, votes, plays and removals get their sentences, and the leader stops
   const { seen, safe } = storyOf(await save(next.url))
   assert.deepEqual(safe, [
     'A list of 10 songs (“Hey, Jude 0”, “Hey, Jude 1” and 8 more)',
-    'An upvote for song Hey, Jude 3',
-    'A downvote for song Hey, Jude 4',
+    'One vote more for song Hey, Jude 3',
+    'One vote less for song Hey, Jude 4',
     'The request to play the next song',
     'The removal of song Hey, Jude 5',
   ])
   assertStop(seen, killed)
   const replaced = await save(next.url, '?texts=replaced')
   assert.doesNotMatch(JSON.stringify(replaced), /Jude|id-\d/)
-  assert.match(storyOf(replaced).safe[1] ?? '', /^An upvote for song [a-z]+$/)
+  assert.match(storyOf(replaced).safe[1] ?? '', /^One vote more for song [a-z]+$/)
 })

@@ -13,6 +13,9 @@ interface LessonCardProps<T extends Types, L extends Lesson<T>> {
   readonly next: (() => void) | null
 }
 
+/** While time passes, the card is drawn for a moment that is a little behind the run. */
+const PRESENT_MS = 100
+
 /** Shows the situation, the steps, and the explanation at the end. */
 export function LessonCard<T extends Types, L extends Lesson<T>>(props: LessonCardProps<T, L>) {
   const { player, next } = props
@@ -22,6 +25,12 @@ export function LessonCard<T extends Types, L extends Lesson<T>>(props: LessonCa
   const at = player.calmAt.value
   const done = run.done.filter((time) => time <= at).length
   const step = run.steps[done]
+  // The viewer has done what the step asks for, and only time must pass.
+  const isWaiting =
+    done === run.done.length && run.now - at < PRESENT_MS && step?.next?.(run.seen) === null
+  const waiting = player.playing.value
+    ? 'Now watch what happens.'
+    : 'Press play, and watch what happens.'
   const isDone = step === undefined && done > 0
   const isLost = player.whyLost.value !== null && !isDone
   const detour = isDone ? null : player.detour.value
@@ -50,7 +59,7 @@ export function LessonCard<T extends Types, L extends Lesson<T>>(props: LessonCa
             {done + 1}
             <span class="visually-hidden"> of {run.steps.length}:</span>
           </i>
-          {step.text}
+          {isWaiting ? waiting : step.text}
         </p>
       )}
       <div role="status">

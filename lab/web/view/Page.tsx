@@ -18,7 +18,9 @@ const shown = signal<{ readonly entry: Entry; readonly opened: Opened } | null>(
 const awaitedLink = signal<string | null>(null)
 const isReading = signal(false)
 
-/** The recording that was opened last. The browser's Back button can lead to it again. */
+/** The files of the recordings that were opened, by their ids. The browser's Back button can lead to each of them. */
+const files = new Map<string, File>()
+/** Only the last recording is kept in memory, because one can take a gigabyte. */
 let lastRecording: Entry | null = null
 
 function show(entry: Entry): void {
@@ -32,12 +34,15 @@ function open(entry: Entry): void {
   if (location.hash !== `#${entry.id}`) history.pushState(null, '', `#${entry.id}`)
 }
 
-async function openRecording(file: File | undefined): Promise<void> {
+async function openRecording(file: File | undefined, isAgain = false): Promise<void> {
   if (file === undefined) return
   isReading.value = true
   try {
     const entry = await recordedEntry(file)
+    files.set(entry.id, file)
     const link = awaitedLink.value
+    // The viewer may have gone on in the history while an earlier file was read again.
+    if (isAgain && (link === null || lessonOf(link) !== entry.id)) return
     if (link === null) open(entry)
     else if (entry.id === lessonOf(link)) openLink(entry, link)
     else
@@ -75,6 +80,7 @@ export function openAddress(): void {
   else if (isRecordingId(id)) {
     shown.value = null
     awaitedLink.value = text
+    void openRecording(files.get(id), true)
   } else if (catalog[0] !== undefined) openLink(catalog[0], text)
 }
 
@@ -205,7 +211,7 @@ export function Page() {
           Reading the recording…
         </p>
       )}
-      {awaitedLink.value !== null && <FileRequest link={awaitedLink.value} />}
+      {awaitedLink.value !== null && !isReading.value && <FileRequest link={awaitedLink.value} />}
       {opened?.view(following === undefined ? null : () => open(following))}
       {isHelping.value && (
         <Help

@@ -25,16 +25,18 @@ export function Playlists({ recording, at }: PlaylistsProps) {
   const [count, spare] = isLecture.value ? [SHOWN_IN_LECTURE, 0] : [SHOWN, 1]
   const first = Math.max(1, longest - count + spare + 1)
   const places = Array.from({ length: count }, (_, place) => first + place)
+  // In a real log, the queue may have refused a committed request.
+  const safe = recording.real === null ? 'safe' : 'committed'
   return (
     <table class="playlists" data-testid="playlists">
       <caption>
         The playlist on each disk
         <span class="legend">
           <span>
-            <i class="cell safe" /> safe
+            <i class="cell safe" /> {safe}
           </span>
           <span>
-            <i class="cell" /> not safe yet
+            <i class="cell" /> not {safe} yet
           </span>
           <span>★ a new term</span>
         </span>
@@ -76,7 +78,7 @@ export function Playlists({ recording, at }: PlaylistsProps) {
                   <span
                     class={isSafe ? 'cell safe' : 'cell'}
                     style={{ '--term': termColour(cell.term) }}
-                    title={`${what}, term ${cell.term}${isSafe ? ', safe' : ', not safe yet'}`}
+                    title={`${what}, term ${cell.term}, ${isSafe ? safe : `not ${safe} yet`}`}
                   >
                     <span class={sign.length > 2 ? 'song long' : 'song'}>{sign}</span>
                     <sub>{cell.term}</sub>

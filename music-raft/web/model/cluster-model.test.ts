@@ -149,12 +149,12 @@ test('silence alone makes a state stale', () => {
 
 test('without a connection nothing is claimed: neither leader nor commits', () => {
   const { model, now } = cluster()
-  model.connected({ kind: 'lost', before: now(), reason: 'gone' })
+  model.connected({ kind: 'lost', before: now(), cause: 'server', reason: 'gone' })
   const { leadership, votersHeard, commitIndex, live } = clusterView(model, now())
   assert.deepEqual(leadership, { kind: 'unknown', id: 1, term: 3 })
   assert.deepEqual([votersHeard, commitIndex, live], [0, null, false])
   assert.deepEqual([...model.blind], [{ from: BEGIN, until: null }])
-  model.connected({ kind: 'lost', before: now(), reason: 'gone' })
+  model.connected({ kind: 'lost', before: now(), cause: 'server', reason: 'gone' })
   model.connected({ kind: 'live', since: now() + 700 })
   assert.deepEqual([...model.blind], [{ from: BEGIN, until: BEGIN + 700 }])
 })
@@ -171,6 +171,23 @@ test('another process behind a gateway: what the first one heard is no news any 
   assert.equal(model.reach.has('1'), false)
   take(tellers[2].status(state(3)))
   assert.equal(clusterView(model, now()).nodes.find(({ id }) => id === 3)?.freshness, 'live')
+})
+
+test('a leader that dies with the node that the page asks does not lead on', () => {
+  const model = new ClusterModel({ kind: 'live', since: BEGIN })
+  const [first, asked, next] = [new EventFactory(1), new EventFactory(2), new EventFactory(3)]
+  model.take([hello(asked), asked.snapshot(state(2)), first.snapshot(leader())], BEGIN)
+  next.time += 4000
+  model.take([hello(next), next.snapshot(state(3)), peer(next, 1, false, null)], next.time)
+  const roles = model.roles.segments(1, BEGIN, next.time)
+  assert.deepEqual(roles.at(-1), { time: BEGIN, state: 'unheard', term: 0, until: null })
+})
+
+test('a role ends with its incarnation, also if nobody has missed the node', () => {
+  const { model, take } = cluster()
+  take(new EventFactory(1, 'another', BEGIN + 9000).snapshot(state(1)))
+  const led = model.roles.segments(1, BEGIN, BEGIN + 9000).find((each) => each.state === 'leader')
+  assert.equal(led?.until, BEGIN)
 })
 
 test('a restart is told, and the state of the run before is gone', () => {
@@ -261,7 +278,7 @@ test('memory is bounded, whatever comes', () => {
       }),
       tellers[1].tell('roleChanged', { role, term: round, leaderId: null, reason: 'lost' }),
     )
-    if (round % 100 === 0) model.connected({ kind: 'lost', before: 1, reason: '' })
+    if (round % 100 === 0) model.connected({ kind: 'lost', before: 1, cause: 'server', reason: '' })
     if (round % 100 === 50) model.connected({ kind: 'live', since: 1 })
   }
   const { messages, history, roles, rates } = model

@@ -3,6 +3,7 @@ import { ClockOffset } from '../../../common/web/model/clock-offset.ts'
 import type { Connection } from '../../../common/web/model/connection.ts'
 import {
   type AnyEvent,
+  isEvent,
   type ReadResult,
   StreamReader,
 } from '../../../common/web/model/stream-reader.ts'
@@ -82,6 +83,7 @@ export class ClusterModel {
   }
 
   #takeOne(given: unknown, heardAt: number): void {
+    const lastTime = isEvent(given) ? this.reader.node(given.node)?.lastTime : undefined
     const taken = this.reader.take(given, heardAt)
     if (taken === null) return
     const event = taken.event as AnyEvent & RaftStreamEvent
@@ -94,7 +96,7 @@ export class ClusterModel {
     if (taken.gap > 0) this.history.add({ ...head(event), kind: 'gap', count: taken.gap })
     if (event.kind === 'dropped') this.history.add(event)
     if (event.kind === 'snapshot' && Array.isArray(event.story)) this.#retained(event.story)
-    if (taken.restarted) this.#restarted(event)
+    if (taken.restarted) this.#restarted(event, lastTime ?? event.time)
     if (RAFT_RETAINED_KINDS.has(event.kind)) this.#tell(event)
     if (!taken.repeated && !taken.past) this.#live(event, taken)
   }
@@ -116,15 +118,19 @@ export class ClusterModel {
     const id = Number(event.peer)
     if (!Number.isSafeInteger(id)) return
     if (event.reachable) this.#foundSilent.delete(id)
-    else if (event.lastHeard !== null) {
-      this.roles.mark(id, { time: event.lastHeard, state: 'unheard', term: 0 })
+    else {
+      // The node that sends this stream may never have heard it. Then this page may have, through another node.
+      const time = event.lastHeard ?? this.reader.node(event.peer)?.lastTime
+      if (time !== undefined) this.roles.mark(id, { time, state: 'unheard', term: 0 })
     }
     // Every stream begins with the nodes that can be reached. These are no new events.
     if (before !== undefined && before.reachable !== event.reachable) this.history.add(event)
     else if (before === undefined && !event.reachable) this.history.add(event)
   }
 
-  #restarted(event: AnyEvent): void {
+  /** A role ends with its incarnation, also if nobody has reported that the node was away. */
+  #restarted(event: AnyEvent, lastTime: number): void {
+    this.roles.mark(Number(event.node), { time: lastTime, state: 'unheard', term: 0 })
     this.history.add({ ...head(event), kind: 'restarted' })
   }
 

@@ -55,14 +55,23 @@ export interface ClusterView {
   readonly voters: number
   /** The highest one of all nodes that respond now. */
   readonly commitIndex: number | null
+  /** The id of the cluster, as its leader says now. Empty if none is heard. */
+  readonly clusterId: string
   /** Whether any node responds now. */
   readonly live: boolean
 }
 
-/** Everything that the page shows about the cluster at the time `now` of its own clock. */
-export function clusterView(model: ClusterModel, now: number): ClusterView {
+/**
+ * Everything that the page shows about the cluster at the time `now` of its own clock. `expected`: nodes that are shown
+ * until the members are known.
+ */
+export function clusterView(
+  model: ClusterModel,
+  now: number,
+  expected: readonly number[] = [],
+): ClusterView {
   const members = knownMembers(model)
-  const bare = nodeIds(model, members)
+  const bare = nodeIds(model, members.length > 0 ? members.map(({ id }) => id) : expected)
     .map((id) => nodeView(model, id, members, now))
     .filter((node) => members.length === 0 || concerns(node, now))
   const leadership = leadershipOf(bare, model)
@@ -77,6 +86,7 @@ export function clusterView(model: ClusterModel, now: number): ClusterView {
     voters: voters.length,
     votersHeard: voters.filter(({ freshness }) => freshness === 'live').length,
     commitIndex: commits.length === 0 ? null : Math.max(...commits),
+    clusterId: leader?.state?.clusterId ?? '',
     live: live.length > 0,
   }
 }
@@ -96,10 +106,10 @@ function knownMembers(model: ClusterModel): readonly MemberStatus[] {
   return best?.members ?? []
 }
 
-function nodeIds(model: ClusterModel, members: readonly MemberStatus[]): readonly number[] {
+function nodeIds(model: ClusterModel, members: readonly number[]): readonly number[] {
   const names = [...model.reader.nodes].map(({ node }) => Number(node))
   const peers = [...model.reach.keys()].map(Number)
-  const ids = new Set([...members.map(({ id }) => id), ...names, ...peers])
+  const ids = new Set([...members, ...names, ...peers])
   return [...ids].filter((id) => Number.isSafeInteger(id) && id > 0).sort((a, b) => a - b)
 }
 
@@ -141,8 +151,8 @@ function nodeView(
 function lastHeard(model: ClusterModel, name: string): number | null {
   const reading = model.reader.node(name)
   const reach = model.reach.get(name)
-  if (name !== model.asked && reach?.reachable === false) {
-    return reach.lastHeard === null ? null : model.offset.toHere(reach.lastHeard)
+  if (name !== model.asked && reach?.reachable === false && reach.lastHeard !== null) {
+    return model.offset.toHere(reach.lastHeard)
   }
   return reading?.heardAt ?? null
 }

@@ -63,6 +63,8 @@ export const MAX_SETTLED = 30
 /** More than anybody clicks. The list must not grow without a limit while no node answers. */
 export const MAX_OPEN = 100
 
+const REPLACED = 'it was done, but the cluster was restored or reset since; look at the queue'
+
 const OPEN: ReadonlySet<WriteState> = new Set(['waiting', 'pending', 'retrying', 'unknown'])
 
 /**
@@ -129,6 +131,13 @@ export class Outbox {
     this.#trim()
   }
 
+  /** The cluster was replaced. Nobody knows whether the new one has what the old one has done. */
+  doubtDone(): void {
+    this.#writes = this.#writes.map((write) =>
+      write.state === 'done' ? { ...write, state: 'abandoned', message: REPLACED } : write,
+    )
+  }
+
   #update(requestId: number, change: (write: Write) => Write): void {
     this.#writes = this.#writes.map((write) =>
       write.requestId === requestId && isOpen(write) ? change(write) : write,
@@ -155,6 +164,8 @@ const WORDS: ReadonlyMap<string, string> = new Map([
   ['VOTES_LIMIT', 'it cannot get more votes'],
   ['NO_LEADER', 'the cluster has no leader'],
   ['NOTHING_SENT', 'no node answers'],
+  ['NOT_FOR_GUESTS', 'guests may not do this'],
+  ['ALLOWANCE_USED', 'this device has added as many songs as a guest may in an hour'],
   ['OVERLOADED', 'the cluster is busy'],
   ['TOO_MANY_CALLS', 'the node is busy'],
   ['STOPPING', 'the node is stopping'],

@@ -1,7 +1,13 @@
 import type { ClusterView } from './node-views.ts'
 
+/** Who can start a node: the viewer, the viewer in a terminal only, or another person. */
+export type Starter = 'viewer' | 'terminal' | 'another'
+
 /** If no majority answers, says what is wrong and what to do. '' if a majority answers, or may answer. */
-export function remedyOf({ nodes, voters }: Pick<ClusterView, 'nodes' | 'voters'>): string {
+export function remedyOf(
+  { nodes, voters }: Pick<ClusterView, 'nodes' | 'voters'>,
+  starter: Starter = 'viewer',
+): string {
   // If this page receives nothing at all, it is the node of this page that is down.
   if (!nodes.some(({ freshness: knowledge }) => knowledge === 'live')) return ''
   const silent = nodes.filter((node) => node.silent && node.member?.voter === true)
@@ -10,7 +16,10 @@ export function remedyOf({ nodes, voters }: Pick<ClusterView, 'nodes' | 'voters'
   if (silent.length === 0 || answer >= needed) return ''
   const count = `${answer} of ${voters} nodes ${answer === 1 ? 'answers' : 'answer'}`
   const ids = silent.map(({ id }) => String(id))
-  return `${count}, ${needed} are needed. Nothing can be written. Start ${choice(ids, needed - answer)}.`
+  const trouble = `${count}, ${needed} are needed. Nothing can be written.`
+  if (starter === 'another') return `${trouble} Your changes wait until enough nodes are back.`
+  const where = starter === 'terminal' ? ' in a terminal' : ''
+  return `${trouble} Start ${choice(ids, needed - answer)}${where}.`
 }
 
 function choice(ids: readonly string[], wanted: number): string {

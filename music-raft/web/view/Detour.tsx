@@ -1,11 +1,26 @@
+import { causeOf, silenceWords } from '../../../common/web/model/connection.ts'
+import { server } from '../../../common/web/server.ts'
 import { Notice } from '../../../common/web/view/parts.tsx'
 import { about, pageOf, throughGateway } from '../about.ts'
 import { route } from '../failover.ts'
+import { connection } from '../store.ts'
+
+function ownServer(): string {
+  if (server.value.isSupervisor) return 'The server'
+  return throughGateway() ? 'The gateway' : `Node ${about.value?.id}`
+}
+
+/** Why the page hears nothing, as far as it can know. */
+export function silence(): string {
+  return silenceWords(causeOf(connection.value), ownServer(), 'No node answers')
+}
 
 /** Says in one line that the page's own node has failed, and how it goes on. `view`: where the links lead. */
 export function Detour({ view }: { readonly view: string }) {
   const chosen = route.value
-  const own = throughGateway() ? 'The gateway' : `Node ${about.value?.id}`
+  const cause = causeOf(connection.value)
+  // The pages of other nodes are no help to a device without a network, or if the gateway has tried them all.
+  const offersLinks = chosen.kind === 'none' && cause !== 'offline' && cause !== 'noNode'
   const link = (id: number) => <a href={`${pageOf(id)}#${view}`}>node {id}</a>
   const links = (ids: readonly number[]) =>
     ids.map((id, at) => (
@@ -21,15 +36,15 @@ export function Detour({ view }: { readonly view: string }) {
     <div class="detour" role="status">
       {chosen.kind === 'other' && (
         <Notice tone="warn" testId="detour">
-          {own} {chosen.ownAnswers ? 'has no leader' : 'does not answer'}. Going on with{' '}
+          {ownServer()} {chosen.ownAnswers ? 'has no leader' : 'does not answer'}. Going on with{' '}
           {link(chosen.node)}.
         </Notice>
       )}
-      {chosen.kind === 'none' && (
+      {(chosen.kind === 'none' || (server.value.isSupervisor && cause !== null)) && (
         <Notice tone="bad" testId="stranded">
-          {own} does not answer.
-          {chosen.alive.length > 0 && <> Open the page of {links(chosen.alive)}.</>}
-          {chosen.alive.length === 0 && others.length > 0 && (
+          {silence()}.
+          {offersLinks && chosen.alive.length > 0 && <> Open the page of {links(chosen.alive)}.</>}
+          {offersLinks && chosen.alive.length === 0 && others.length > 0 && (
             <> This page reaches no other node. Try the page of {links(others)}.</>
           )}
         </Notice>

@@ -1,8 +1,10 @@
 import { ageText, clockText, countText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
+import { ownAnswers } from '../failover.ts'
 import type { ClusterView, Leadership } from '../model/node-views.ts'
-import { remedyOf } from '../model/remedy.ts'
+import { remedyOf, type Starter } from '../model/remedy.ts'
 import { model, view } from '../store.ts'
 
 /** Shows who leads, in which term and since when, and whether the cluster can work. */
@@ -23,13 +25,19 @@ export function LeaderBanner() {
         <div>
           <h2 aria-live="polite">{title}</h2>
           <p class="banner-detail" data-testid="banner-detail">
-            {remedyOf(cluster) || detail}
+            {remedyOf(cluster, starter()) || detail}
           </p>
         </div>
       </div>
       {leadership.kind !== 'unknown' && <Stats cluster={cluster} />}
     </section>
   )
+}
+
+/** Who can start a node. The buttons of a node's own page need that node. */
+function starter(): Starter {
+  if (server.value.isGuest) return 'another'
+  return ownAnswers.value ? 'viewer' : 'terminal'
 }
 
 function Stats({ cluster }: { readonly cluster: ClusterView }) {
@@ -66,13 +74,13 @@ function saying(leadership: Leadership, at: number): [IconName, string, string] 
     }
     default: {
       const { id, term } = leadership
-      const before = model.connection.kind === 'live' ? null : model.connection.before
+      const before = model.heardAt === 0 ? null : model.heardAt
       if (before === null || model.asked === null) {
-        return ['clock', 'Nothing is heard yet', 'Asking the node for its events']
+        return ['clock', 'Nothing is heard yet', 'Asking for the events of the nodes']
       }
       const led = id === null ? '' : ` At that time node ${id} led, in term ${term}.`
       const detail = `This page shows what was true ${ageText(at - before)} ago.${led}`
-      return ['clock', `Node ${model.asked} does not answer`, detail]
+      return ['clock', 'No node is heard', detail]
     }
   }
 }

@@ -1,4 +1,5 @@
 import { countText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { Badge, Button, Card, Field, Notice } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
 import { about, pageOf, throughGateway } from '../about.ts'
@@ -21,7 +22,7 @@ export function Members() {
       <WhereToChange />
       <Card title="Members" note={countsText(members)} testId="members">
         <Scroll class="table-scroll" label="Members of the cluster">
-          <table class="table">
+          <table class="table members">
             <caption class="visually-hidden">Members of the cluster</caption>
             <thead>
               <tr>
@@ -56,15 +57,17 @@ export function Members() {
 }
 
 function countsText(members: readonly NodeView[]): string {
+  if (members.length === 0) return 'not known yet'
   const voters = members.filter(({ member }) => member?.voter === true).length
   const learners = members.length - voters
   const rest = learners === 0 ? '' : `, ${learners} ${learners === 1 ? 'learner' : 'learners'}`
   return `${voters} voters${rest}; ${Math.floor(voters / 2) + 1} are a majority`
 }
 
-/** Whether this page can change the members. Only its own node takes that from it, so that node must be the leader. */
+/** Whether this page can change the members. The supervisor finds the leader. A node must be the leader itself. */
 function mayChange(): boolean {
   const { leadership } = view.value
+  if (server.value.isSupervisor) return leadership.kind === 'leader'
   const asksOwn = route.value.kind === 'own' && !throughGateway()
   return asksOwn && leadership.kind === 'leader' && String(leadership.id) === model.asked
 }
@@ -125,6 +128,8 @@ interface MemberRowProps {
 function MemberRow({ node, may }: MemberRowProps) {
   const { id, member, freshness: knowledge, matchIndex } = node
   const leads = knowledge === 'live' && node.state?.role === 'leader'
+  // Only a leader that is heard now can say what it does.
+  const mode = node.leaderContactMs === null ? '' : (member?.state ?? '')
   return (
     <tr data-testid={`member-${id}`}>
       <th scope="row">
@@ -136,11 +141,13 @@ function MemberRow({ node, may }: MemberRowProps) {
       <td>
         <Vote node={node} />
       </td>
-      <td>
+      <td data-name="Address">
         <code>{member?.address ?? '–'}</code>
       </td>
-      <td>{REPLICATION_MODES[member?.state ?? ''] ?? '–'}</td>
-      <td class="number">{matchIndex === null ? '–' : countText(matchIndex)}</td>
+      <td data-name="The leader">{REPLICATION_MODES[mode] ?? '–'}</td>
+      <td class="number" data-name="Same up to">
+        {matchIndex === null ? '–' : countText(matchIndex)}
+      </td>
       <td>
         <div class="deeds">
           {member !== null && <Actions node={node} may={may} leads={leads} />}

@@ -1,8 +1,9 @@
 import { ageText, countText, durationText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { NodeCommands } from '../../../common/web/view/NodeCommands.tsx'
 import { Badge, Fact } from '../../../common/web/view/parts.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
-import { about, pageOf } from '../about.ts'
+import { about, pageOf, throughGateway } from '../about.ts'
 import { ownAnswers, route } from '../failover.ts'
 import type { NodeView } from '../model/node-views.ts'
 import { connection, model, view } from '../store.ts'
@@ -25,6 +26,8 @@ export function NodeCards() {
 function NodeCard({ node }: { readonly node: NodeView }) {
   const { id, state, freshness: knowledge } = node
   const leads = knowledge === 'live' && state?.role === 'leader'
+  const { faults = false, control = false } = about.value ?? {}
+  const { isSupervisor, isGuest } = server.value
   return (
     <li
       class={`node-card ${knowledge} ${leads ? 'leads' : ''}`}
@@ -44,14 +47,15 @@ function NodeCard({ node }: { readonly node: NodeView }) {
         <Fact name="Applied" value={state === null ? '–' : countText(state.lastApplied)} />
         <Fact name="Leader heard it" value={contactText(node)} />
       </dl>
-      {about.value?.faults === true && (
+      {(faults || (isSupervisor && !isGuest)) && (
         <NodeCommands
           node={node.name}
           name={`node ${id}`}
           answers={knowledge === 'live'}
           disabled={connection.value.kind !== 'live' || !ownAnswers.value}
-          canStart={about.value.control}
-          canElect={!leads}
+          canStart={control}
+          canCut={faults}
+          canElect={faults && !leads}
           others={view.value.nodes.map(({ name }) => name).filter((name) => name !== node.name)}
           cutOff={state?.cutOff ?? []}
         />
@@ -90,6 +94,7 @@ function NotHeard({ node }: { readonly node: NodeView }) {
 /** Problems that the node has reported, and that somebody should look into. */
 function Warnings({ node }: { readonly node: NodeView }) {
   const { state, member, freshness: knowledge } = node
+  const isLive = knowledge === 'live'
   const learner = member !== null && !member.voter
   return (
     <>
@@ -99,10 +104,12 @@ function Warnings({ node }: { readonly node: NodeView }) {
           Learner
         </Badge>
       )}
-      {state?.diverged === true && <Trouble words="Diverged" />}
-      {state?.diskTrouble === true && <Trouble words="Disk trouble" />}
+      {state?.diverged === true && <Trouble words={isLive ? 'Diverged' : 'Had diverged'} />}
+      {state?.diskTrouble === true && (
+        <Trouble words={isLive ? 'Disk trouble' : 'Had disk trouble'} />
+      )}
       {state?.recovering === true && <Trouble words="Began with an empty disk" />}
-      {knowledge === 'live' && state?.ready === false && (
+      {isLive && state?.ready === false && (
         <Trouble words="Not ready" why={state.notReadyBecause} />
       )}
     </>
@@ -120,7 +127,8 @@ function Trouble({ words, why }: { readonly words: string; readonly why?: string
 function PageLink({ id }: { readonly id: number }) {
   const page = pageOf(id)
   const name = <NodeName id={id} />
-  if (page === null || (String(id) === model.asked && route.value.kind === 'own')) return name
+  const isHere = String(id) === model.asked && route.value.kind === 'own' && !throughGateway()
+  if (page === null || isHere) return name
   return (
     <a class="node-link" href={page} aria-label={`Node ${id}, its page`}>
       {name}

@@ -1,4 +1,5 @@
 import { lengthText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { Button, UserText } from '../../../common/web/view/parts.tsx'
 import type { Track } from '../../queue/track.ts'
 import { history, queue } from '../lists.ts'
@@ -20,14 +21,16 @@ export function NowPlaying() {
         <h2>Up next</h2>
         <Song track={next} otherwise={queued === null ? '…' : 'Nothing is queued'} />
       </div>
-      <Button
-        kind="primary"
-        icon="next"
-        disabled={next === undefined}
-        onClick={() => next && play(next)}
-      >
-        Play next
-      </Button>
+      {!server.value.isGuest && (
+        <Button
+          kind="primary"
+          icon="next"
+          disabled={next === undefined}
+          onClick={() => next && play(next)}
+        >
+          Play next
+        </Button>
+      )}
     </section>
   )
 }

@@ -1,9 +1,11 @@
-import { effect, signal } from '@preact/signals'
+import { computed, effect, signal } from '@preact/signals'
+import { server } from '../../../common/web/server.ts'
 import { Shell } from '../../../common/web/view/Shell.tsx'
 import { TabPanel, Tabs } from '../../../common/web/view/Tabs.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
 import { about, fetchAbout } from '../about.ts'
 import { route } from '../failover.ts'
+import { watchClusterId } from '../new-cluster.ts'
 import { connection, startListening } from '../store.ts'
 import { watchVotes } from '../voter.ts'
 import { guardUnload } from '../writer.ts'
@@ -24,31 +26,39 @@ const TABS = [
   { id: 'members', label: 'Members' },
 ] as const
 
-const chosen = signal(tabOf(location.hash))
+/** A guest has come for the queue. */
+const GUEST_TABS = [TABS[1], TABS[0]] as const
+
+const tabs = computed(() => (server.value.isGuest ? GUEST_TABS : TABS))
+const hash = signal(location.hash)
+const chosen = computed(
+  () => (tabs.value.find(({ id }) => `#${id}` === hash.value) ?? tabs.value[0]).id,
+)
 
 /** Starts what the page needs. Call it once. */
 export function initPage(): void {
   addEventListener('hashchange', () => {
-    chosen.value = tabOf(location.hash)
+    hash.value = location.hash
   })
-  void fetchAbout()
   effect(() => {
-    if (connection.value.kind === 'live' && route.peek().kind !== 'other') void fetchAbout()
+    const isDue = connection.value.kind === 'live' || about.peek() === null
+    if (isDue && route.peek().kind !== 'other') void fetchAbout()
   })
   guardUnload()
   watchVotes()
+  watchClusterId()
   acceptDrops(() => choose('queue'))
   startListening()
 }
 
 /** The Raft page. */
 export function Page() {
-  const tabs = <Tabs label="Views" tabs={TABS} chosen={chosen.value} choose={choose} />
   return (
     <Shell
       title="Raft"
       icon="raft"
-      tabs={tabs}
+      tabs={<Tabs label="Views" tabs={tabs.value} chosen={chosen.value} choose={choose} />}
+      intro={{ sentence: introSentence(), other: 'Pictures' }}
       connection={connection.value}
       records={about.value?.records === true && chosen.value !== 'queue'}
       now={now.value}
@@ -62,6 +72,15 @@ export function Page() {
       <OfferedPlaylist />
     </Shell>
   )
+}
+
+function introSentence(): string {
+  const what = 'A music queue that several nodes keep alike with Raft'
+  if (chosen.value === 'queue') return `${what}: add a song, and vote.`
+  if (chosen.value === 'members') return `${what}: hand leadership to another one.`
+  const { isGuest, isSupervisor } = server.value
+  const mayKill = !isGuest && (isSupervisor || about.value?.faults === true)
+  return `${what}: ${mayKill ? 'kill the leader, and watch the election' : 'watch who leads'}.`
 }
 
 function Cluster() {
@@ -94,11 +113,7 @@ function Words() {
 }
 
 function choose(id: string): void {
-  chosen.value = id
+  hash.value = `#${id}`
   scrollTo({ top: 0 })
   history.replaceState(null, '', `#${id}`)
-}
-
-function tabOf(hash: string): string {
-  return TABS.find(({ id }) => `#${id}` === hash)?.id ?? 'cluster'
 }

@@ -1,12 +1,15 @@
 import { useEffect, useRef } from 'preact/hooks'
 import { countText, lengthText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { throttled } from '../../../common/web/throttled.ts'
 import { Button, Card, UserText } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
 import type { Track } from '../../queue/track.ts'
 import { base } from '../failover.ts'
 import { history, queue } from '../lists.ts'
+import { load } from '../loader.ts'
 import { MAX_READ } from '../model/whole-queue.ts'
+import { addSamples } from '../samples.ts'
 import { view } from '../store.ts'
 import { vote, votes } from '../voter.ts'
 import { answered } from '../writer.ts'
@@ -37,7 +40,7 @@ export function Queue() {
   const applied = Math.max(0, ...view.value.nodes.map(({ state }) => state?.lastApplied ?? 0))
   const settled = answered.value
   // What was read from another node, or under another leader, may not have been confirmed.
-  const source = `${base.value} ${view.value.leadership.kind}`
+  const source = `${base.value} ${view.value.leadership.kind} ${view.value.clusterId}`
   useEffect(() => {
     void [applied, settled, source]
     refresh()
@@ -86,7 +89,18 @@ function QueueCard() {
       <div ref={box}>
         <Scroll class="long-list" label="Queue, in order" testId="queue-list">
           {count === 0 ? (
-            <p class="empty">{emptyWords(total, found !== null)}</p>
+            <div class="empty">
+              <p>{emptyWords(total, found !== null)}</p>
+              {total === 0 && found === null && (
+                <Button
+                  kind="primary"
+                  disabled={load.value?.running === true}
+                  onClick={() => void addSamples()}
+                >
+                  Add five sample songs
+                </Button>
+              )}
+            </div>
           ) : (
             <ol>
               {rows.slice(0, shown).map(({ track, position }) => (
@@ -156,12 +170,14 @@ function QueueRow({ track, position }: RowProps) {
         />
       </span>
       <span class="track-length">{lengthText(duration)}</span>
-      <Button
-        kind="quiet"
-        icon="trash"
-        label={`Remove ${name}`}
-        onClick={() => askToRemove(track)}
-      />
+      {!server.value.isGuest && (
+        <Button
+          kind="quiet"
+          icon="trash"
+          label={`Remove ${name}`}
+          onClick={() => askToRemove(track)}
+        />
+      )}
     </li>
   )
 }

@@ -46,8 +46,9 @@ export type Result =
   /** It is not known whether it took effect. */
   | { readonly kind: 'unknown'; readonly why: string }
 
-/** The coordinator and the participants give these errors only before they change anything. No other error proves that. */
+/** The gateway and the nodes give these errors only before they change anything. No other error proves that. */
 const NO_EFFECT: ReadonlySet<string> = new Set([
+  'ALLOWANCE_USED',
   'API_TOKEN_REQUIRED',
   'DISK_FULL',
   'EMPTY_FILENAME',
@@ -58,6 +59,8 @@ const NO_EFFECT: ReadonlySet<string> = new Set([
   'INVALID_NAME',
   'MALFORMED_BODY',
   'NO_FILE',
+  'NOT_FOR_GUESTS',
+  'NOTHING_SENT',
   'OVERLOADED',
   'PICTURE_EXISTS',
   'PICTURE_LOCKED',

@@ -78,11 +78,37 @@ test('if the coordinator dies before its decision, the outcome is unknown until 
 
 test('while the coordinator is dead, the page says which pictures are locked and for how long', () => {
   const told = new FakeCluster()
-  assert.match(lockedWords(told.board), /No picture was locked/)
+  assert.match(lockedWords(told.board, 0), /at \d\d:\d\d:00, no picture was locked/)
   told.begin('t1')
   told.vote('t1', ONE)
   told.vote('t1', TWO)
-  assert.match(lockedWords(told.board), /^a\.png stays locked: .* may not decide alone/)
+  assert.match(lockedWords(told.board, 0), /, a\.png was locked\. .* may not decide alone/)
+})
+
+test('the sentence about locks and the cards of the nodes agree, whichever event came last', () => {
+  const told = new FakeCluster()
+  const assertLocked = (count: number) => {
+    assert.equal(told.board.nodes.get(ONE)?.locksTotal, count)
+    assert.equal(lockedWords(told.board, 0).includes('a.png was locked'), count > 0)
+  }
+  for (const [transactionId, end] of [
+    ['t1', () => told.deliver('t1', ONE, 'commit')],
+    ['t2', () => told.say(COORDINATOR, { kind: 'acknowledged', transactionId: 't2', from: ONE })],
+  ] as const) {
+    told.begin(transactionId)
+    told.vote(transactionId, ONE)
+    assertLocked(1)
+    const lock = {
+      transactionId,
+      filename: 'a.png',
+      coordinator: COORDINATOR,
+      preparedAt: told.time,
+    }
+    told.status(ONE, { locks: [{ ...lock, operation: 'delete' }], locksTotal: 1 })
+    told.decide(transactionId, 'commit')
+    end()
+    assertLocked(0)
+  }
 })
 
 test('a commit found on the disk after a restart is delivered again, and its outcome is known', () => {

@@ -6,7 +6,7 @@ import type {
   PictureStreamEvent,
 } from '../../shell/event-stream/types.ts'
 import { type Moment, transactionEventsOf } from './moment.ts'
-import { type NodeState, type NodeView, nodeView } from './node-view.ts'
+import { type Lock, type NodeState, type NodeView, nodeView } from './node-view.ts'
 import { adopt, type TransactionSummary } from './summary.ts'
 import { add, inDoubt, newTransaction, progressOf, type Transaction } from './transaction.ts'
 
@@ -37,9 +37,20 @@ export class Board {
     return new Map(
       [...names].map((name) => [
         name,
-        nodeView(name, this.#reader.node(name), this.#reach.get(name)),
+        nodeView(name, this.#reader.node(name), this.#reach.get(name), this.#locksAt(name)),
       ]),
     )
+  }
+
+  /** The last state of a node can be older than the last events. The transactions know of both. */
+  #locksAt(name: string): readonly Lock[] {
+    return [...this.#open].flatMap((transaction) => {
+      const { transactionId, filename, coordinator, operation } = transaction
+      const preparedAt = inDoubt(transaction).find(({ node }) => node === name)?.preparedAt ?? null
+      return preparedAt === null
+        ? []
+        : { transactionId, filename, coordinator, operation, preparedAt }
+    })
   }
 
   /** The participants that do not answer the coordinator, so that no transaction can commit. */
@@ -133,6 +144,7 @@ export class Board {
 
   #settle(transaction: Transaction): void {
     if (transaction.over && inDoubt(transaction).length === 0) this.#open.delete(transaction)
+    else this.#open.add(transaction)
   }
 
   /** Adds a restart or a gap of a process to its lanes in all open transactions. */
@@ -164,6 +176,7 @@ export class Board {
       if (progressOf(transaction, node).preparedAt !== null) continue
       const what = { kind: 'prepared' } as const
       add(transaction, { node, start, sequence: 0, time: Math.min(preparedAt, time), what })
+      this.#settle(transaction)
     }
     if (state.locks.length >= MAX_LISTED) return
     for (const transaction of this.#open) {

@@ -1,8 +1,18 @@
 import type { PeerEvent } from '../../../common/event-stream/event.ts'
 import type { NodeReading } from '../../../common/web/model/stream-reader.ts'
-import type { CoordinatorState, Lock, ParticipantState } from '../../shell/event-stream/types.ts'
+import type { CoordinatorState, ParticipantState } from '../../shell/event-stream/types.ts'
 
 export type NodeState = CoordinatorState | ParticipantState
+
+/** A picture that a participant keeps locked. */
+export interface Lock {
+  readonly filename: string
+  readonly transactionId: string
+  /** These are empty if nobody has reported them. */
+  readonly coordinator: string
+  readonly operation: string
+  readonly preparedAt: number
+}
 
 /** What the page knows about one process, and how old that is. */
 export interface NodeView {
@@ -34,10 +44,12 @@ export function nodeView(
   node: string,
   reading: NodeReading<NodeState> | undefined,
   reach: PeerEvent | undefined,
+  locks: readonly Lock[],
 ): NodeView {
   const state = reading?.state ?? null
   const participant = state?.role === 'participant' ? state : null
   const coordinator = state?.role === 'coordinator' ? state : null
+  const isCut = participant !== null && participant.locksTotal > participant.locks.length
   return {
     node,
     lastTime: Math.max(reading?.lastTime ?? 0, reach?.lastHeard ?? 0),
@@ -52,7 +64,7 @@ export function nodeView(
       participant === null ? (coordinator?.diskFull ?? null) : participant.space !== 'plenty',
     forcedWrites: state?.forcedWrites ?? null,
     cutOff: state?.cutOff ?? [],
-    locks: participant?.locks ?? [],
-    locksTotal: participant?.locksTotal ?? 0,
+    locks,
+    locksTotal: Math.max(locks.length, isCut ? participant.locksTotal : 0),
   }
 }

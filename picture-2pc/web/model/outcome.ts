@@ -26,6 +26,7 @@ export function hasSucceeded(state: RequestState): boolean {
 
 const PASSING: ReadonlySet<string> = new Set([
   ...['DISK_FULL', 'OVERLOADED', 'PICTURE_LOCKED', 'REQUEST_TIMEOUT', 'STARTING', 'STOPPING'],
+  'NOTHING_SENT',
 ])
 
 /** Whether the request took no effect, so that another attempt makes sense. */

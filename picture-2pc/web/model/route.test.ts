@@ -10,9 +10,8 @@ test('every name survives its link', () => {
 })
 
 test('no fragment is the protocol, an unknown one is no route, and a bare % is part of the name', () => {
-  assert.deepEqual(['', '#main', '#gallery/5%'].map(routeOf), [
-    HOME,
-    null,
-    { view: 'gallery', picture: '5%' },
-  ])
+  assert.deepEqual(
+    ['', '#main', '#gallery/5%'].map((hash) => routeOf(hash)),
+    [HOME, null, { view: 'gallery', picture: '5%' }],
+  )
 })

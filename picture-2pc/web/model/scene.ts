@@ -130,7 +130,7 @@ function locksOf(transaction: Transaction, marks: readonly Mark[]): readonly Loc
     if (from === undefined) continue
     const to = lane.find(({ moment }) => moment.what.kind === 'decided')
     const heardAfter = lane.at(-1)?.x ?? from.x
-    const freed = part.freeAt !== null && to === undefined
+    const freed = (part.freeAt !== null || part.acknowledged) && to === undefined
     spans.push({
       node: part.node,
       fromX: from.x,

@@ -16,7 +16,7 @@ export function sentenceOf(transaction: Transaction, isConnected = true): string
   const parts = [...transaction.parts.values()]
   const refused = parts.filter(({ vote }) => vote === 'abort')
   const silent = parts.filter(({ vote }) => vote === 'none')
-  const doubt = doubtOf(transaction)
+  const doubt = doubtOf(transaction, isConnected)
   const known = outcome(transaction)
   if (transaction.orphaned && known === null) {
     return `The coordinator was restarted before a decision was heard.${doubt}`
@@ -37,7 +37,7 @@ export function sentenceOf(transaction: Transaction, isConnected = true): string
     )
   }
   const late = parts.filter(({ acknowledged, lastFailure }) => !acknowledged && lastFailure !== '')
-  if (late.length > 0 && !transaction.over) {
+  if (late.length > 0 && !transaction.over && isConnected) {
     const times = late.map(({ node, failures }) => `${node} (${Math.max(1, failures)}×)`)
     said.push(`Not acknowledged, sent again: ${times.join(', ')}.`)
   }
@@ -49,9 +49,13 @@ export function sentenceOf(transaction: Transaction, isConnected = true): string
   }
   if (known === null && !transaction.beginningHeard) return 'Its beginning was not heard.'
   if (known === null && !isConnected)
-    return `The coordinator does not answer, and has told no decision.${doubt}`
+    return `This page has heard no decision, and hears nothing now.${doubt}`
   if (known === null) {
     return `Waits for ${names(parts.filter(({ vote }) => vote === null)) || 'the decision'}.${doubt}`
+  }
+  if (phaseOf(transaction) === 'committing' && !isConnected) {
+    const acknowledged = names(parts.filter((part) => part.acknowledged))
+    return `It was decided. Acknowledged, as far as was heard: ${acknowledged || 'by nobody'}.`
   }
   if (phaseOf(transaction) === 'committing')
     return 'Decided. Each node is told until it acknowledges.'
@@ -59,13 +63,14 @@ export function sentenceOf(transaction: Transaction, isConnected = true): string
   return isRemembered(transaction) ? `${all} Remembered by the coordinator.`.trim() : all
 }
 
-/** What it means for locked pictures that the coordinator does not answer. */
-export function lockedWords(board: Board): string {
-  const locked = [...board.transactions.values()].filter((each) => inDoubt(each).length > 0)
-  const names = [...new Set(locked.map(({ filename }) => filename))]
-  if (names.length === 0) return 'No picture was locked then.'
-  const which = names.length === 1 ? `${names[0]} stays` : `${names.length} pictures stay`
-  return `${which} locked: participants voted yes and may not decide alone.`
+/** Which pictures were locked when the last event came. The page cannot know what the participants have done since. */
+export function lockedWords(board: Board, lastHeardAt: number): string {
+  const locks = [...board.nodes.values()].flatMap((node) => node.locks)
+  const names = [...new Set(locks.map(({ filename }) => filename))]
+  const when = `In the last news, at ${clockText(lastHeardAt)},`
+  if (names.length === 0) return `${when} no picture was locked.`
+  const which = names.length === 1 ? `${names[0]} was` : `${names.length} pictures were`
+  return `${when} ${which} locked. A participant that has voted yes may not decide alone.`
 }
 
 /** Each reason once, with the names of the nodes that gave it. */
@@ -75,13 +80,14 @@ function byReason(parts: readonly ParticipantProgress[]): readonly (readonly [st
 }
 
 /** Names the participants that are in doubt: they have voted yes and do not know the decision. */
-function doubtOf(transaction: Transaction): string {
+function doubtOf(transaction: Transaction, isConnected: boolean): string {
   const doubting = inDoubt(transaction)
   if (doubting.length === 0) return ''
   const since = Math.min(
     ...doubting.map(({ preparedAt }) => preparedAt ?? Number.POSITIVE_INFINITY),
   )
-  return ` In doubt since ${clockText(since)}: ${names(doubting)}.`
+  const when = isConnected ? 'In doubt since' : 'Last heard in doubt, from'
+  return ` ${when} ${clockText(since)}: ${names(doubting)}.`
 }
 
 /** Whether everything known comes from the coordinator's memory, and nothing from events. */

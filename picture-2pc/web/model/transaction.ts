@@ -250,10 +250,10 @@ export function phaseOf(transaction: Transaction): Phase {
   return done ? 'aborted' : 'aborting'
 }
 
-/** The participants that have voted yes and have not reported a decision since. */
+/** The participants that have voted yes and have neither reported a decision since nor acknowledged one. */
 export function inDoubt(transaction: Transaction): readonly ParticipantProgress[] {
   return [...transaction.parts.values()].filter(
-    ({ preparedAt, decision, freeAt }) =>
-      preparedAt !== null && decision === null && freeAt === null,
+    ({ preparedAt, decision, freeAt, acknowledged }) =>
+      preparedAt !== null && decision === null && freeAt === null && !acknowledged,
   )
 }

@@ -104,6 +104,7 @@ const REASONS: Readonly<Record<string, string>> = {
   DECISION_CONFLICT: 'the opposite decision is on the disk there',
   FILE_NOT_FOUND: 'the picture is not there',
   OUTCOME_UNKNOWN: 'no node has confirmed it yet',
+  NOTHING_SENT: 'the coordinator does not answer',
   UNREACHABLE: 'a node does not answer',
   INTERNAL: 'a node has failed, and its log says more',
   STARTING: 'the node is starting',

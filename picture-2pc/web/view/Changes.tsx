@@ -1,4 +1,5 @@
-import { countText } from '../../../common/web/model/time-format.ts'
+import { clockText, countText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { Dialog } from '../../../common/web/view/Dialog.tsx'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import { Button, UserText } from '../../../common/web/view/parts.tsx'
@@ -6,6 +7,7 @@ import { isSettled, type RequestState, wouldReplace } from '../model/answers.ts'
 import { hasFailed, isUnknown, mayTryAgain, outcomeText } from '../model/outcome.ts'
 import {
   askAgain,
+  askUnderNewName,
   cancelWaiting,
   forgetSettled,
   type PictureRequest,
@@ -156,7 +158,7 @@ const ICONS: Readonly<Record<RequestState['kind'], IconName>> = {
 }
 
 function RequestRow({ request }: { readonly request: PictureRequest }) {
-  const { id, kind, filename, nodes, state } = request
+  const { id, kind, filename, nodes, state, endedAt } = request
   const outcome = outcomeText(state, nodes === null)
   const attempt = state.kind === 'held' ? state.last : state
   return (
@@ -170,6 +172,7 @@ function RequestRow({ request }: { readonly request: PictureRequest }) {
       <div class="request-text">
         <p class="request-what">
           {ACTS[kind]} <UserText text={filename} oneLine />
+          {isSettled(state) && <time>{clockText(endedAt)}</time>}
         </p>
         {'transactionId' in attempt ? (
           <button
@@ -191,7 +194,12 @@ function RequestRow({ request }: { readonly request: PictureRequest }) {
         )}
         {state.kind === 'unknown' && <Button onClick={() => askAgain(id)}>Ask again</Button>}
         {mayTryAgain(state) && <Button onClick={() => askAgain(id)}>Try again</Button>}
-        {wouldReplace(state) && <Button onClick={() => askAgain(id, true)}>Replace it</Button>}
+        {wouldReplace(state) &&
+          (server.value.isGuest ? (
+            <Button onClick={() => askUnderNewName(id)}>Keep both</Button>
+          ) : (
+            <Button onClick={() => askAgain(id, true)}>Replace it</Button>
+          ))}
       </div>
     </div>
   )

@@ -2,7 +2,7 @@ import { ageText, clockText, countText } from '../../../common/web/model/time-fo
 import { Dialog } from '../../../common/web/view/Dialog.tsx'
 import { Notice, UserText } from '../../../common/web/view/parts.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
-import { heard, toHere } from '../cluster.ts'
+import { connection, heard, toHere } from '../cluster.ts'
 
 interface DoubtDialogProps {
   readonly name: string
@@ -16,15 +16,16 @@ export function DoubtDialog({ name, onClose }: DoubtDialogProps) {
   const node = heard.value.board.nodes.get(name)
   const locks = [...(node?.locks ?? [])].sort((a, b) => a.preparedAt - b.preparedAt)
   const more = (node?.locksTotal ?? 0) - locks.length
+  const isHeard = connection.value.kind === 'live' && node?.reachable !== false
   return (
     <Dialog title={`In doubt at ${name}`} wide onClose={onClose}>
       <p class="hint">
         This node voted yes on these transactions, and does not know the decision yet. It must not
         decide alone, so the pictures stay locked.
       </p>
-      {node?.reachable === false && (
+      {node !== undefined && !isHeard && (
         <Notice tone="warn">
-          This node does not answer now. This list is from {clockText(node.lastTime)}.
+          This node is not heard now. This list is from {clockText(node.lastTime)}.
         </Notice>
       )}
       <div class="table-scroll">
@@ -46,7 +47,8 @@ export function DoubtDialog({ name, onClose }: DoubtDialogProps) {
                 </th>
                 <td>{operation || '–'}</td>
                 <td>
-                  {clockText(since)}, {ageText(now.value - toHere(name, since))}
+                  {clockText(since)}
+                  {isHeard && `, ${ageText(now.value - toHere(name, since))}`}
                 </td>
                 <td>
                   <code>{transactionId}</code>

@@ -79,7 +79,9 @@ function Empty({ complete }: { readonly complete: boolean }) {
     <>
       <Icon name="pictures" />
       <p>No pictures yet. Drop some anywhere on this page.</p>
-      <Button onClick={() => void uploadSamples()}>Upload five samples</Button>
+      <Button kind="primary" onClick={() => void uploadSamples()}>
+        Upload five samples
+      </Button>
     </>
   )
 }

@@ -1,12 +1,12 @@
 import { useSignal } from '@preact/signals'
 import { ageText, clockText, countText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { NodeCommands } from '../../../common/web/view/NodeCommands.tsx'
 import { Badge, Fact, NodeTag, UserText } from '../../../common/web/view/parts.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
-import type { Lock } from '../../shell/event-stream/types.ts'
 import { connection, facts, heard, participantNames, toHere } from '../cluster.ts'
-import type { NodeView } from '../model/node-view.ts'
+import type { Lock, NodeView } from '../model/node-view.ts'
 import { reasonWords } from '../model/words.ts'
 import { DoubtDialog } from './DoubtDialog.tsx'
 
@@ -54,13 +54,14 @@ function NodeCard({ name, place, coordinator = false }: NodeCardProps) {
       ) : (
         <ParticipantFacts name={name} node={node} how={how} />
       )}
-      {facts.value.faults && (
+      {(facts.value.faults || (server.value.isSupervisor && !server.value.isGuest)) && (
         <NodeCommands
           node={name}
           name={name}
           answers={how.yes}
           disabled={connection.value.kind !== 'live'}
           canStart={facts.value.control}
+          canCut={facts.value.faults}
           others={[board.source, ...participantNames()].filter((other) => other !== name)}
           cutOff={node?.cutOff ?? []}
         />
@@ -155,6 +156,7 @@ function ParticipantFacts({ name, node, how }: FactsProps & { readonly name: str
             locks={locks}
             node={node}
             total={count}
+            isHeard={how.yes}
             show={() => {
               opened.value = true
             }}
@@ -176,23 +178,23 @@ function ParticipantFacts({ name, node, how }: FactsProps & { readonly name: str
 interface LocksProps {
   readonly locks: readonly Lock[]
   readonly total: number
+  readonly isHeard: boolean
   readonly node: NodeView | undefined
   show(): void
 }
 
 /** Shows the oldest lock. A click shows all locks. */
-function Locks({ locks, total, node, show }: LocksProps) {
+function Locks({ locks, total, isHeard, node, show }: LocksProps) {
   const [oldest] = locks
   if (oldest === undefined) return null
   const { transactionId, filename } = oldest
   const since = node === undefined ? oldest.preparedAt : toHere(node.node, oldest.preparedAt)
   const age = Math.max(0, now.value - since)
-  const asOf =
-    node?.reachable === false ? `, when it was last heard (${clockText(node.lastTime)})` : ''
+  const isLong = isHeard && age > BRIEF_MS
   return (
     <button
       type="button"
-      class={age > BRIEF_MS ? 'doubt' : 'doubt brief'}
+      class={isLong ? 'doubt' : 'doubt brief'}
       data-testid="lock"
       data-transaction={transactionId}
       data-since={since}
@@ -201,11 +203,12 @@ function Locks({ locks, total, node, show }: LocksProps) {
       <Icon name="lock" />
       <UserText text={filename} oneLine />
       <span class="since">
-        {age > BRIEF_MS && <span class="since-when">since {clockText(since)}</span>}
-        {age > BRIEF_MS && <span class="since-age">{ageText(age)}</span>}
+        {isLong && <span class="since-when">since {clockText(since)}</span>}
+        {!isHeard && `was locked at ${clockText(lastHeardAt(node))}`}
+        {isLong && <span class="since-age">{ageText(age)}</span>}
       </span>
       {total > 1 && <span class="since">+{countText(total - 1)}</span>}
-      <span class="visually-hidden">{`in doubt${asOf}`}</span>
+      <span class="visually-hidden">{isHeard ? 'in doubt' : 'in doubt then'}</span>
     </button>
   )
 }
@@ -213,16 +216,25 @@ function Locks({ locks, total, node, show }: LocksProps) {
 /** Every transaction locks for a moment. Only longer locks are pointed out. */
 const BRIEF_MS = 1500
 
+function lastHeardAt(node: NodeView | undefined): number {
+  return node === undefined ? 0 : toHere(node.node, node.lastTime)
+}
+
 function numberOf(value: number | null | undefined): string {
   return value === null || value === undefined ? '–' : countText(value)
 }
 
 /** Says what is unusual about the node: silence, partitions, restarts or missing events. */
-function lineOf(node: NodeView | undefined, { silentSince }: Heard, otherwise: string): string {
+function lineOf(
+  node: NodeView | undefined,
+  { silentSince, yes }: Heard,
+  otherwise: string,
+): string {
   if (silentSince !== null) {
     return `Since ${clockText(silentSince)}, for ${ageText(now.value - silentSince)}`
   }
-  if (node === undefined) return otherwise
+  if (node === undefined || node.lastTime === 0) return yes ? otherwise : ''
+  if (!yes) return `Last heard at ${clockText(lastHeardAt(node))}`
   const { cutOff, restarts, missed } = node
   if (cutOff.length > 0) {
     return `Cut off from ${cutOff.length === 1 ? cutOff[0] : `${cutOff.length} nodes`}`

@@ -1,4 +1,5 @@
-import { clockText } from '../../../common/web/model/time-format.ts'
+import { type Cause, causeOf, silenceWords } from '../../../common/web/model/connection.ts'
+import { server } from '../../../common/web/server.ts'
 import { Notice } from '../../../common/web/view/parts.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
 import { connection, facts, heard } from '../cluster.ts'
@@ -11,8 +12,10 @@ const SILENT_MS = 2000
 /** Says which node does not answer, and what follows from that. */
 export function Outage() {
   const state = connection.value
-  if (state.kind !== 'live' && state.before !== null && now.value - state.before > SILENT_MS) {
-    return <SilentCoordinator since={state.before} />
+  if (state.kind !== 'live') {
+    const isLong =
+      state.before === null ? state.kind === 'lost' : now.value - state.before > SILENT_MS
+    if (isLong) return <Silence cause={causeOf(state)} since={state.before} />
   }
   const { absent } = heard.value.board
   if (absent.length > 0) {
@@ -35,16 +38,24 @@ export function Outage() {
   )
 }
 
-function SilentCoordinator({ since }: { readonly since: number }) {
+interface SilenceProps {
+  readonly cause: Cause | null
+  /** When the last event came. Null if none has. */
+  readonly since: number | null
+}
+
+function Silence({ cause, since }: SilenceProps) {
   const { control, node } = facts.value
+  const { isSupervisor } = server.value
+  const who = isSupervisor ? 'The server' : 'The coordinator'
   return (
     <Notice tone="warn" testId="stale">
       <p>
-        The coordinator has not answered since {clockText(since)}. Until it runs again, no picture
-        can be changed. Uploads wait.
+        {silenceWords(cause, who, 'The coordinator does not answer')}. For now, this page can change
+        no picture. Uploads wait.
       </p>
-      <p>{lockedWords(heard.value.board)}</p>
-      {control && (
+      {since !== null && <p>{lockedWords(heard.value.board, since)}</p>}
+      {control && !isSupervisor && cause !== 'offline' && (
         <p>
           If it has ended, start it: <code>npm run nodes -- start {node}</code>, or without a clone{' '}
           <code>votelab nodes start {node}</code>

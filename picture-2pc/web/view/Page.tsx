@@ -5,8 +5,7 @@ import { Shell } from '../../../common/web/view/Shell.tsx'
 import { TabPanel, Tabs } from '../../../common/web/view/Tabs.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
 import { connection, dropped, facts, heard } from '../cluster.ts'
-import { VIEWS } from '../model/route.ts'
-import { route, showView } from '../navigation.ts'
+import { route, showView, views } from '../navigation.ts'
 import { AllChanges } from './Changes.tsx'
 import { DeleteDialog } from './DeleteDialog.tsx'
 import { showsAllChanges, toDelete, toExplain } from './dialogs.ts'
@@ -17,13 +16,21 @@ import { TransactionDetails } from './TransactionDetails.tsx'
 import { Transactions } from './Transactions.tsx'
 import { Viewer } from './Viewer.tsx'
 
+const WHAT = 'Pictures that all nodes store, or none'
+const TO_TRY = {
+  protocol: 'upload one, and watch the nodes vote',
+  gallery: 'upload one, or like one',
+  experiments: 'make the nodes differ, and see a delete abort',
+} as const
+
 export function Page() {
   const { view, picture } = route.value
   return (
     <Shell
       title="Two-phase commit"
       icon="pictures"
-      tabs={<Tabs label="Views" tabs={VIEWS} chosen={view} choose={showView} />}
+      tabs={<Tabs label="Views" tabs={views.value} chosen={view} choose={showView} />}
+      intro={{ sentence: `${WHAT}: ${TO_TRY[view]}.`, other: 'Music' }}
       connection={connection.value}
       records={facts.value.records && view !== 'gallery'}
       now={now.value}

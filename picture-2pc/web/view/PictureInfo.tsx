@@ -1,5 +1,6 @@
 import { useEffect } from 'preact/hooks'
 import { countText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { Button, Fact, NodeTag } from '../../../common/web/view/parts.tsx'
 import { downloadUrl } from '../api.ts'
@@ -46,7 +47,7 @@ export function PictureInfo({ picture }: { readonly picture: Picture }) {
 
 /** Making the nodes differ is an experiment, which has no place in the gallery. */
 function mayRemove(): boolean {
-  return route.value.view !== 'gallery'
+  return route.value.view !== 'gallery' && !server.value.isGuest
 }
 
 interface CopyProps {
@@ -62,7 +63,7 @@ function Copy({ picture, node, place }: CopyProps) {
     <li class="copy">
       <NodeTag name={node} place={place + 1} />
       <span class="copy-words">{HELD_WORDS[held]}</span>
-      {held === 'yes' && (
+      {held === 'yes' && !server.value.isGuest && (
         <a
           class="button quiet icon-only"
           href={downloadUrl(name, node)}

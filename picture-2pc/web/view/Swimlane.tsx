@@ -138,7 +138,7 @@ function spans({ locks, gaps }: Scene, at: Placement): readonly Bar[] {
         to: isHeld ? 1 : at(toX),
         height: 0.42,
         words: isHeld
-          ? `${node} is in doubt: the picture is locked there until somebody tells the decision.`
+          ? `${node} is in doubt, as far as was heard: the picture is locked there until somebody tells the decision.`
           : `The picture was locked at ${node}.${how}`,
       }
     }),

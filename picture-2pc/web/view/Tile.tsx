@@ -1,4 +1,5 @@
 import { countText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { nodeColour, UserText } from '../../../common/web/view/parts.tsx'
 import { downloadUrl, thumbnailUrl } from '../api.ts'
@@ -64,16 +65,18 @@ export function PictureTools({ picture: { name, likes }, isTabStop }: PicturePro
       >
         <Icon name="download" />
       </a>
-      <button
-        type="button"
-        class="button quiet icon-only"
-        {...named(`Delete ${name} from all nodes`)}
-        onClick={() => {
-          toDelete.value = name
-        }}
-      >
-        <Icon name="trash" />
-      </button>
+      {!server.value.isGuest && (
+        <button
+          type="button"
+          class="button quiet icon-only"
+          {...named(`Delete ${name} from all nodes`)}
+          onClick={() => {
+            toDelete.value = name
+          }}
+        >
+          <Icon name="trash" />
+        </button>
+      )}
     </div>
   )
 }

@@ -135,8 +135,8 @@ function lockedFor(part: ParticipantProgress | undefined): string {
   if (part === undefined) return 'not heard'
   if (part.preparedAt === null) return part.vote === 'abort' ? 'never locked' : 'not heard'
   if (part.decidedAt !== null) return durationText(part.decidedAt - part.preparedAt)
-  if (part.freeAt !== null) return 'its end was not heard'
-  return `in doubt since ${preciseClockText(part.preparedAt)}`
+  if (part.freeAt !== null || part.acknowledged) return 'its end was not heard'
+  return `in doubt from ${preciseClockText(part.preparedAt)}, no end heard`
 }
 
 function decisionOf(part: ParticipantProgress | undefined): string {
@@ -175,9 +175,8 @@ function Lines({ transaction }: { readonly transaction: Transaction }) {
       </ol>
       {doubting.length > 0 && (
         <Notice tone="warn">
-          {doubting.map(({ node }) => node).join(', ')} voted yes and{' '}
-          {doubting.length === 1 ? 'does' : 'do'} not know the decision: the picture stays locked
-          there until somebody tells.
+          {doubting.map(({ node }) => node).join(', ')} voted yes, and had not learnt the decision
+          when last heard. Until a node does, the picture is locked there.
         </Notice>
       )}
     </>

@@ -1,6 +1,7 @@
 import { signal, useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { countText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { Button, UserText } from '../../../common/web/view/parts.tsx'
 import { pictureUrl, thumbnailUrl } from '../api.ts'
@@ -49,7 +50,7 @@ export function Viewer({ name }: { readonly name: string }) {
     i: toggleInfo,
     l: () => ask({ kind: 'like', filename: name, nodes: null, file: null }),
     Delete: () => {
-      toDelete.value = name
+      if (!server.value.isGuest) toDelete.value = name
     },
   })
   const isFound = typeof picture !== 'string'

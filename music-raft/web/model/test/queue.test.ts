@@ -21,6 +21,18 @@ test('one change at a time, in order, with numbers that grow', () => {
   assert.equal(outbox.next()?.requestId, 2)
 })
 
+test('what a cluster has done is not known any more after it was replaced', () => {
+  const outbox = new Outbox()
+  outbox.add(ADD)
+  outbox.add(ADD)
+  outbox.ended(1, DONE)
+  outbox.doubtDone()
+  assert.deepEqual(
+    outbox.writes.map(({ state }) => state),
+    ['abandoned', 'waiting'],
+  )
+})
+
 test('an unknown outcome is asked again with the same number, until an answer settles it', () => {
   const outbox = new Outbox()
   outbox.add(ADD)

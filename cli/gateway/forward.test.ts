@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http'
+import { type TestContext, test } from 'node:test'
+import { freePort } from '../../test/ports.ts'
+import { call } from './forward.ts'
+import { Pool } from './pool.ts'
+import { Upstream } from './upstream.ts'
+
+const refuse = (retryable: boolean) => (response: ServerResponse) =>
+  void response.writeHead(503).end(JSON.stringify({ outcome: 'refused', retryable }))
+
+/** What a node can do with a request. One that is `closed` has died since it was found ready. */
+const BEHAVIOURS = {
+  closed: () => undefined,
+  applies: (response: ServerResponse) => void response.end('{}'),
+  refuses: refuse(true),
+  forbids: refuse(false),
+  dies: (response: ServerResponse) => void response.destroy(),
+  diesAnswering: (response: ServerResponse) => void response.write('{', () => response.destroy()),
+}
+type Behaviour = keyof typeof BEHAVIOURS
+
+const done = async () => undefined
+const PROCESS = {
+  name: 'node',
+  state: 'running',
+  start: done,
+  kill: done,
+  pause: done,
+  resume: done,
+} as const
+const CHANGE = {
+  method: 'POST',
+  path: '/change',
+  headers: {},
+  body: Buffer.from('{}'),
+  idleMs: 60_000,
+}
+
+async function serve(
+  context: TestContext,
+  answer: (url: string, headers: IncomingHttpHeaders, response: ServerResponse) => void,
+) {
+  const server = createServer(({ url = '', headers }, response) => answer(url, headers, response))
+  const port = await freePort()
+  await once(server.listen(port, '127.0.0.1'), 'listening')
+  context.after(() => server.close().closeAllConnections())
+  return port
+}
+
+/** All its nodes count as ready, in their order. */
+class ReadyPool extends Pool {
+  override ranked = async () => this.nodes
+  override isReady = () => true
+  override hasBetter = () => false
+}
+
+test('whatever two nodes do, a change without an id reaches a second one only with proof, and no outcome is claimed without', async (context) => {
+  const got: { behaviour: Behaviour; headers: IncomingHttpHeaders }[] = []
+  const ports = new Map<Behaviour, number>([['closed', await freePort()]])
+  const all = Object.keys(BEHAVIOURS) as Behaviour[]
+  for (const behaviour of all.slice(1)) {
+    const port = await serve(context, (_url, headers, response) => {
+      got.push({ behaviour, headers })
+      BEHAVIOURS[behaviour](response)
+    })
+    ports.set(behaviour, port)
+  }
+  for (const pair of all.flatMap((first) => all.map((second) => [first, second] as const))) {
+    for (const isRepeatable of [false, true]) {
+      got.length = 0
+      const pool = new ReadyPool(
+        pair.map((each) => new Upstream(each, '127.0.0.1', ports.get(each) ?? 0, PROCESS)),
+      )
+      const said = await call(pool, { ...CHANGE, isRepeatable }, true, context.signal).then(
+        ({ status }) => (status === 200 ? 'done' : 'refused'),
+        ({ code }) => (code === 'NOTHING_SENT' ? 'refused' : code),
+      )
+      pool.close()
+      const story = `${pair}, ${isRepeatable ? 'with' : 'without'} an id`
+      const unsure = got.filter(({ behaviour }) => behaviour.startsWith('dies')).length
+      const applied = got.filter(({ behaviour }) => behaviour === 'applies').length
+      assert.equal(said, applied > 0 ? 'done' : unsure > 0 ? 'OUTCOME_UNKNOWN' : 'refused', story)
+      const goesOn =
+        ['closed', 'refuses'].includes(pair[0]) || (isRepeatable && pair[0].startsWith('dies'))
+      const reached = pair.slice(0, goesOn ? 2 : 1).filter((each) => each !== 'closed')
+      assert.deepEqual(
+        got.map(({ behaviour }) => behaviour),
+        reached,
+        story,
+      )
+      const isRetry = got.length === 2 && pair[0].startsWith('dies')
+      assert.equal(got.at(-1)?.headers['x-first-tried-ms'] !== undefined, isRetry, story)
+    }
+  }
+})
+
+test('a request with an id leaves a node that has begun to hang, for one that is ready', async (context) => {
+  let hangs = false
+  const first = await serve(context, (url, _headers, response) => {
+    hangs ||= url === '/change'
+    if (!hangs) response.end()
+  })
+  const second = await serve(context, (_url, _headers, response) => {
+    response.writeHead(hangs ? 200 : 503).end('second')
+  })
+  const pool = new Pool(
+    [second, first].map((port) => new Upstream(String(port), '127.0.0.1', port, PROCESS)),
+  )
+  context.after(() => pool.close())
+  const { body } = await call(pool, { ...CHANGE, isRepeatable: true }, true, context.signal)
+  assert.deepEqual([hangs, String(body)], [true, 'second'])
+})

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict'
+import { EventEmitter } from 'node:events'
+import type { Socket } from 'node:net'
+import { test } from 'node:test'
+import { Allowance, GuestLimits, OWN_CONNECTIONS, SPARE_CONNECTIONS } from './guest-limits.ts'
+
+test('an allowance is whole at first, fills again in an hour, and is each guest’s own', () => {
+  let now = 0
+  const allowance = new Allowance(1000, () => now)
+  assert.equal(allowance.take('a', 1001), false)
+  for (let taken = 0; taken < 1000; taken += 1) assert.ok(allowance.take('a', 1))
+  assert.deepEqual([allowance.take('a', 1), allowance.take('b', 1000)], [false, true])
+  allowance.giveBack('a', 10)
+  assert.deepEqual([allowance.take('a', 11), allowance.take('a', 10)], [false, true])
+  now += 1_800_000
+  assert.deepEqual([allowance.take('a', 501), allowance.take('a', 500)], [false, true])
+  now += 36_000_000
+  assert.deepEqual([allowance.take('a', 1001), allowance.take('a', 1000)], [false, true])
+})
+
+test('one guest can take the spare connections, and every other guest still has its own', () => {
+  const limits = new GuestLimits()
+  const open = (remoteAddress: string, count: number) =>
+    Array.from({ length: count }, () => {
+      const destroy = () => Object.assign(socket, { destroyed: true })
+      const socket = Object.assign(new EventEmitter(), { remoteAddress, destroy }) as Socket
+      limits.connect(socket)
+      return socket
+    }).filter(({ destroyed }) => !destroyed)
+  const held = open('a', 2 * SPARE_CONNECTIONS)
+  assert.equal(held.length, SPARE_CONNECTIONS)
+  assert.equal(open('b', 100).length, OWN_CONNECTIONS)
+  for (const socket of held) socket.emit('close')
+  assert.equal(open('b', 100).length, 100)
+})

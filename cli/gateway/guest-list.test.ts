@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { GUEST_LIST, lookUp } from './guest-list.ts'
+
+const find = (method: string, path: string, query = '', headers = {}) =>
+  lookUp('pictures', { method, path, query: new URLSearchParams(query), headers })
+
+test('no row lets a token, a node or a foreign parameter through', () => {
+  const query = new URLSearchParams('node=grpc-node1&requests=true')
+  const headers = { authorization: 'secret', 'x-admin-token': 'secret', cookie: 'secret' }
+  for (const half of ['music', 'pictures'] as const) {
+    for (const { method, path } of GUEST_LIST[half]) {
+      const { passed } = lookUp(half, { method, path, query, headers }) ?? assert.fail(path)
+      assert.equal(passed.path, path)
+      assert.doesNotMatch(JSON.stringify(passed.headers), /secret/)
+    }
+  }
+})
+
+test('a path must be exact, and a name is one segment', () => {
+  for (const path of [
+    '/list/',
+    '/LIST',
+    '//list',
+    '/%6cist',
+    '/picture/',
+    '/picture/../backup',
+    '/list;x',
+  ]) {
+    assert.equal(find('GET', path), null, path)
+  }
+  assert.equal(
+    find('GET', '/picture/..%2fbackup%3F$&')?.passed.path,
+    '/picture/..%2Fbackup%3F%24%26',
+  )
+  assert.throws(() => find('GET', '/picture/%ff'), { code: 'INVALID_NAME' })
+  assert.equal(
+    find('GET', '/list', 'contains=a%26node%3D1')?.passed.path,
+    '/list?contains=a%26node%3D1',
+  )
+})
+
+test('an upload always has If-None-Match: *', () => {
+  const { passed } =
+    find('POST', '/upload', '', { 'if-none-match': '"a"', 'if-match': '*' }) ?? assert.fail()
+  assert.deepEqual(passed.headers, { 'if-none-match': '*' })
+})

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { codeOf, invitationTo } from './addresses.ts'
+import { Screen } from './screen.ts'
+
+const ROOM = 'http://192.168.178.123:18080'
+const FOOTER = { sentences: [invitationTo(ROOM)], picture: codeOf(ROOM) }
+
+function open(isTTY: boolean, columns: number, rows: number) {
+  const written: string[] = []
+  const output = { isTTY, columns, rows, hasColors: () => false, on: () => undefined }
+  return { written, screen: new Screen({ ...output, write: (text) => written.push(text) }, {}) }
+}
+
+test('a pipe gets the lines and nothing else', () => {
+  const { written, screen } = open(false, 80, 24)
+  screen.pin(FOOTER)
+  screen.line('one')
+  screen.pin(null)
+  assert.deepEqual(written, ['one\n'])
+})
+
+test('in a terminal of any size the footer fits, the cursor returns to its top, and no line is lost', () => {
+  for (const columns of [10, 40, 62, 80, 200]) {
+    for (const rows of [3, 6, 7, 12, 24, 60]) {
+      const { written, screen } = open(true, columns, rows)
+      screen.pin(FOOTER)
+      const [text = '', back] = (written[0] ?? '').slice(3).split('\r')
+      const footer = text.split('\n')
+      assert.ok(footer.length < rows && footer.every((row) => row.length < columns))
+      assert.equal(back, text === '' ? undefined : `\x1b[${footer.length - 1}A`)
+      if (columns >= 40 && rows >= 12) assert.ok(text.includes(ROOM))
+      if (columns >= 80 && rows >= 24) assert.ok(FOOTER.picture.every((row) => text.includes(row)))
+      screen.line('one')
+      screen.pin(null)
+      assert.deepEqual(written.slice(1), ['\x1b[Jone\n'])
+    }
+  }
+})

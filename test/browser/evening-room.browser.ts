@@ -1,0 +1,104 @@
+// The evening again, through `npm start -- --room`. The guests are in another network, and the teacher's buttons kill
+// and start the nodes.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { Page } from 'playwright-core'
+import { eventually } from '../child.ts'
+import { needsNamespaces } from '../room/machine.ts'
+import { GUESTS, Room, TEACHER } from '../room/room.ts'
+import { chromiumOrInstall } from './chromium.ts'
+import { allGoOn, assertMusic, assertPictures, done } from './evening.ts'
+import { Guest, LIKED, PATIENCE_MS } from './evening-guest.ts'
+import { PARTICIPANTS, PicturesPage } from './pictures-page.ts'
+import { plain } from './png.ts'
+import { RaftPage } from './raft-page.ts'
+import { openBrowser } from './tab.ts'
+
+const MAJORITY = ['1', '2', '3']
+const MUSIC_OUTAGES = [['1'], ['2'], ['3'], ['4'], ['5'], MAJORITY, [...MAJORITY, '4', '5']]
+const PICTURE_OUTAGES = [
+  ...['http-node1', ...PARTICIPANTS].map((node) => [node]),
+  ['http-node1', 'grpc-node1', 'grpc-node2'],
+]
+
+/** Presses a button of each of these nodes, and waits until the page offers the opposite. */
+async function press(page: Page, word: 'Kill' | 'Start', nodes: readonly string[]): Promise<void> {
+  const button = (node: string, name: string) =>
+    page.getByTestId(`commands-${node}`).getByRole('button', { name })
+  for (const node of nodes) {
+    await button(node, word).click()
+    await button(node, word === 'Kill' ? 'Start' : 'Kill').waitFor()
+  }
+}
+
+test('an evening in a room: nobody is stranded, and what the pages call done is there once', {
+  skip: needsNamespaces,
+}, async (t) => {
+  await using room = await Room.open()
+  await using laptop = await openBrowser(room.laptop.script(chromiumOrInstall()))
+  await using phones = await openBrowser(room.phones.script(chromiumOrInstall()))
+  assert.equal((await room.teacher.upload(LIKED, plain(1))).status, 200)
+  const options = { size: 'laptop', reducedMotion: true } as const
+  const music = (await RaftPage.open(laptop, TEACHER, options)).page
+  const pictures = (await PicturesPage.open(laptop, `${TEACHER}/pictures`, options)).page
+  for (const page of [music, pictures]) page.setDefaultTimeout(PATIENCE_MS)
+  const arrive = (place: number) => Guest.arrive(phones, place, GUESTS, `${GUESTS}/pictures`, false)
+  const [steady, restless] = [await arrive(0), await arrive(2)]
+  const busy = [steady]
+  const evening = new AbortController()
+  const use = (guest: Guest) =>
+    Promise.all([guest.useQueue(evening.signal), guest.useGallery(evening.signal)])
+  let lateUse: Promise<unknown> = Promise.resolve()
+
+  const failMusic = async (nodes: readonly string[], round: number) => {
+    await press(music, 'Kill', nodes)
+    await restless.reload()
+    const added = restless.addAndVote(`${round}R`, round)
+    if (nodes.length === 1) await Promise.all([added, allGoOn(busy, `without ${nodes}`, 'add')])
+    else if (nodes === MAJORITY) {
+      await music.getByText('Nothing can be written').waitFor()
+      const late = await arrive(1)
+      busy.push(late)
+      lateUse = use(late)
+    } else {
+      await music.reload()
+      await music.getByText('No node answers').waitFor()
+    }
+    await press(music, 'Start', nodes)
+    await Promise.all([added, room.ready(), allGoOn(busy, `with ${nodes} again`, 'add')])
+  }
+  const failPictures = async (nodes: readonly string[], round: number) => {
+    await press(pictures, 'Kill', nodes)
+    await restless.reload()
+    await Promise.all([...busy, restless].map((guest) => guest.hearsOf(nodes[0] ?? '')))
+    const uploaded = restless.uploadAndLike(round)
+    await press(pictures, 'Start', nodes)
+    await Promise.all([uploaded, room.ready(), allGoOn(busy, `with ${nodes} again`, 'upload')])
+  }
+  const fail = async () => {
+    for (const [round, nodes] of MUSIC_OUTAGES.entries()) await failMusic(nodes, round)
+    for (const [round, nodes] of PICTURE_OUTAGES.entries()) await failPictures(nodes, round)
+  }
+  try {
+    await Promise.all([fail().then(() => evening.abort()), use(steady)])
+    await lateUse
+  } finally {
+    evening.abort()
+  }
+
+  const guests = [...busy, restless]
+  const told = guests.flatMap((guest) => guest.told)
+  for (const kind of ['add', 'upvote', 'upload', 'like'] as const) {
+    const asked = told.filter((each) => each.kind === kind).length
+    t.diagnostic(`${kind}: ${done(told, kind).length} of ${asked} done`)
+    assert.ok(done(told, kind).length > 0, `no ${kind} was done`)
+  }
+  const read = async (method: string) => {
+    const ask = () => room.teacher.call(`queue/${method}`, { limit: 1000 })
+    await eventually('the queue can be read', async () => (await ask()).status === 200)
+    return (await ask()).body.queue
+  }
+  const queued = await assertMusic(read, told)
+  await assertPictures({ get: (path) => room.teacher.ask(`/pictures${path}`) }, told)
+  for (const guest of guests) await guest.assertSees(queued, done(told, 'upload'))
+})

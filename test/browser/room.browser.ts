@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
+import { promisify } from 'node:util'
+import type { Browser } from 'playwright-core'
+import { needsNamespaces } from '../room/machine.ts'
+import { GUESTS, Room, TEACHER } from '../room/room.ts'
+import { chromiumOrInstall } from './chromium.ts'
+import { PicturesPage } from './pictures-page.ts'
+import { plain } from './png.ts'
+import { RaftPage } from './raft-page.ts'
+import { openBrowser } from './tab.ts'
+
+const TEACHERS_BUTTONS = /^(Kill|Pause |Cut off|Elect|Start|Play|Remove|Delete|Replace|Save|Make)/
+
+describe('the pages of a room', { skip: needsNamespaces }, () => {
+  let room: Room
+  let laptop: Browser
+  let phones: Browser
+
+  before(async () => {
+    room = await Room.open({ RECORD: 'lesson' })
+    laptop = await openBrowser(room.laptop.script(chromiumOrInstall()))
+    phones = await openBrowser(room.phones.script(chromiumOrInstall()))
+  })
+  after(async () => {
+    await Promise.all([laptop.close(), phones.close()])
+    await room[Symbol.asyncDispose]()
+  })
+
+  test('a guest begins at the queue, adds the samples, and is offered nothing of the teacher’s', async () => {
+    await using raft = await RaftPage.open(phones, `${GUESTS}/#members`, { size: 'phone' })
+    const { page } = raft
+    await page.getByRole('button', { name: 'Add five sample songs' }).click()
+    await page.getByTestId('queue').getByText('5 tracks').waitFor()
+    assert.deepEqual(await page.getByRole('tab').allTextContents(), ['Queue', 'Cluster'])
+    for (const view of ['Queue', 'Cluster'] as const) {
+      await raft.show(view)
+      assert.equal(await page.getByRole('button', { name: TEACHERS_BUTTONS }).count(), 0)
+      assert.equal(await page.locator('a[href*=localhost]').count(), 0)
+      await raft.assertLooksRight(`a guest’s ${view}`)
+    }
+    await page.getByRole('link', { name: 'Pictures' }).click()
+    await page.getByRole('button', { name: 'Upload five samples' }).waitFor()
+  })
+
+  test('a guest keeps both pictures of one name, and can delete none', async () => {
+    await room.teacher.upload('image.png', plain(1))
+    await using pictures = await PicturesPage.open(phones, `${GUESTS}/pictures`, { size: 'phone' })
+    const { page, tab } = pictures
+    tab.expect(/status of 412/)
+    await pictures.upload('image.png', [], plain(2))
+    await page.getByRole('button', { name: 'Keep both' }).click()
+    await page.locator('[data-testid=picture][data-name^=image-]').waitFor()
+    assert.deepEqual(await page.getByRole('tab').allTextContents(), ['Gallery', 'Protocol'])
+    await page.getByRole('tab', { name: 'Protocol' }).click()
+    await page.getByRole('button', { name: 'Open image.png' }).click()
+    await page.getByRole('button', { name: 'About this picture' }).click()
+    await page.keyboard.press('Delete')
+    const all = page.getByRole('button', { name: TEACHERS_BUTTONS, includeHidden: true })
+    assert.equal(await all.count(), 0)
+    await tab.assertSound()
+  })
+
+  test('a phone without a network blames no node', async () => {
+    await using raft = await RaftPage.open(phones, GUESTS, { size: 'phone' })
+    await raft.page.context().setOffline(true)
+    await raft.page.getByTestId('stranded').getByText('This device has no network.').waitFor()
+    await raft.page.context().setOffline(false)
+    await raft.connected('live')
+  })
+
+  test('the teacher sees the code, and changes members at the same address, also on a phone', async () => {
+    await using raft = await RaftPage.open(laptop, `${TEACHER}/#members`, { size: 'phone' })
+    const { page } = raft
+    await page.getByRole('button', { name: GUESTS }).click()
+    await page.getByRole('img', { name: `The QR code of ${GUESTS}` }).waitFor()
+    await page.keyboard.press('Escape')
+    const table = page.getByRole('region', { name: 'Members of the cluster' })
+    assert.equal(await table.evaluate((box) => box.scrollWidth - box.clientWidth), 0)
+    await page.getByRole('button', { name: 'Make leader' }).first().click()
+    await page.getByRole('button', { name: 'Hand over' }).click()
+    await page.getByText('Done: Hand over').waitFor()
+    await raft.tab.assertAccessible('the members on a phone')
+  })
+
+  test('a song that a restore has lost is not called done', async () => {
+    const [program, ...words] = room.program
+    const votelab = (command: string, ...more: readonly string[]) =>
+      promisify(execFile)(program, [
+        ...words,
+        command,
+        '--data',
+        room.data,
+        '--cluster',
+        'raft',
+        ...more,
+      ])
+    const backup = join(room.data, 'backup')
+    await votelab('backup', backup)
+    await using raft = await RaftPage.open(phones, GUESTS)
+    await raft.add({ title: 'Lost' })
+    await raft.page.locator('[data-testid=change][data-state=done]').waitFor()
+    await votelab('restore', '--yes', backup)
+    await raft.page.getByTestId('change').getByText('restored or reset since').waitFor()
+    await raft.page.getByTestId('track').getByText('Lost').waitFor({ state: 'detached' })
+  })
+})

@@ -1,0 +1,117 @@
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import { request } from 'undici'
+import { needsNamespaces } from './machine.ts'
+import { type Caller, GUESTS, LAPTOP, Room, TEACHER } from './room.ts'
+import { allPaths } from './routes.ts'
+
+/** Written out here, so that opening a route takes two changes. */
+const OPEN = [
+  ...['GetQueue', 'GetHistory', 'GetMetadata', 'AddTrack', 'AddTracks', 'VoteTrack'].map(
+    (call) => `POST /api/queue/${call}`,
+  ),
+  ...['POST /pictures/upload', 'POST /pictures/like/a.png'],
+  ...[
+    ...['/about', '/events', '/pictures/about', '/pictures/events', '/pictures/readyz'],
+    ...['/pictures/list', '/pictures/transactions'],
+    ...['search', 'picture', 'thumbnail', 'download'].map((word) => `/pictures/${word}/a.png`),
+  ].flatMap((path) => [`GET ${path}`, `HEAD ${path}`]),
+]
+
+describe('a room', { skip: needsNamespaces }, () => {
+  let room: Room
+  let guest: Caller
+
+  before(async () => {
+    room = await Room.open({ HOST: '0.0.0.0' })
+    guest = room.guest()
+    const key = { 'idempotency-key': 'key-of-the-teacher' }
+    assert.equal((await room.teacher.upload('a.png', Buffer.from('first'), '', key)).status, 200)
+  })
+  after(() => room[Symbol.asyncDispose]())
+
+  const statusOf = async (caller: Caller, url: string, method: string, headers = {}) => {
+    const answer = await request(url, { method, headers, dispatcher: caller.agent })
+    answer.body.on('error', () => undefined).destroy()
+    return answer.statusCode
+  }
+
+  test('start names the address, and only the supervisor listens there, whatever HOST says', async () => {
+    assert.ok(room.output.includes(`upload and like at ${GUESTS} without a password`), room.output)
+    for (const port of [18081, 5001, 50051, 50061, 15151, 15160, 15161]) {
+      await assert.rejects(room.phones.connect(LAPTOP, port), /ECONNREFUSED/)
+    }
+  })
+
+  test('every route of both halves is closed to a guest, unless it is listed', async () => {
+    const open: string[] = []
+    // Neither these headers nor the laptop's own address make a teacher.
+    const headers = { host: 'localhost:18080', 'x-forwarded-for': '127.0.0.1' }
+    for (const path of allPaths()) {
+      for (const method of ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']) {
+        const status = await statusOf(guest, GUESTS + path, method, headers)
+        if (status !== 403) open.push(`${method} ${path}`)
+      }
+    }
+    assert.deepEqual(open.sort(), OPEN.toSorted())
+    assert.equal(await statusOf(room.teacher, `${GUESTS}/nodes/1/kill`, 'POST'), 403)
+    await room.ready()
+  })
+
+  test('a guest’s upload is a transaction that replaces nothing', async () => {
+    const etag = (await guest.ask('/pictures/download/a.png')).headers.get('etag') ?? ''
+    for (const query of ['', '?node=grpc-node1']) {
+      const { status } = await guest.upload('a.png', Buffer.from('second'), query, {
+        'if-match': etag,
+      })
+      assert.equal(status, 412)
+    }
+    assert.equal((await guest.ask('/pictures/download/a.png')).body, 'first')
+    const key = { 'idempotency-key': 'key-of-the-teacher' }
+    const { body } = await guest.upload('b.png', Buffer.from('b'), '?node=grpc-node1', key)
+    assert.deepEqual(body.details, ['ACK', 'ACK', 'ACK'])
+  })
+
+  test('no answer shows a key, the secret of the nodes or their pages', async () => {
+    const query = '?only=coordinator&requests=true'
+    const own = await room.teacher.ask(`/pictures/participants${query}`)
+    assert.match(JSON.stringify(own.body), /key-of-the-teacher/)
+    for (const path of allPaths().filter((each) => !each.endsWith('/events'))) {
+      const { body } = await guest.ask(path + query)
+      assert.doesNotMatch(JSON.stringify(body), /key-of-the-teacher|localhost/, path)
+    }
+  })
+
+  test('both listeners refuse a foreign Host and a foreign Origin', async () => {
+    for (const [caller, url] of [
+      [guest, GUESTS],
+      [room.teacher, TEACHER],
+    ] as const) {
+      for (const path of ['/', '/about', '/pictures/list']) {
+        assert.equal(await statusOf(caller, url + path, 'GET', { host: 'other.example' }), 403)
+      }
+      const origin = 'http://other.example'
+      for (const path of ['/api/queue/VoteTrack', '/pictures/like/a.png', '/nodes/1/kill']) {
+        assert.equal(await statusOf(caller, url + path, 'POST', { origin }), 403)
+      }
+      assert.equal(await statusOf(caller, `${url}/events?cluster=1`, 'GET', { origin }), 403)
+      assert.equal(
+        await statusOf(caller, `${url}/pictures/like/a.png`, 'POST', { origin: url }),
+        200,
+      )
+    }
+  })
+
+  test('the teacher starts nodes while all are dead, and what a guest has added is there', async () => {
+    const command = (word: string, ids: readonly number[]) =>
+      Promise.all(ids.map((id) => room.teacher.ask(`/nodes/${id}/${word}`, { method: 'POST' })))
+    assert.equal((await guest.call('queue/AddTrack', { id: 'a', title: 'A' })).body.code, 'APPLIED')
+    await command('kill', [1, 2, 3, 4, 5])
+    const { body } = await guest.call('queue/AddTrack', { id: 'b', title: 'B' })
+    assert.deepEqual([body.code, body.outcome], ['NOTHING_SENT', 'refused'])
+    assert.equal((await guest.ask('/about')).body.guest, true)
+    for (const { status } of await command('start', [1, 2, 3, 4, 5])) assert.equal(status, 200)
+    await room.ready()
+    assert.equal((await guest.call('queue/GetQueue')).body.total, '1')
+  })
+})

@@ -1,0 +1,145 @@
+import assert from 'node:assert/strict'
+import { randomBytes, randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import type { Socket } from 'node:net'
+import { after, before, describe, test } from 'node:test'
+import { fetch } from 'undici'
+import { SONGS, SPARE_CONNECTIONS, UPLOAD_BYTES } from '../../cli/gateway/guest-limits.ts'
+import { plain } from '../browser/png.ts'
+import { eventually } from '../child.ts'
+import { needsNamespaces } from './machine.ts'
+import { type Caller, GUESTS, LAPTOP, PHONES, Room } from './room.ts'
+
+const MIB = 1024 * 1024
+
+describe('the limits of a room', { skip: needsNamespaces }, () => {
+  let room: Room
+
+  before(async () => {
+    // A hundred uploads at once take their time on a small machine.
+    room = await Room.open({
+      VOTE_TIMEOUT_MS: '60000',
+      ACK_TIMEOUT_MS: '60000',
+      REQUEST_TIMEOUT_MS: '14000',
+    })
+  })
+  after(() => room[Symbol.asyncDispose]())
+
+  /** Opens a stream as a page does. The result says whether it has brought a text so far. */
+  async function watch({ agent }: Caller, path: string, signal: AbortSignal) {
+    const { status, body } = await fetch(GUESTS + path, { dispatcher: agent, signal })
+    assert.equal(status, 200)
+    const wanted = new Set(['"snapshot"', '"status"'])
+    const read = async () => {
+      for await (const bytes of body ?? []) {
+        for (const text of wanted) if (Buffer.from(bytes).includes(text)) wanted.delete(text)
+      }
+      wanted.add('no end')
+    }
+    read().catch(() => undefined)
+    return () => wanted.size === 0
+  }
+
+  /** Everything that a guest does, without a second attempt. */
+  async function visit(guest: Caller, name: string, photo: Uint8Array, signal: AbortSignal) {
+    const streams = [
+      await watch(guest, '/events?cluster=1', signal),
+      await watch(guest, '/pictures/events?cluster=1', signal),
+    ]
+    const session = { 'x-client-id': randomUUID(), 'x-answer': 'brief' }
+    const answers = [
+      await guest.ask('/about'),
+      await guest.call(
+        'queue/AddTrack',
+        { id: name, title: name },
+        { ...session, 'x-request-id': '1' },
+      ),
+      await guest.call(
+        'queue/VoteTrack',
+        { id: name, up: true },
+        { ...session, 'x-request-id': '2' },
+      ),
+      await guest.call('queue/GetQueue'),
+      await guest.upload(name, photo, '', { 'idempotency-key': name }),
+      await guest.ask(`/pictures/like/${name}`, { method: 'POST' }),
+      await guest.ask('/pictures/list'),
+      await guest.ask(`/pictures/picture/${name}`),
+    ]
+    for (const { status, body } of answers) assert.equal(status, 200, JSON.stringify(body))
+    await eventually('its streams bring events', () => streams.every((hasCome) => hasCome()))
+  }
+
+  for (const [where, addressOf] of [
+    ['each with its own address', (at: number) => PHONES[at]],
+    ['behind one address', () => PHONES[0]],
+  ] as const) {
+    test(`100 phones at once notice no limit, ${where}`, async (context) => {
+      const end = new AbortController()
+      context.after(() => end.abort())
+      const photo = Buffer.concat([plain(1), randomBytes(MIB)])
+      const phones = Array.from({ length: 100 }, (_, at) => room.guest(addressOf(at)))
+      await Promise.all(
+        phones.map((guest) => visit(guest, `${randomUUID()}.png`, photo, end.signal)),
+      )
+      await Promise.all(phones.map(({ agent }) => agent.destroy()))
+    })
+  }
+
+  test('a guest who holds all that it can get leaves room for the others', async (context) => {
+    const head = (line: string, more = '') => `${line} HTTP/1.1\r\nHost: ${LAPTOP}\r\n${more}\r\n`
+    const begun = (type: string) => `Content-Type: ${type}\r\nContent-Length: 1000\r\n`
+    const unfinished = [
+      head('GET /events?cluster=1'),
+      head('POST /pictures/upload', begun('multipart/form-data; boundary=b')),
+      head('POST /api/queue/VoteTrack', begun('application/json')),
+    ]
+    const sockets: Socket[] = []
+    const end = new AbortController()
+    context.after(() => {
+      end.abort()
+      for (const socket of sockets) socket.destroy()
+    })
+    let refused = 0
+    for (let at = 0; at < 2 * SPARE_CONNECTIONS; at += 1) {
+      const socket = await room.phones.connect(LAPTOP, 18080, PHONES[100]).catch(() => null)
+      socket?.on('error', () => undefined).resume()
+      socket?.once('close', () => (refused += Number(socket.bytesRead === 0)))
+      socket?.write(unfinished[at % unfinished.length] ?? '')
+      if (socket === null) refused += 1
+      else sockets.push(socket)
+    }
+    await eventually('connections are refused', () => refused > SPARE_CONNECTIONS / 2)
+    await visit(room.guest(PHONES[1]), 'meanwhile.png', plain(2), end.signal)
+  })
+
+  test('a guest adds its share of songs and no more, and the next guest still can', async () => {
+    const add = (guest: Caller, count: number) =>
+      guest.call('queue/AddTracks', {
+        tracks: Array.from({ length: count }, () => ({ id: randomUUID(), title: 'A' })),
+      })
+    const [greedy, next] = [room.guest(PHONES[100]), room.guest(PHONES[2])]
+    for (let sent = 0; sent < SONGS; sent += 500) assert.equal((await add(greedy, 500)).status, 200)
+    assert.equal((await add(greedy, 500)).body.code, 'ALLOWANCE_USED')
+    assert.equal((await add(next, 500)).status, 200)
+  })
+
+  test('a guest uploads its share of bytes and no more, and the next guest still can', async () => {
+    const [greedy, next] = [room.guest(PHONES[100]), room.guest(PHONES[2])]
+    const photo = Buffer.alloc(30 * MIB)
+    const began = performance.now()
+    let sent = 0
+    // All but the first are aborted, so that the disk of this machine stays free. Their bytes count too.
+    while ((await greedy.upload('large.png', photo)).status !== 429) {
+      sent += photo.length
+      assert.ok(sent <= UPLOAD_BYTES * (1 + (performance.now() - began) / 3_600_000))
+    }
+    assert.ok(sent > UPLOAD_BYTES - 2 * photo.length)
+    assert.equal((await next.upload('next.png', photo)).status, 200)
+    const socket = await room.phones.connect(LAPTOP, 18080, PHONES[100])
+    socket.write(
+      `POST /pictures/upload HTTP/1.1\r\nHost: ${LAPTOP}\r\nTransfer-Encoding: chunked\r\n\r\n`,
+    )
+    assert.match(String(await once(socket, 'data')), /^HTTP\/1.1 411 /)
+    socket.destroy()
+  })
+})
