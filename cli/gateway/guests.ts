@@ -13,6 +13,7 @@ const ABOUT = ['id', 'limits', 'node', 'started_at', 'participants', 'max_pictur
 
 export function guestRights(halves: Halves, limits: GuestLimits): Rights {
   return {
+    isSecureContext: false,
     answer: async (half, exchange) => {
       const { method = '', headers } = exchange.request
       const listed = lookUp(half.name, { ...exchange, method, headers })

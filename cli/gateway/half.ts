@@ -72,9 +72,14 @@ export class Half {
   }
 
   /** The page comes from the gateway itself, so it loads while no node runs. */
-  servePage({ request, response, path }: Exchange): void {
+  servePage({ request, response, path }: Exchange, isSecureContext: boolean): void {
     request.url = path
-    this.#pages(request, response, (error) => send(request, response, responseOf(error)))
+    this.#pages(
+      request,
+      response,
+      (error) => send(request, response, responseOf(error)),
+      isSecureContext,
+    )
   }
 
   async serveEvents({ request, response }: Exchange, authorization?: string): Promise<void> {

@@ -14,6 +14,8 @@ export const ROOTS: Readonly<Record<HalfName, string>> = { music: '/', pictures:
 
 /** What the callers of a listener may do. Both functions throw the error that the caller gets. */
 export interface Rights {
+  /** Whether browsers trust the address of the listener. */
+  readonly isSecureContext: boolean
   admit?(exchange: Pick<Exchange, 'request' | 'response'>): void
   /** Answers everything but the files of a page. */
   answer(half: Half, exchange: Exchange): Promise<void>
@@ -53,7 +55,8 @@ async function route(halves: Halves, rights: Rights, whole: Exchange): Promise<v
   }
   if (half === undefined || !whole.path.startsWith('/')) throw new CodedError('NO_ROUTE')
   const exchange = { ...whole, path: whole.path.slice(ROOTS[name].length - 1) }
-  if (isRead(exchange) && PAGE_FILE.test(exchange.path)) return half.servePage(exchange)
+  if (isRead(exchange) && PAGE_FILE.test(exchange.path))
+    return half.servePage(exchange, rights.isSecureContext)
   checkSameOrigin(request.headers)
   await rights.answer(half, exchange)
 }

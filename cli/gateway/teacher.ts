@@ -26,6 +26,7 @@ const MEMBERSHIP = /^\/api\/admin\/(AddLearner|Promote|RemoveServer|TransferLead
 export function teacherRights({ halves, token, about }: TeacherOptions): Rights {
   const authenticate = tokenAuthenticator(token)
   return {
+    isSecureContext: true,
     admit: ({ request, response }) => authenticate(request, response),
     answer: async (half, exchange) => {
       const { request, response, path, query } = exchange

@@ -36,8 +36,8 @@ const FORBIDDEN = [
   'usb',
 ]
 
+const OPENER_POLICY = 'cross-origin-opener-policy'
 const HEADERS = {
-  'cross-origin-opener-policy': 'same-origin',
   'cross-origin-resource-policy': 'same-origin',
   'permissions-policy': FORBIDDEN.map((feature) => `${feature}=()`).join(', '),
   // With `no-referrer`, a browser would hide the origin of the page's own calls.
@@ -53,6 +53,8 @@ export type Pages = (
   request: IncomingMessage,
   response: ServerResponse,
   otherwise: (error: CodedError) => void,
+  /** False: the page goes to another machine without TLS. Browsers then report an opener policy as an error. */
+  isSecureContext?: boolean,
 ) => void
 
 /**
@@ -67,11 +69,13 @@ export function pages(
   const root = join(web, name)
   const page = folder(root, { index: 'index.html' }, () => policy('', connect))
   const lab = folder(join(web, 'lab'), { index: false, extensions: ['html'] }, inlinePolicy)
-  return (request, response, otherwise) => {
+  return (request, response, otherwise, isSecureContext = true) => {
+    if (isSecureContext) response.setHeader(OPENER_POLICY, 'same-origin')
     const serve = /^\/lab(\?|$)/.test(request.url ?? '') ? lab : page
     serve(request, response, (error: unknown) => {
-      if (response.headersSent) response.destroy()
-      else if (error !== undefined) otherwise(coded(error))
+      if (response.headersSent) return void response.destroy()
+      response.removeHeader(OPENER_POLICY)
+      if (error !== undefined) otherwise(coded(error))
       else
         otherwise(new CodedError(request.url === '/' && !existsSync(root) ? 'NO_PAGE' : 'NO_ROUTE'))
     })

@@ -102,6 +102,9 @@ export class EventClient {
         this.#lost(silence(), 'no events come')
       }
     }, WATCH_MS)
+    addEventListener('offline', () => silence() === 'offline' && end.abort(), {
+      signal: end.signal,
+    })
     let wasConnected = false
     try {
       const headers = this.#lastId === '' ? {} : { 'last-event-id': this.#lastId }

@@ -65,9 +65,11 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
 
   test('a phone without a network blames no node', async () => {
     await using raft = await RaftPage.open(phones, GUESTS, { size: 'phone' })
-    await raft.page.context().setOffline(true)
-    await raft.page.getByTestId('stranded').getByText('This device has no network.').waitFor()
-    await raft.page.context().setOffline(false)
+    room.phones.ip('link set wifi down')
+    const notice = raft.page
+      .getByTestId('stranded')
+      .getByText(/this device has (no|lost its) network/i)
+    await notice.waitFor().finally(() => room.phones.ip('link set wifi up'))
     await raft.connected('live')
   })
 
