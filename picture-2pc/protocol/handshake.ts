@@ -71,8 +71,14 @@
  *
  * An older release does not say which reply it has judged, so for its Hello, P6 sees only a newer acceptance.
  *
- * This needs somebody to remember. If the coordinator and all participants go back to the same moment, nothing shows
- * it. docs/WRONG-DISKS.md has the result for each pair of disks, and the limits.
+ * The argument assumes that n keeps its disk: n is the witness whose acceptance vouches for the log of X. If n is the only
+ * one that has committed T, and comes back on an empty or stale disk while X runs on a copy without T, then X is accepted
+ * by all, and T is aborted although its client may have been told of the commit. No rule can avoid that and still
+ * presume abort after the loss of one disk. For every disk that is left is the same as if O had crashed before deciding,
+ * and n had then lost its disk: there the abort is right, and nothing else could end the doubt.
+ *
+ * docs/WRONG-DISKS.md has the result for each pair of disks, and the limits. picture-2pc/test/explorer checks that there
+ * are no others, in every interleaving within its bounds.
  */
 
 import type { Incarnation, Lineage, LogPosition } from './lineage.ts'
