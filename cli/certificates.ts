@@ -26,6 +26,6 @@ export async function certificates(
   client.pem    yours: for the command line and for other programs
   token.env     API_TOKEN, which pages and curl ask for
 
-They expire on ${expires.toISOString().slice(0, 10)}; the same command makes new ones. Nodes that read this folder use them at once.`)
+They expire on ${expires.toISOString().slice(0, 10)}; the same command makes new ones. ${isNew ? 'Nodes that run now must be restarted.' : 'Nodes that read this folder use them at once.'}`)
   return 0
 }

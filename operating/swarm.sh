@@ -26,6 +26,14 @@ fail() {
   exit 1
 }
 
+# Every call ends: `service logs` waits for ever for a machine that is down. Only a backup or a restore may take longer.
+docker() {
+  timeout 60 docker "$@" && return
+  code=$?
+  [ $code != 124 ] || echo "docker $1 $2 has not ended within 60 seconds." >&2
+  return $code
+}
+
 # SERVICE TEMPLATE
 inspect() { docker service inspect --format "$2" "$1"; }
 
@@ -121,7 +129,7 @@ start() {
       [ "$state" != "$RUNNING" ] || break
     done
     if [ "$state" != "$RUNNING" ]; then
-      docker service logs --raw --tail 3 "$task" >&2
+      docker service logs --raw --tail 3 "$task" >&2 || true
       fail "$service has ended again after its start."
     fi
     echo "Started $service."
@@ -168,7 +176,7 @@ follow_job() {
     'complete 0' | 'failed '[1-9]*) ;;
     *) fail "$LOST" ;;
   esac
-  docker service logs --raw "$job"
+  docker service logs --raw "$job" || fail "The job has ended with exit code ${state#* }, and its output may be incomplete."
   exit "${state#* }"
 }
 
@@ -178,9 +186,9 @@ exec_in_job() {
   id=$(inspect_task "$task" '{{.Status.ContainerStatus.ContainerID}}')
   machine=$(docker service ps --format '{{.Node}}' "$job")
   if [ "$machine" = "$(docker info --format '{{.Name}}')" ]; then
-    docker exec -i "$id" "$@"
+    command docker exec -i "$id" "$@"
   else
-    ssh "$machine" docker exec -i "$id" "$@"
+    ssh -o ConnectTimeout=30 -o ServerAliveInterval=15 "$machine" docker exec -i "$id" "$@"
   fi
 }
 

@@ -6,6 +6,7 @@ import { existsSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { basename, join } from 'node:path'
 import { end, root, whyNotBuild } from '../cli/ready.mjs'
 import { compile } from './compile.mjs'
+import { fingerprintOf } from './fingerprint.mjs'
 import { isFresh } from './fresh.mjs'
 
 if (process.argv.includes('--unless-fresh') && isFresh()) process.exit()
@@ -29,6 +30,7 @@ const [compiled, declared] = await Promise.all([
 const code = compiled || declared
 if (code === 0) {
   writeFileSync(join(fresh, 'commit'), commit())
+  writeFileSync(join(fresh, 'fingerprint'), fingerprintOf(fresh))
   utimesSync(fresh, began, began)
   if (existsSync(dist)) renameSync(dist, old)
   renameSync(fresh, dist)

@@ -38,7 +38,11 @@ export interface Trouble {
 export type Situation = Readonly<Record<string, Trouble>>
 
 export const PICTURE_NODES = ['http-node1', 'grpc-node1', 'grpc-node2', 'grpc-node3']
-export const MUSIC_NODES = [1, 2, 3, 4, 5].map((id) => `raft-node${id}`)
+export const MUSIC_NODES = musicNodes(5)
+
+export function musicNodes(count: number): string[] {
+  return Array.from({ length: count }, (_, at) => `raft-node${at + 1}`)
+}
 
 /** Whether another disk has taken the place of the one that the process has open. An empty one is `deleted`. */
 export function isReplacedUnderProcess(disk: DiskState): boolean {

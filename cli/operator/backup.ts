@@ -11,7 +11,7 @@ import { quoted } from '../command-formatter.ts'
 import { AdvisedError, advised, asAdvice } from './advice.ts'
 import { leftoversIn, PartialFile, whyNotWritten, writeOutput } from './backup-target.ts'
 import { CLUSTER_NAMES, type DeployedCluster, type Deployment, enter } from './deployment.ts'
-import { verifyBackup } from './read-backup.ts'
+import { openChecked, verifyBackup } from './read-backup.ts'
 import { megabytes } from './sizes.ts'
 import type { Terminal } from './terminal.ts'
 
@@ -92,7 +92,11 @@ async function throughFile(
     await using file = await PartialFile.beside(path)
     const parts = clusters.map((each) => ({ kind: each.kind, bytes: download(job, each) }))
     const size = await writeBackup(file.handle, parts)
-    const contents = await verifyBackup(file.read(), clusters, terminal)
+    const { contents } = await verifyBackup(
+      await openChecked(file.read(), terminal),
+      clusters,
+      terminal,
+    )
     await deliver(file)
     return `(${megabytes(size)}) is verified. It holds ${contents}.`
   } catch (error) {
@@ -120,7 +124,7 @@ async function oneToOutput(job: Job, cluster: DeployedCluster): Promise<string> 
   const checked = new PassThrough()
   const downloaded = pipeline(passing, checked, { end: false }).then(() => checked.end())
   const verified = async () => {
-    const contents = await maintenance.verify(await unpackedBackup(checked, cluster.kind))
+    const { contents } = await maintenance.verify(await unpackedBackup(checked, cluster.kind))
     await downloaded
     copy.end(last)
     return contents

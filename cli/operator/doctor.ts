@@ -4,16 +4,24 @@ import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isMarkedByOther } from '../../common/disk/restore-marker.ts'
 import { messageOf } from '../../common/errors.ts'
-import { type Finding, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
+import {
+  type Finding,
+  type InventoryNode,
+  isLocal,
+  RESTORE_MARKER,
+} from '../../common/operator/maintenance.ts'
 import {
   type Advice,
   type AlternativeAdvice,
   adviceFor,
   alternativesFor,
+  asAdvice,
   linesOf,
   runsElsewhere,
 } from './advice.ts'
 import { CLUSTER_NAMES, type DeployedCluster, type Deployment, enter } from './deployment.ts'
+import { filesOfRoot } from './ownership.ts'
+import { startedOtherwise } from './protection.ts'
 import { bytesBelow, megabytes } from './sizes.ts'
 import type { Terminal } from './terminal.ts'
 
@@ -68,7 +76,7 @@ export async function doctor(
     healthy: reports.every(({ healthy }) => healthy),
     clusters: reports,
   }
-  if (json) terminal.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
+  if (json) terminal.say(...JSON.stringify(report, null, 2).split('\n'))
   return report.healthy ? 0 : 1
 }
 
@@ -112,10 +120,13 @@ async function examine(
     ]
   }
   const nodes = await cluster.nodes()
-  const findings = unfinishedRestore(nodes)
+  const unaware = await startedOtherwise(nodes)
+  if (unaware.length > 0) return [needsRestart(cluster, unaware)]
+  const findings = await unfinishedRestore(nodes)
   if (findings.length === 0) {
     findings.push(...expiringCertificates(nodes), ...(await diagnose(cluster, terminal, verify)))
   }
+  findings.unshift(...(await filesOfRoot(nodes, findings)))
   findings.push(...(await keptContent(nodes)))
   return findings.map((finding) => withAdvice(cluster, finding))
 }
@@ -136,13 +147,30 @@ async function diagnose(
   }
 }
 
-function unfinishedRestore(all: readonly InventoryNode[]): Finding[] {
+/** `start` gives every node the settings that it had read at its own start, so it must be restarted itself. */
+function needsRestart(cluster: DeployedCluster, nodes: readonly string[]): AdvisedFinding {
+  const text = `The certificates were made or removed after the start of ${nodes.join(', ')}, so nothing else can be examined before a restart.`
+  const next =
+    cluster.supervisor === null
+      ? adviceFor(cluster, [{ do: 'restart', nodes }])
+      : [
+          { text: 'End the command that runs the nodes, with Ctrl-C. Then:' },
+          ...asAdvice(cluster.again('start')),
+        ]
+  return { severity: 'fault', code: 'certificates-not-read', nodes, text, next, alternatives: [] }
+}
+
+async function unfinishedRestore(all: readonly InventoryNode[]): Promise<Finding[]> {
   const marked = all.filter(isLocal).filter(({ env }) => isMarkedByOther(env['DATA_DIR'] ?? ''))
   if (marked.length === 0) return []
   const nodes = marked.map(({ name }) => name)
   const text = `The restore of a backup is not finished on ${nodes.join(', ')}.`
   const next = [{ do: 'restore' }, { do: 'start', nodes: all.map(({ name }) => name) }] as const
-  return [{ severity: 'fault', code: 'restore-unfinished', nodes, text, next }]
+  const marker = join(marked[0]?.env['DATA_DIR'] ?? '', RESTORE_MARKER)
+  const why = await readFile(marker, 'utf8').catch(() => '')
+  const first =
+    why === '' ? [] : [{ do: 'manual', text: `Correct why it has failed: ${why}` } as const]
+  return [{ severity: 'fault', code: 'restore-unfinished', nodes, text, next: [...first, ...next] }]
 }
 
 /** A repair keeps the old content of a disk, and only a person knows when it is no longer needed. */

@@ -1,6 +1,7 @@
 import { isLocal, type RepairPlan, type Step } from '../../common/operator/maintenance.ts'
 import { AdvisedError, adviceFor, advised, asAdvice, linesOf, runsElsewhere } from './advice.ts'
 import { type DeployedCluster, type Deployment, enter } from './deployment.ts'
+import { handOver } from './ownership.ts'
 import type { Terminal } from './terminal.ts'
 
 export interface RepairRequest {
@@ -47,14 +48,23 @@ async function repairNode(
   let plan = await planOf(cluster, terminal, request)
   if (plan.actions.length === 0) {
     terminal.say(`${request.node} needs no repair.`)
-    if (!request.dryRun) await supervisor?.start([request.node])
+    if (request.dryRun) return
+    await handOver(await cluster.nodes(), [request.node])
+    await supervisor?.start([request.node])
     return
   }
   show(plan, terminal, request)
   if (request.dryRun) return terminal.say('Nothing was changed.')
   const canStop = plan.stop.length === 0 || supervisor !== null
   if (canStop || plan.saveState !== undefined) await confirm(cluster, plan, terminal, request)
-  const saved = (await plan.saveState?.()) ?? []
+  const writing = async <T>(write: () => T): Promise<Awaited<T>> => {
+    try {
+      return await write()
+    } finally {
+      await handOver(await cluster.nodes(), [request.node, ...plan.stop])
+    }
+  }
+  const saved = plan.saveState ? await writing(plan.saveState) : []
   terminal.say(...saved)
   if (!canStop) {
     const begin = saved.length === 0 ? 'Nothing was changed' : 'The repair is not finished'
@@ -92,7 +102,7 @@ async function repairNode(
       return finish(cluster, terminal, [{ do: 'start', nodes: accepted.stop }])
     }
   }
-  const { done, next } = await plan.execute()
+  const { done, next } = await writing(plan.execute)
   terminal.say(...done)
   await finish(cluster, terminal, next)
 }

@@ -1,13 +1,18 @@
 import { createReadStream } from 'node:fs'
 import { mkdir, stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
+import { freeSpace } from '../../common/disk/free-space.ts'
 import { isMarkedByOther, RestoreMarkers } from '../../common/disk/restore-marker.ts'
-import { messageOf } from '../../common/errors.ts'
+import { DiskFull } from '../../common/disk/storage-errors.ts'
+import { CodedError, messageOf } from '../../common/errors.ts'
 import { type Backup, openBackup, wrongHalf } from '../../common/operator/backup-file.ts'
 import { Refusal } from '../../common/operator/maintenance.ts'
 import { AdvisedError, adviceFor, asAdvice, linesOf } from './advice.ts'
 import { type DeployedCluster, type Deployment, dataDirectories, enter } from './deployment.ts'
-import { verifyBackup } from './read-backup.ts'
+import { handOver } from './ownership.ts'
+import { openChecked, verifyBackup } from './read-backup.ts'
+import { lackOfRoom } from './room.ts'
+import { megabytes } from './sizes.ts'
 import type { Terminal } from './terminal.ts'
 
 export interface RestoreRequest {
@@ -41,33 +46,52 @@ export async function restore(
   const backup = await openBackup(path === null ? terminal.stdin : createReadStream(path))
   const clusters = deployment.clusters.filter(({ kind }) => backup.kinds.includes(kind))
   if (clusters.length === 0) throw wrongHalf(backup.kinds, deployment.clusters[0]?.kind ?? 'music')
-  // A pipe can be read only once. A damaged file is refused before any disk is touched.
-  const contents =
-    path !== null && found?.isFile()
-      ? await verifyBackup(createReadStream(path), clusters, terminal)
-      : null
-
-  await using markers = new RestoreMarkers()
-  for (const cluster of clusters) {
-    const marked = dataDirectories(await cluster.nodes()).filter(isMarkedByOther)
-    if (dryRun && marked.length > 0) continue
-    for (const directory of marked) await markers.takeOver(directory)
-    await checkEmpty(cluster, terminal, isContainer)
+  // A damaged file is refused before any disk is touched. A pipe can be read only once.
+  const again =
+    path !== null && found?.isFile() ? await openChecked(createReadStream(path), terminal) : null
+  const readFirst = again ?? (dryRun ? backup : null)
+  const verified = readFirst && (await verifyBackup(readFirst, clusters, terminal))
+  const checkAll = async () => {
+    for (const cluster of clusters) await checkEmpty(cluster, terminal, isContainer)
   }
+  await checkAll()
+  const lacks = await lackOfRoom(verified?.needs ?? [])
+  if (lacks.length > 0) throw new Error(`Nothing was restored. ${lacks.join(' ')}`)
   if (dryRun) {
     terminal.say(
-      `Nothing was changed. The disks can take the backup${contents === null ? '' : `, which holds ${contents}`}.`,
+      `Nothing was changed. The disks can take the backup, which holds ${verified?.contents}.`,
     )
     return 0
   }
-  for (const cluster of clusters) {
-    for (const directory of dataDirectories(await cluster.nodes())) {
+
+  const nodes = (await Promise.all(clusters.map((cluster) => cluster.nodes()))).flat()
+  const directories = dataDirectories(nodes)
+  await using markers = new RestoreMarkers()
+  try {
+    for (const directory of directories.filter(isMarkedByOther)) await markers.takeOver(directory)
+    for (const directory of directories) {
       await mkdir(directory, { recursive: true })
       await markers.mark(directory)
     }
+    // From here on no node starts and no other restore writes. Since the first look, either may have happened.
+    await checkAll().catch(async (error: unknown) => {
+      await markers.remove()
+      throw error
+    })
+    await fill(clusters, backup, terminal).catch(async (error: unknown) => {
+      const why = await whyFailed(error, directories)
+      await markers.note(why)
+      throw new Error(
+        `${why} The restore is not finished, and no node starts on these disks until it is repeated.`,
+      )
+    })
+    await markers.remove()
+  } finally {
+    await handOver(
+      nodes,
+      nodes.map(({ name }) => name),
+    )
   }
-  await fill(clusters, backup, terminal)
-  await markers.remove()
   await sayNext(deployment, clusters, terminal)
   return 0
 }
@@ -104,19 +128,22 @@ async function fill(
   { parts }: Backup,
   terminal: Terminal,
 ): Promise<void> {
-  try {
-    for await (const { kind, content } of parts) {
-      const cluster = clusters.find((each) => each.kind === kind)
-      if (cluster === undefined) continue
-      const { maintenance, inventory } = await enter(cluster, terminal)
-      terminal.say(`${kind}: restored ${await maintenance.restore(inventory, content)}`)
-    }
-  } catch (error) {
-    const sentence = messageOf(error).replace(/\.?$/, '.')
-    throw new Error(
-      `${sentence} The restore is not finished, and no node starts on these disks until it is repeated.`,
-    )
+  for await (const { kind, content } of parts) {
+    const cluster = clusters.find((each) => each.kind === kind)
+    if (cluster === undefined) continue
+    const { maintenance, inventory } = await enter(cluster, terminal)
+    terminal.say(`${kind}: restored ${await maintenance.restore(inventory, content)}`)
   }
+}
+
+/** The size of a backup that comes through a pipe is not known before. */
+async function whyFailed(error: unknown, directories: readonly string[]): Promise<string> {
+  const isFull =
+    error instanceof DiskFull || (error instanceof CodedError && error.code === 'DISK_FULL')
+  if (!isFull) return messageOf(error).replace(/\.?$/, '.')
+  const free = await Promise.all(directories.map(async (each) => (await freeSpace(each)).bytes))
+  const least = Math.min(...free)
+  return `The backup needs more than the ${megabytes(least)} that are free in ${directories[free.indexOf(least)]}; with --dry-run, restore says how much.`
 }
 
 async function sayNext(

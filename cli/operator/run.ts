@@ -1,6 +1,7 @@
 import { becomeOwner } from '../../common/disk/become-owner.ts'
 import { messageOf } from '../../common/errors.ts'
 import { containerCommands } from '../../common/operator/container-commands.ts'
+import { ConfigError } from '../../common/process/config-error.ts'
 import { limitNameLookups } from '../../common/process/name-lookups.ts'
 import { AdvisedError, linesOf } from './advice.ts'
 import { containerDeployment } from './container.ts'
@@ -31,7 +32,9 @@ export async function run(
     code = await action(deployment, terminal)
   } catch (error) {
     const lines = error instanceof AdvisedError ? linesOf(error.advice, error.alternatives) : []
-    terminal.warn(messageOf(error), ...lines)
+    // Anywhere else, a line break comes from a name.
+    const said = error instanceof ConfigError ? error.message.split('\n') : [messageOf(error)]
+    terminal.warn(...said, ...lines)
   }
   // Attempts to reach nodes that are down would keep the process alive.
   for (const stream of [process.stdout, process.stderr]) {

@@ -53,6 +53,6 @@ export class Terminal {
   #write(stream: NodeJS.WriteStream, lines: readonly string[]): void {
     if (this.#showsProgress) this.#stderr.write('\r\x1b[K')
     this.#showsProgress = false
-    for (const line of lines) stream.write(`${line.split('\n').map(escapeControls).join('\n')}\n`)
+    for (const line of lines) stream.write(`${escapeControls(line)}\n`)
   }
 }

@@ -2,6 +2,7 @@ import * as fs from 'node:fs'
 import * as promises from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { freeSpace } from './free-space.ts'
 import { isOutOfFiles, StorageFailure } from './storage-errors.ts'
 
 /**
@@ -146,8 +147,5 @@ export const nodeFileSystem: FileSystem = {
   },
   rename: (from, to) => promises.rename(from, to),
   remove: (path) => promises.unlink(path),
-  freeBytes: async (directory) => {
-    const { bavail, bsize } = await promises.statfs(directory)
-    return bavail * bsize
-  },
+  freeBytes: async (directory) => (await freeSpace(directory)).bytes,
 }

@@ -41,7 +41,7 @@ const MAX_BANNER_BYTES = 8192
 
 /** Recognizes a backup of any release by its first bytes, gzipped or not. Rejects with `Refusal` if it is none. */
 export async function openBackup(file: Bytes): Promise<Backup> {
-  const { head, bytes } = await unpacked(await withoutBanner(file))
+  const { head, bytes } = await unpacked(file)
   if (head.length === 0) throw new Refusal('The file is empty, so it is no backup.')
   if (isTar(head) && head.toString('latin1').startsWith(`${FILE_NAMES.pictures}\0`)) {
     return { kinds: KINDS, parts: partsOf(bytes) }
@@ -122,12 +122,12 @@ async function withoutBanner(file: Bytes): Promise<Bytes> {
   })()
 }
 
-/** Removes gzip, if it is there. A download or a tool may have added a second layer. */
+/** Removes gzip, if it is there, and a banner before each layer. A pipe and a download may each have added one. */
 async function unpacked(file: Bytes): Promise<{ readonly head: Buffer; readonly bytes: Bytes }> {
-  let found = await peek(file)
-  for (let layer = 0; layer < 2 && found.head[0] === 0x1f && found.head[1] === 0x8b; layer++) {
+  let found = await peek(await withoutBanner(file))
+  for (let layer = 0; layer < 3 && found.head[0] === 0x1f && found.head[1] === 0x8b; layer++) {
     const gunzip = pipeline(streamOf(found.bytes), createGunzip(), () => undefined)
-    found = await peek(explained<Buffer>(gunzip))
+    found = await peek(await withoutBanner(explained<Buffer>(gunzip)))
   }
   return found
 }

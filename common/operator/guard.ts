@@ -1,4 +1,4 @@
-import { Refusal } from './maintenance.ts'
+import { RESTORE_MARKER, Refusal } from './maintenance.ts'
 
 /**
  * The guard of every repair. A plan rests on a model of what can go wrong, and some situation is always missing from a
@@ -76,4 +76,20 @@ export async function guard(
       throw new Refusal(why, [{ do: 'inspect', node }])
     },
   }
+}
+
+/**
+ * A restore deletes what an interrupted one has written. Throws `Refusal` if the directory holds more than that, because
+ * other data were put there since. `restored` is the position of a restored disk.
+ */
+export function guardLeftovers(
+  directory: string,
+  old: Holding | null,
+  restored: readonly number[],
+): void {
+  if (old === null || !outranks(old, { ...old, position: restored })) return
+  const text = `To go on with these data, delete the file ${RESTORE_MARKER} there. To restore, move them away.`
+  throw new Refusal(`${directory} holds data that no restore has written: ${old.text}.`, [
+    { do: 'manual', text },
+  ])
 }

@@ -12,8 +12,8 @@ export interface Maintenance {
    * heard of all that it lacks.
    */
   backup(inventory: Inventory, onOmission: (omission: Omission) => void): Promise<Readable>
-  /** Reads an unpacked backup to its end, checks it, and says what it holds: "51 pictures". Rejects if it is damaged. */
-  verify(backup: Readable): Promise<string>
+  /** Reads an unpacked backup to its end, checks it, and says what it holds. Rejects if it is damaged. */
+  verify(backup: Readable): Promise<Verified>
   /** Rejects with `Refusal` if a node runs or a local disk holds data. Changes nothing. */
   checkRestore(inventory: Inventory): Promise<void>
   /**
@@ -24,6 +24,13 @@ export interface Maintenance {
   restore(inventory: Inventory, backup: Readable): Promise<string>
   /** Changes nothing, and also works while `node` runs. Rejects with `Refusal` if no repair is possible now. */
   planRepair(inventory: Inventory, node: LocalNode, options: RepairOptions): Promise<RepairPlan>
+}
+
+export interface Verified {
+  /** "51 pictures" */
+  readonly contents: string
+  /** A restore writes at least so many bytes to the disk of this node. */
+  bytesOn(node: InventoryNode): number
 }
 
 /** Something that a backup lacks. */

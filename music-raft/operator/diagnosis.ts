@@ -269,13 +269,32 @@ function clusterFindings(
     const lost = lostMajority(state, cluster)
     return [lost, ...severalClusters(state, lost.next)]
   }
-  const next = pending ?? [manual(`Start ${joined(unknown)}.`)]
+  const next = pending ?? withMembersElsewhere(state)
   const text = cluster
     ? `The music has no majority: ${voting.length} of ${cluster.voters.length} voters answer with their data.`
     : 'No node with data answers.'
   const alternatives = cluster?.majority === 'present' ? [] : withoutTheUnknown(state)
   const about = nodes.filter(({ status }) => status === null)
   return [fault('no-majority', about, text, next, alternatives), ...severalClusters(state, next)]
+}
+
+/** The unknown voters were added later, so only their peer addresses are known. They may well run. */
+function withMembersElsewhere(state: Assessment): Step[] {
+  const { cluster, unknown } = state
+  const names = joined(unknown)
+  if (
+    cluster === undefined ||
+    cluster.able.length + unknown.length >= quorum(cluster.voters.length)
+  ) {
+    return [
+      manual(
+        `${names} cannot be asked from here. Start what is down there, and let it reach the other nodes.`,
+      ),
+    ]
+  }
+  const { name, facts } = cluster.best
+  const text = `Even with ${names}, which cannot be asked from here, there is no majority. Look there whether the log goes beyond entry ${facts.last.index} of term ${facts.last.term}; then go on from that disk with recover.js (docs/DISKS.md). Otherwise go on with ${name}, and add ${names} again with an empty disk:`
+  return [manual(text), { ...repairStep(cluster.best), from: name }]
 }
 
 function withoutTheUnknown(state: Assessment): Alternative[] {
@@ -370,7 +389,9 @@ function membershipOf(state: Assessment, node: NodeDescription, cluster: Cluster
     return [fault(code, [node], text, [WAIT])]
   }
   if (status.notReadyBecause !== '') {
-    return [fault(code, [node], `${name} is not ready: ${status.notReadyBecause}`, [WAIT])]
+    const steps = [manual(`Mend the link or the disk that ${name} names (docs/TROUBLE.md).`)]
+    const text = `${name} is not ready: ${status.notReadyBecause}`
+    return [fault(code, [node], text, [WAIT], [{ when: 'If it stays so', steps }])]
   }
   if (!cluster.learners.includes(id)) return []
   const promote: Step = { do: 'client', words: ['member', 'promote', `${id}`] }

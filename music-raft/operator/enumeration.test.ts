@@ -53,6 +53,12 @@ function seeing(change: (node: NodeDescription) => Partial<NodeDescription>): Ad
   }
 }
 
+test('a sixth member that runs, and that the settings lack, is not told to start', () => {
+  const enumeration = new Enumeration({ size: { members: 6, listed: 5 } })
+  enumeration.check(some(3, { disk: 'empty', process: 'runs' }))
+  assert(enumeration.taken.has('recover'))
+})
+
 const BLIND = seeing(() => ({ replacedBy: null }))
 
 test('if the survey does not read the disk under a running node, the guard alone names the loss', () => {

@@ -69,7 +69,8 @@ test('an interrupted --from-backup is marked as such, and can be repeated', asyn
 })
 
 test('a backup is verified to its end', async () => {
-  const verify = (...parts: Buffer[]) => maintenance.verify(Readable.from(parts))
+  const verify = (...parts: Buffer[]) =>
+    maintenance.verify(Readable.from(parts)).then(({ contents }) => contents)
   const file = backupOf(501)
   assert.match(await verify(file), /^501 queued tracks, 0 played tracks and 0 remembered/)
   assert.match(await verify(backupOf(0)), /^0 queued tracks/)

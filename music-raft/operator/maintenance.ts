@@ -25,6 +25,8 @@ import { directoryOf, survey, verified } from './survey.ts'
 /** Nodes that can reach each other have done so after this time. */
 const PATIENCE_MS = 15_000
 const POLL_MS = 500
+/** A log takes a segment of this size at once. */
+const SEGMENT_BYTES = 8 * 1024 * 1024
 
 /** The music's side of `doctor`, `backup`, `restore` and `repair`. */
 export const maintenance: Maintenance = {
@@ -32,8 +34,9 @@ export const maintenance: Maintenance = {
   backup,
   async verify(file) {
     const check = new BackupCheck()
-    for await (const _ of check.read(file));
-    return check.summary
+    let bytes = SEGMENT_BYTES
+    for await (const { length } of check.read(file)) bytes += length
+    return { contents: check.summary, bytesOn: () => bytes }
   },
   checkRestore,
   restore,

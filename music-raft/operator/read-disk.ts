@@ -1,9 +1,9 @@
 import { constants, existsSync } from 'node:fs'
 import { access, open, readdir } from 'node:fs/promises'
-import { dirname, join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { tryLock } from 'fs-native-extensions'
 import { nodeFileSystem } from '../../common/disk/file-system.ts'
-import { freeSpace } from '../../common/disk/free-space.ts'
+import { freeSpace, nearestExisting } from '../../common/disk/free-space.ts'
 import { CorruptLog, errnoOf, StorageFailure } from '../../common/disk/storage-errors.ts'
 import type { Holding } from '../../common/operator/guard.ts'
 import { ConfigError } from '../../common/process/config-error.ts'
@@ -33,8 +33,7 @@ export interface DirectoryState {
 }
 
 export async function examineDirectory(directory: string): Promise<DirectoryState> {
-  let existing = resolve(directory)
-  while (!existsSync(existing) && existing !== dirname(existing)) existing = dirname(existing)
+  const existing = nearestExisting(directory)
   const folder = await dataFolder(directory, untouched()).catch(() => existing)
   const written = [existing, join(directory, 'LOCK'), folder]
   await using lock = await open(join(directory, 'LOCK'), 'r').catch(() => null)

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
 import { isMarkedByOther } from '../../common/disk/restore-marker.ts'
+import { guardLeftovers } from '../../common/operator/guard.ts'
 import { type Inventory, isLocal, Refusal } from '../../common/operator/maintenance.ts'
 import { readRaftConfig } from '../server/config.ts'
 import { switchDataFolder, unusedDataFolder } from '../shell/storage/data-folder.ts'
@@ -9,6 +10,7 @@ import { BackupCheck } from './backup-check.ts'
 import { namesOf } from './description.ts'
 import { type DiskOptions, type NewCluster, type Origin, writeNewCluster } from './new-cluster.ts'
 import { restoreRefusal } from './plan.ts'
+import { readHolding } from './read-disk.ts'
 import { survey } from './survey.ts'
 
 /** A restored cluster begins with a snapshot at this position. */
@@ -26,7 +28,11 @@ export async function checkRestore(inventory: Inventory): Promise<void> {
     )
   }
   // What an interrupted restore has left is no data.
-  const marked = namesOf(local.filter(({ DATA_DIR }) => isMarkedByOther(DATA_DIR)))
+  const interrupted = local.filter(({ DATA_DIR }) => isMarkedByOther(DATA_DIR))
+  for (const { DATA_DIR } of interrupted) {
+    guardLeftovers(DATA_DIR, await readHolding(DATA_DIR), [RESTORED.last.term, RESTORED.last.index])
+  }
+  const marked = namesOf(interrupted)
   const { nodes } = await survey(inventory)
   const refusal = restoreRefusal(nodes.filter((it) => it.hasProcess || !marked.includes(it.name)))
   if (refusal !== null) throw new Refusal(refusal.why, refusal.next)

@@ -56,6 +56,10 @@ export async function verified(inventory: Inventory, found: Description): Promis
   const verify = async (node: NodeDescription): Promise<NodeDescription> => {
     const { name, status } = node
     if (status === null || node.facts === null || node.disk.kind !== 'data') return node
+    // A disk that hangs would hold this program too.
+    if (status.hasDiskTrouble && status.freeRatio > 0 && node.freeBytes !== 0) {
+      return { ...node, status: { ...status, notVerifiedBecause: 'it is full or stuck' } }
+    }
     inventory.progress(`verifying the disk of ${name}`)
     const directory = directoryOf(inventory, name)
     let why: string

@@ -32,7 +32,7 @@ export async function checkPictures(
         files.set(blob, sha256)
       }
       await checkEach(wanted, check, checked)
-    } else if (directory === null) return participant
+    } else if (directory === null || participant.isStalled) return participant
     else files = await checksumsIn(directory, only && wanted.map(([, { blob }]) => blob), checked)
   } catch (error) {
     const checkFailure = toCodedError(error).message

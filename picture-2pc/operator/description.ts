@@ -60,6 +60,10 @@ export interface NodeDescription {
   readonly silence: string
   /** As the node reports it, or else as it was read from here. Null: unknown. */
   readonly disk: DiskDescription | null
+  /** It says that its disk finishes no work. That disk is not read, because this program would hang too. */
+  readonly isStalled?: true
+  /** Its disk was to be verified, and neither the node nor this program could do that. */
+  readonly isUnverified?: true
   /** What lies in the place of the files of a node that answers. Absent: no readable data, or its own files. */
   readonly replacedBy?: Holding
   /** Whether its disk has no room for most pictures. */

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto'
-import { link, rename } from 'node:fs/promises'
+import { rename } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { syncDirectory } from '../../common/disk/durable-file.ts'
+import { errnoOf } from '../../common/disk/storage-errors.ts'
 import type { Inventory } from '../../common/operator/maintenance.ts'
 import type { Participants } from '../coordinator/participants.ts'
 import { type NewState, replaceContent } from '../participant/new-state.ts'
@@ -87,7 +88,9 @@ function supplyOf(
     others: [
       ...peers.sources(running.filter((each) => each !== live)).map(bytesFrom),
       ...others.flatMap((each) =>
-        each.process === 'answers' || each.directory === null ? [] : onDisk(each.directory),
+        each.process === 'answers' || each.directory === null || each.isStalled
+          ? []
+          : onDisk(each.directory),
       ),
       // Some file systems have no hard links.
       onDisk(directory),
@@ -137,7 +140,10 @@ export function mendPictures(
         continue
       }
       const path = pathOfBlob(directory, picture.blob)
-      await link(path, join(kept, picture.blob)).catch(() => undefined) // it may be gone
+      await rename(path, join(kept, picture.blob)).catch((error: unknown) => {
+        if (errnoOf(error) !== 'ENOENT') throw error
+      })
+      await syncDirectory(kept)
       await rename(pathOfBlob(directory, found.blob), path)
       await syncDirectory(dirname(path))
     }

@@ -127,7 +127,7 @@ async function abortOrphans(inventory: Inventory, coordinatorRuns: boolean): Pro
       said = text
     }),
   )
-  if (!isDone) throw new Error(said.trim())
+  if (!isDone) throw new Error(said.trim().replace(/\n+/g, ' '))
 }
 
 function keptIn(folder: string | null): readonly string[] {

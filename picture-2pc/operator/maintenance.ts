@@ -4,10 +4,14 @@ import { backup } from './backup.ts'
 import { diagnose } from './diagnosis.ts'
 import { executable } from './execute.ts'
 import { planRepair } from './plan.ts'
+import { BLOCK_BYTES } from './plan-participant.ts'
 import { NO_ROOM } from './plan-parts.ts'
 import { describeBackup, readBackup } from './read-backup.ts'
 import { checkRestore, restoreDisks } from './restore-backup.ts'
 import { survey } from './survey.ts'
+
+/** A log takes a segment of this size at once. */
+const SEGMENT_BYTES = 1024 * 1024
 
 /** The pictures' side of `doctor`, `backup`, `restore` and `repair`. */
 export const maintenance: Maintenance = {
@@ -16,10 +20,17 @@ export const maintenance: Maintenance = {
   restore: restoreDisks,
 
   async verify(backup) {
+    let pictureBytes = 0
     const content = await readBackup(backup, async (_name, _about, bytes) => {
-      for await (const _ of bytes);
+      let size = 0
+      for await (const { length } of bytes) size += length
+      pictureBytes += Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES
     })
-    return describeBackup(content)
+    // Only the coordinator serves HTTP, and it has no pictures.
+    return {
+      contents: describeBackup(content),
+      bytesOn: ({ http }) => SEGMENT_BYTES + (http === null ? pictureBytes : 0),
+    }
   },
 
   async diagnose(inventory, { verify }) {

@@ -29,7 +29,7 @@ import { count, listed, some } from './words.ts'
 /** A picture takes about this much in a checkpoint. */
 const ENTRY_BYTES = 400
 /** A file may take this much more than its size. */
-const BLOCK_BYTES = 4096
+export const BLOCK_BYTES = 4096
 
 export function planParticipant(
   cluster: Assessment,

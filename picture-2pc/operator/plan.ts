@@ -43,12 +43,20 @@ export function comingAfter({ coordinator, sources }: Assessment, work: Work): C
 }
 
 /** Why the node can neither start nor be repaired. Null: nothing is in the way. */
-export function obstacleOf({ name, directory, disk, defect }: Assessed): {
+export function obstacleOf({ name, directory, disk, defect, isStalled }: Assessed): {
   readonly code: string
   readonly text: string
   readonly step: Step
 } | null {
   const manual = (text: string): Step => ({ do: 'manual', text })
+  if (isStalled) {
+    const step = manual(`Look at the disk of ${name}. The node goes on when its disk does.`)
+    return {
+      code: 'node-not-answering',
+      text: `${name} runs, but its disk finishes no work.`,
+      step,
+    }
+  }
   if (disk?.isWritable === false) {
     const step = manual(`Make ${directory ?? `the data directory of ${name}`} writable.`)
     return { code: 'disk-unusable', text: `The disk of ${name} cannot be written.`, step }

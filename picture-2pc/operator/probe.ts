@@ -20,6 +20,7 @@ export interface Silence {
   readonly silence: string
   /** It has opened its port, and so its data directory too, but that directory is not locked. */
   readonly hasLostItsLock: boolean
+  readonly isStalled?: true
 }
 
 /** Asks a node until it answers, or until it is clear why it does not. */
@@ -42,7 +43,12 @@ export async function probe<Answer>(
       silence = reasonOf(error)
     }
     if (silence.startsWith(catalogue.DISK_STALLED.message)) {
-      return { process: 'hangs', silence: 'its disk finishes no work', hasLostItsLock: false }
+      return {
+        process: 'hangs',
+        silence: 'its disk finishes no work',
+        hasLostItsLock: false,
+        isStalled: true,
+      }
     }
     hasWaited ||= performance.now() - asked > WAITED_MS
     const [listens, hasLock] = await Promise.all([acceptsConnections(node.grpc), isLocked()])

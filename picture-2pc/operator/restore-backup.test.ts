@@ -26,7 +26,8 @@ function backupOf(...names: readonly string[]): Promise<Buffer> {
   return buffer(tar)
 }
 
-const verify = (file: Buffer) => maintenance.verify(Readable.from([file]))
+const verify = (file: Buffer) =>
+  maintenance.verify(Readable.from([file])).then(({ contents }) => contents)
 
 test('an unpacked backup that is cut off anywhere, or has a changed byte, is refused', async () => {
   const whole = await backupOf('a', 'b')

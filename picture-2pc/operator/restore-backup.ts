@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 import { type DataDirectory, openDataDirectory } from '../../common/disk/data-directory.ts'
 import { unpackedBackup } from '../../common/operator/backup-file.ts'
+import { guardLeftovers } from '../../common/operator/guard.ts'
 import {
   type Inventory,
   isLocal,
@@ -24,7 +25,7 @@ import { nodesWithData } from './assessment.ts'
 import { coordinatorOf } from './coordinator-api.ts'
 import { MAX_STORED_BYTES } from './copy.ts'
 import { runs } from './description.ts'
-import { directoryOf } from './local-disk.ts'
+import { directoryOf, readHolding } from './local-disk.ts'
 import { pathOfBlob } from './local-pictures.ts'
 import { replaceDecisionLog } from './new-coordinator.ts'
 import { connect } from './peers.ts'
@@ -45,9 +46,18 @@ export async function checkRestore(inventory: Inventory): Promise<void> {
       { do: 'stop', nodes: running },
     ])
   }
+  for (const { directory, disk } of [coordinator, ...participants]) {
+    if (directory === null || disk?.condition !== 'restoring') continue
+    guardLeftovers(directory, await readHolding(inventory, directory), [0])
+  }
   const used = nodesWithData({ coordinator, participants }).map(({ name }) => name)
   if (used.length > 0)
     throw new Refusal(`There are data on the disk of ${used.join(', ')}: ${ONLY_NEW}.`)
+  const readOnly = [coordinator, ...participants].find(({ disk }) => disk?.isWritable === false)
+  if (readOnly === undefined) return
+  throw new Refusal(`The disk of ${readOnly.name} cannot be written.`, [
+    { do: 'manual', text: `Make ${readOnly.directory} writable.` },
+  ])
 }
 
 /** Fills the local disks of the inventory from an unpacked backup, and says what it held. */

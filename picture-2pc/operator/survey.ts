@@ -21,6 +21,7 @@ import {
   type ParticipantDescription,
 } from './description.ts'
 import {
+  checkRunning,
   directoryOf,
   type LocalDisk,
   readCoordinatorDisk,
@@ -55,14 +56,20 @@ export function survey(
   inventory: Inventory,
   { verify = false, waits = false }: SurveyOptions = {},
 ): Promise<ClusterDescription> {
-  const verifies = (name: string) => (typeof verify === 'boolean' ? verify : verify.includes(name))
   const nodes = inventory.nodes.slice(1)
-  const listsPictures = nodes.some(({ name }) => verifies(name))
   return withParticipants(inventory, async (peers) => {
     const [first, probed] = await Promise.all([
       surveyCoordinator(inventory, peers.names),
       Promise.all(nodes.map(async (node) => [node, await probeParticipant(node, peers)] as const)),
     ])
+    // A participant that knows of damaged pictures is always checked, to learn which they are and who has them.
+    const knowing = probed.filter(
+      ([, each]) => 'answer' in each && each.answer.disk?.damagedPictures,
+    )
+    const verifies = (name: string) =>
+      (typeof verify === 'boolean' ? verify : verify.includes(name)) ||
+      knowing.some(([node]) => node.name === name)
+    const listsPictures = nodes.some(({ name }) => verifies(name))
     const allAnswer = probed.every(([, each]) => 'answer' in each)
     const handshake =
       waits && allAnswer ? await afterHandshake(inventory, first.handshake) : first.handshake
@@ -73,12 +80,26 @@ export function survey(
     )
     if (waits) participants = await withLastingDoubts(participants, peers)
     const coordinator = await askAgain(inventory, { ...first, handshake }, verifies(first.name))
-    participants = await Promise.all(participants.map((each) => withReplacement(inventory, each)))
+    const withDisk = async <Node extends NodeDescription>(node: Node) =>
+      withReplacement(inventory, await withOwnCheck(inventory, node, verifies(node.name)))
+    participants = await Promise.all(participants.map(withDisk))
     return {
-      coordinator: await withReplacement(inventory, coordinator),
+      coordinator: await withDisk(coordinator),
       participants: await withChecks(inventory, peers, participants, verifies),
     }
   })
+}
+
+/** A node of an earlier release says nothing about its disk. So that is read from here, if it can be. */
+async function withOwnCheck<Node extends NodeDescription>(
+  inventory: Inventory,
+  node: Node,
+  verifies: boolean,
+): Promise<Node> {
+  const { process, disk, directory } = node
+  if (process !== 'answers' || disk !== null) return node
+  if (directory === null) return verifies ? { ...node, isUnverified: true } : node
+  return { ...node, disk: await checkRunning(inventory, node.name, directory, verifies) }
 }
 
 /** Adds what lies in the place of the files of a running node. */
@@ -99,10 +120,11 @@ function answering(node: InventoryNode) {
 /** Describes a node that does not answer, and returns the state on its disk. */
 async function silent<State>(
   node: InventoryNode,
-  { process, silence, hasLostItsLock }: Silence,
+  { process, silence, hasLostItsLock, isStalled }: Silence,
   read: (directory: string) => Promise<LocalDisk<State>>,
 ): Promise<readonly [NodeDescription, State | null]> {
   const known = { ...answering(node), process, silence, build: null }
+  if (isStalled) return [{ ...known, disk: null, isFull: false, isStalled }, null]
   if (known.directory === null) return [{ ...known, disk: null, isFull: false }, null]
   const { disk, state } = await read(known.directory)
   const isFull = disk.freeBytes < MIN_FREE_BYTES

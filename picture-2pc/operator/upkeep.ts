@@ -30,6 +30,11 @@ export function* upkeep({ coordinator, participants }: ClusterDescription): Gene
     const text = `The disk of ${node.name} is full, so uploads are refused.`
     yield fault('disk-full', [node], text, [freeSpaceOn(node)])
   }
+  for (const node of answering.filter(({ isUnverified }) => isUnverified)) {
+    const text = `The log of ${node.name} was not verified, because its release cannot do that, and its disk is not here.`
+    const step = `Verify it from where the disk of ${node.name} is, or upgrade the node.`
+    yield fault('not-verified', [node], text, [{ do: 'manual', text: step }])
+  }
   for (const node of participants) {
     const { name, directory, isFull, freeRatio, certificateDaysLeft: days } = node
     if (!isFull && freeRatio !== null && freeRatio < LOW_FREE_RATIO) {

@@ -29,6 +29,7 @@ import { Driver } from './driver.ts'
 import { EventStreams } from './event-streams.ts'
 import { Exchanges } from './exchange.ts'
 import { BlobStore } from './pictures/blob-store.ts'
+import { damageCounter } from './pictures/damage-count.ts'
 import { Staging } from './pictures/staging.ts'
 import { ProtocolCalls } from './protocol-calls.ts'
 import { refuseWhileStalled } from './refuse-while-stalled.ts'
@@ -153,6 +154,7 @@ export async function openParticipant(
         streamIdleMs,
         forcedWrites: () => wal.forcedWrites,
         checkDisk: diskChecker(data.path, wal, ['pictures']),
+        countDamage: damageCounter(blobs, pictures),
         watch: (call) => eventStreams.serve(call),
       }).map((service) => refuseWhileStalled(service, stalls)),
     ],

@@ -53,6 +53,8 @@ export interface ServiceDependencies {
   readonly blobs: BlobStore
   readonly staging: Staging
   readonly checkDisk: DiskChecker
+  /** How many pictures have no file, or are known to be damaged. */
+  countDamage(): Promise<number>
   forcedWrites(): number
   /** Sends the events of this node, until the caller ends the call. */
   watch(call: ServerWritableStream<WatchRequest__Output, WatchReply>): Promise<void>
@@ -195,7 +197,8 @@ function reads(deps: ServiceDependencies) {
       const status = await driver.read((core) =>
         readStatus(core, node, driver.space, free, forcedWrites()),
       )
-      return { ...status, disk }
+      const damagedPictures = disk?.condition === 'sound' ? await deps.countDamage() : 0
+      return { ...status, disk: disk && { ...disk, damagedPictures } }
     },
   } satisfies Unary
 }

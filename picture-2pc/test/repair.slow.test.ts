@@ -59,7 +59,10 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
     await cluster.lose(COORDINATOR)
     await putBack()
     await cluster.start(COORDINATOR, ONE)
-    assert.equal(await maintenance.verify(Readable.from([await backupOf(cluster)])), '1 picture')
+    assert.equal(
+      (await maintenance.verify(Readable.from([await backupOf(cluster)]))).contents,
+      '1 picture',
+    )
     assert.deepEqual(await cluster.heal(), [`node-incomplete ${ONE}`])
     assert.deepEqual(cluster.losses, [])
     assert.deepEqual(await cluster.holders(), { kept: 3 })

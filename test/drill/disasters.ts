@@ -1,10 +1,8 @@
-import { once } from 'node:events'
 import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { MUSIC_NODES, PICTURE_NODES } from '../situations.ts'
 import { damageLogs, emptyDisk, replaceDisk } from './disks.ts'
-import type { Installation } from './installation.ts'
+import { type Installation, killedAtStep } from './installation.ts'
 
 export const PARTICIPANTS = PICTURE_NODES.slice(1)
 export const ALL = [...PICTURE_NODES, ...MUSIC_NODES]
@@ -52,15 +50,10 @@ export const DISASTERS: Readonly<Record<string, Disaster>> = {
     const chosen = [...some(scene, PARTICIPANTS, 1), ...some(scene, MUSIC_NODES, 1)]
     const nodes = await harm(scene, chosen, damageLogs)
     for (const node of nodes) {
-      const { child, done } = scene.at.spawn([
-        'repair',
-        node,
-        scene.isAllGone ? '--yes' : '--i-understand',
-      ])
-      await Promise.race([once(child.stdout, 'data'), done])
-      await sleep(scene.draw(60))
-      child.kill('SIGKILL')
-      await done
+      const words = ['repair', node, scene.isAllGone ? '--yes' : '--i-understand']
+      await scene.at.run(words, {
+        env: killedAtStep(1 + scene.draw(node.startsWith('raft') ? 7 : 20)),
+      })
     }
     return nodes
   },

@@ -18,6 +18,12 @@ import { protectTest } from '../protected.ts'
 
 export const MAIN = join(import.meta.dirname, '../../cli/main.js')
 
+/** The environment in which a command is killed just before this change of a folder, counted from 1. */
+export function killedAtStep(step: number): NodeJS.ProcessEnv {
+  const preload = new URL('kill-at-step.js', import.meta.url)
+  return { NODE_OPTIONS: `--import=${preload}`, KILL_AT_STEP: `${step}` }
+}
+
 export interface Outcome {
   readonly code: number | null
   readonly stdout: Buffer

@@ -17,14 +17,15 @@ import type { Situation } from '../../../test/situations.ts'
 import { assess, defectOf } from '../assessment.ts'
 import type { Contact, Description, NodeDescription, ReplicaFacts } from '../description.ts'
 import { holdingOf } from '../holdings.ts'
-import { type Copy, IDS, type ModelNode, onDiskOf, type World, worldOf } from './model.ts'
+import { type Copy, listedIn, type ModelNode, onDiskOf, type World, worldOf } from './model.ts'
 import { POSITIONS } from './real-checks.ts'
 
 /** The id of the node in whose container the operator is. null: beside `votelab start`, with all disks. */
 export type Place = number | null
 
 export function describeWorld(world: World, place: Place, verify: boolean): Description {
-  return { nodes: world.map((node) => describeNode(world, node, place, verify)), time: 0 }
+  const listed = world.filter(({ isListed }) => isListed)
+  return { nodes: listed.map((node) => describeNode(world, node, place, verify)), time: 0 }
 }
 
 /** What the guard reads. */
@@ -57,9 +58,11 @@ function describeNode(
   else if (files === 'damaged' && (verify || !answers)) disk = { kind: 'damaged', why: 'a byte' }
   else if (files === 'deleted') disk = { kind: answers ? 'deleted' : 'empty' }
   else if (copy === null && !answers) disk = { kind: 'empty' }
-  const followers = (leaderId === id ? world : []).map((other) => {
-    return { id: other.id, address: other.name, silentMs: other.leaderId === id ? 0 : null }
-  })
+  const followers = (leaderId === id ? world : [])
+    .filter((it) => it.isListed || copy?.voters.includes(it.id))
+    .map((other) => {
+      return { id: other.id, address: other.name, silentMs: other.leaderId === id ? 0 : null }
+    })
   return {
     id,
     name,
@@ -109,7 +112,10 @@ function factsOf(world: World, id: number, copy: Copy, answers: boolean): Replic
     last,
     voters: copy.voters,
     learners: [],
-    awaited: copy.predecessors.length === 0 ? [] : IDS.filter((it) => !copy.voters.includes(it)),
+    awaited:
+      copy.predecessors.length === 0
+        ? []
+        : listedIn(world).filter((it) => !copy.voters.includes(it)),
     predecessors: copy.predecessors,
     recovering: copy.position === 'none',
     tracks: copy.writes,

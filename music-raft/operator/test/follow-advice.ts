@@ -17,16 +17,18 @@ import { describeWorld, holdingIn, type Place } from './expected.ts'
 import {
   clone,
   end,
+  FIVE,
   FOREIGN_CLUSTER,
   FOREIGN_WRITE,
-  IDS,
   keyOf,
+  listedIn,
   type ModelNode,
   OWN_CLUSTER,
   OWN_WRITES,
   onDiskOf,
   PASTS,
   recoveringIn,
+  type Size,
   settle,
   start,
   takesPart,
@@ -74,9 +76,11 @@ export class Enumeration {
   readonly #begun = new Set<string>()
 
   readonly #renamed: boolean
+  readonly #size: Size
 
   /** `renamed`: of the worlds that differ only in the numbering of their nodes, one stands for all. */
-  constructor({ advisor = ADVISOR, renamed = true } = {}) {
+  constructor({ advisor = ADVISOR, renamed = true, size = FIVE } = {}) {
+    this.#size = size
     this.#advisor = advisor
     this.#renamed = renamed
   }
@@ -84,12 +88,12 @@ export class Enumeration {
   /** Throws if a property does not hold, with the whole story. */
   check(situation: Situation): void {
     for (const past of PASTS) {
-      const world = worldOf(situation, past)
+      const world = worldOf(situation, past, this.#size)
       const key = keyOf(world, null, this.#renamed)
       if (this.#begun.has(key)) continue
       this.#begun.add(key)
       const hasHiddenDamage = world.some(({ runs, files }) => runs && files === 'damaged')
-      for (const place of [null, ...IDS]) {
+      for (const place of [null, ...listedIn(world)]) {
         const attempt = (verify: boolean, work: (visit: Visit) => void) => {
           const visit = { world: clone(world), place, verify, hasGivenUp: false, story: [] }
           try {
@@ -128,9 +132,11 @@ export class Enumeration {
       writesIn(world.filter(({ id, files }) => (place ?? id) === id && files === 'sound')) !== 0
     assert(!hasWrites || restoreRefusal(description.nodes) !== null, 'restore overwrites writes')
     const steps: Step[] = []
-    for (const { id, name } of world.filter((node) => place === null || node.id === place)) {
+    for (const { id, name } of world.filter(
+      (node) => node.isListed && (place ?? node.id) === node.id,
+    )) {
       // Which other node is named makes no difference.
-      for (const from of [null, name, `raft-node${(id % 5) + 1}`]) {
+      for (const from of [null, name, `raft-node${(id % world.length) + 1}`]) {
         if (this.#advisor.plan(description, id, from).kind !== 'repair') continue
         steps.push({ do: 'repair', node: name, keepRunning: true, ...(from ? { from } : {}) })
       }
@@ -308,7 +314,9 @@ function harmless(visit: Visit, isNamed: boolean, change: () => void, isNoticed 
 
 /** Nothing tells a majority of foreign disks from the own cluster. */
 function isMostlyForeign(world: World): boolean {
-  return world.filter(({ copy }) => copy?.cluster === FOREIGN_CLUSTER).length >= quorum(5)
+  return (
+    world.filter(({ copy }) => copy?.cluster === FOREIGN_CLUSTER).length >= quorum(world.length)
+  )
 }
 
 function isDeceptive(world: World): boolean {
@@ -345,7 +353,7 @@ function replaceDisk(
     end(node, null)
     node.files = 'sound'
     if (change.kind === 'empty') node.copy = null
-    if (change.kind === 'refill') node.copy = recoveringIn(change.clusterId)
+    if (change.kind === 'refill') node.copy = recoveringIn(visit.world, change.clusterId)
     if (change.kind !== 'recover') return
     assert(copy !== null && losses.length > 0)
     const predecessors = [...copy.predecessors, copy.cluster, ...change.givenUp]
@@ -372,7 +380,7 @@ function assertUnavoidable(visit: Visit, node: ModelNode, plan: Repair): void {
   const able = own.filter(
     ({ copy }) => copy && copy.position !== 'none' && !copy.isPutBack && !copy.forked,
   )
-  assert(able.length < quorum(5), 'it gives up a cluster that has a majority')
+  assert(able.length < quorum(world.length), 'it gives up a cluster that has a majority')
   const others = writesIn(world.filter((it) => !it.copy?.forked)) & OWN_WRITES
   assert((others & ~(copy?.writes ?? 0)) === 0, 'another node holds more')
 }
@@ -380,7 +388,7 @@ function assertUnavoidable(visit: Visit, node: ModelNode, plan: Repair): void {
 function restore({ world, place }: Visit): void {
   assert.equal(writesIn(world), 0, 'a backup is advised, though there are data')
   assert.equal(restoreRefusal(describeWorld(world, place, true).nodes), null)
-  for (const node of world) node.copy = { ...recoveringIn('restored'), position: 'first' }
+  for (const node of world) node.copy = { ...recoveringIn(world, 'restored'), position: 'first' }
 }
 
 /** Does what a sentence asks for. If it is the first step of a fault, it must name something that is really wrong. */
@@ -393,17 +401,22 @@ function actAsPerson({ world, place }: Visit, text: string, mustHelp: boolean): 
   } else if (/reach|to answer|is slow/.test(text)) {
     const isMended = (node: ModelNode) => named.includes(node) || node.id === place
     for (const node of world.filter(isMended)) node.link = 'good'
-  } else if (text.startsWith('Decide')) return
+  } else if (/^(Decide|Even with)/.test(text)) return
   assert(!mustHelp || keyOf(world) !== before, `nothing of this is wrong: ${text}`)
   settle(world)
 }
 
 function assertHealthy({ world, verify }: Visit): void {
   const [first] = world
-  for (const { name, runs, link, space, files, leaderId, copy } of world) {
+  for (const { name, runs, link, space, files, leaderId, copy } of world.filter(
+    (it) => it.isListed,
+  )) {
     const isSound = files === 'sound' || (files === 'damaged' && !verify)
     const isWell = runs && link === 'good' && space === 'free' && isSound && leaderId !== 0
     const agrees = leaderId === first?.leaderId && copy?.writes === first.copy?.writes
-    assert(isWell && agrees && copy?.voters.length === 5, `${name} is called healthy`)
+    assert(
+      isWell && agrees && listedIn(world).every((id) => copy?.voters.includes(id)),
+      `${name} is called healthy`,
+    )
   }
 }

@@ -1,8 +1,8 @@
-// Five music nodes, reduced to what decides a repair: who holds which acknowledged writes, on disk or in memory, and who
+// The music nodes, reduced to what decides a repair: who holds which acknowledged writes, on disk or in memory, and who
 // hears whom. Whether a node accepts a disk, votes, or joins is asked of the real code (real-checks.ts).
 import {
   isReplacedUnderProcess,
-  MUSIC_NODES,
+  musicNodes,
   type Situation,
   type Trouble,
 } from '../../../test/situations.ts'
@@ -17,7 +17,6 @@ import {
   type Position,
 } from './real-checks.ts'
 
-export const IDS = [1, 2, 3, 4, 5]
 export const OWN_CLUSTER = 'own'
 export const FOREIGN_CLUSTER = 'foreign'
 /** Sets of acknowledged writes are bit masks. */
@@ -44,6 +43,8 @@ export interface Copy {
 export interface ModelNode {
   readonly id: number
   readonly name: string
+  /** False: it was added later, and the settings of the others lack it. So no command can ask or start it. */
+  readonly isListed: boolean
   /** In its memory while it runs, and on its disk while `files` are sound. */
   copy: Copy | null
   files: 'sound' | 'damaged' | 'deleted'
@@ -64,19 +65,39 @@ export type World = readonly ModelNode[]
 /**
  * What happened before the trouble.
  * - `level`: all nodes got all writes.
- * - Otherwise only three nodes got the last ones, and the troubled nodes are among them. The other two have `heard` of
+ * - Otherwise only a majority got the last ones, and the troubled nodes are among them. The others have `heard` of
  *   that by gossip, or it is `unheard`, so that they cannot expose an old copy.
  */
 export const PASTS = ['level', 'heard', 'unheard'] as const
 export type Past = (typeof PASTS)[number]
 
+/** How many members the cluster has, and how many of them are in the settings. */
+export interface Size {
+  readonly members: number
+  readonly listed: number
+}
+
+export const FIVE: Size = { members: 5, listed: 5 }
+
+/** The ids in the settings. */
+export function listedIn(world: World): number[] {
+  return world.filter(({ isListed }) => isListed).map(({ id }) => id)
+}
+
 const NO_TROUBLE: Trouble = { disk: 'sound', process: 'runs' }
 
 /** expected.ts says what each trouble means. */
-export function worldOf(situation: Situation, past: Past): World {
-  const troubled = MUSIC_NODES.filter((name) => name in situation)
-  const ahead = [...new Set([...troubled, ...MUSIC_NODES])].slice(0, Math.max(3, troubled.length))
-  const world = MUSIC_NODES.map((name, at): ModelNode => {
+export function worldOf(situation: Situation, past: Past, { members, listed }: Size = FIVE): World {
+  const names = musicNodes(members)
+  const voters = names.map((_, at) => at + 1)
+  const troubled = names.filter((name) => name in situation)
+  const ahead = [...new Set([...troubled, ...names])].slice(
+    0,
+    Math.max(quorum(members), troubled.length),
+  )
+  const among = <T extends ModelNode['under']>(copy: T): T =>
+    typeof copy === 'object' && copy ? { ...copy, voters } : copy
+  const world = names.map((name, at): ModelNode => {
     const { disk, process } = situation[name] ?? NO_TROUBLE
     const behind = past === 'heard' ? copyAt('first', 'third') : copyAt('second', 'second')
     const own = past === 'level' || ahead.includes(name) ? copyAt('third', 'third') : behind
@@ -84,13 +105,14 @@ export function worldOf(situation: Situation, past: Past): World {
     const node: ModelNode = {
       id: at + 1,
       name,
-      copy: disk in OTHER_COPIES ? (OTHER_COPIES[disk] ?? null) : own,
+      isListed: at < listed,
+      copy: among(disk in OTHER_COPIES ? (OTHER_COPIES[disk] ?? null) : own),
       files: isDamaged
         ? 'damaged'
         : disk === 'deleted' || isReplacedUnderProcess(disk)
           ? 'deleted'
           : 'sound',
-      under: disk === 'mounted-late' ? own : (SWAPPED[disk] ?? null),
+      under: among(disk === 'mounted-late' ? own : (SWAPPED[disk] ?? null)),
       runs: true,
       link: process === 'runs' || process === 'stopped' ? 'good' : process,
       space: disk === 'read-only' || disk === 'full' ? disk : 'free',
@@ -119,7 +141,7 @@ function copyAt(position: keyof typeof WRITES_UP_TO, heard: Position): Copy {
     position,
     writes,
     heard,
-    voters: IDS,
+    voters: [],
     predecessors: [],
     forked: false,
     isPutBack: false,
@@ -146,8 +168,14 @@ export function onDiskOf({ files, copy, under }: ModelNode): Copy | null {
 }
 
 /** The disk of a node that has lost its own, and knows its cluster. */
-export function recoveringIn(cluster: string): Copy {
-  return { ...copyAt('first', 'none'), cluster, position: 'none', writes: 0 }
+export function recoveringIn(world: World, cluster: string): Copy {
+  return {
+    ...copyAt('first', 'none'),
+    voters: listedIn(world),
+    cluster,
+    position: 'none',
+    writes: 0,
+  }
 }
 
 export function clone(world: World): World {
@@ -199,20 +227,21 @@ export function settle(world: World): void {
   )
   for (const node of olderCopies) end(node, 74)
   const active = world.filter(takesPart)
-  discover(active)
+  discover(world, active)
   for (const candidate of active) {
     if (candidate.runs && candidate.leaderId === 0) campaign(world, candidate)
   }
 }
 
-function discover(active: readonly ModelNode[]): void {
+function discover(world: World, active: readonly ModelNode[]): void {
   const empty = active.filter(({ copy }) => copy === null)
   if (empty.length === 0) return
   const clusters = [...new Set(active.flatMap(({ copy }) => copy?.cluster ?? []))]
-  const outcome = DISCOVERY[Math.min(clusters.length, 2)]?.[empty.length - 1]
+  const outcome =
+    DISCOVERY[listedIn(world).length - 1]?.[Math.min(clusters.length, 2)]?.[empty.length - 1]
   for (const node of empty) {
-    if (outcome === 'joins') node.copy = recoveringIn(clusters[0] ?? '')
-    if (outcome === 'begins') node.copy = { ...copyAt('first', 'none'), cluster: 'new', writes: 0 }
+    if (outcome === 'joins') node.copy = recoveringIn(world, clusters[0] ?? '')
+    if (outcome === 'begins') node.copy = { ...recoveringIn(world, 'new'), position: 'first' }
   }
 }
 
@@ -228,7 +257,9 @@ function campaign(world: World, candidate: ModelNode): void {
   if (votes.length < quorum(own.voters.length)) return
   const lacksWrite = own.cluster === OWN_CLUSTER && own.writes !== OWN_WRITES
   const position = lacksWrite ? 'rewritten' : own.position
-  const voters = IDS.filter((id) => own.voters.includes(id) || peers.some((it) => it.id === id))
+  const voters = world
+    .map(({ id }) => id)
+    .filter((id) => own.voters.includes(id) || peers.some((it) => it.id === id))
   for (const node of peers) {
     const { copy } = node
     if (copy === null) continue
@@ -268,20 +299,23 @@ function numberOf(text: string): number {
  * `renamed`: also for worlds that differ only in the numbering of their nodes.
  */
 export function keyOf(world: World, marked: number | null = null, renamed = false): string {
-  const keys = world.map(({ id, copy, files, under, runs, link, space, hasSaved, exitCode }) => {
-    const flags = +runs + 2 * +hasSaved + 4 * +(id === marked) + 8 * (exitCode ?? 0)
-    const key = String.fromCharCode(
-      flags,
-      numberOf(under === null ? files : JSON.stringify(under)),
-      numberOf(link),
-      numberOf(space),
-    )
-    if (copy === null) return `${key}\0`
-    const { cluster, position, heard, writes, voters, predecessors, forked, isPutBack } = copy
-    const marks =
-      1 + 2 * +forked + 4 * +isPutBack + 8 * +voters.includes(id) + 16 * predecessors.length
-    const names = [numberOf(cluster), numberOf(position), numberOf(heard)]
-    return key + String.fromCharCode(marks, writes, voters.length, ...names)
-  })
+  const keys = world.map(
+    ({ id, isListed, copy, files, under, runs, link, space, hasSaved, exitCode }) => {
+      const flags =
+        +runs + 2 * +hasSaved + 4 * +(id === marked) + 8 * +isListed + 16 * (exitCode ?? 0)
+      const key = String.fromCharCode(
+        flags,
+        numberOf(under === null ? files : JSON.stringify(under)),
+        numberOf(link),
+        numberOf(space),
+      )
+      if (copy === null) return `${key}\0`
+      const { cluster, position, heard, writes, voters, predecessors, forked, isPutBack } = copy
+      const marks =
+        1 + 2 * +forked + 4 * +isPutBack + 8 * +voters.includes(id) + 16 * predecessors.length
+      const names = [numberOf(cluster), numberOf(position), numberOf(heard)]
+      return key + String.fromCharCode(marks, writes, voters.length, ...names)
+    },
+  )
   return (renamed ? keys.sort() : keys).join('')
 }

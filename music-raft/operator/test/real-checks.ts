@@ -202,7 +202,17 @@ export function listensTo(own: string, other: string): boolean {
   return listens
 }
 
-async function discovery(clusters: number, empty: number): Promise<'joins' | 'begins' | 'waits'> {
+const MAX_SIZE = 7
+
+function upTo(length: number): number[] {
+  return [...Array(length).keys()]
+}
+
+async function discovery(
+  size: number,
+  clusters: number,
+  empty: number,
+): Promise<'joins' | 'begins' | 'waits'> {
   const answers = [...['a', 'b'].slice(0, clusters), ...Array<string>(empty).fill('')]
   const round = new AbortController()
   const peers = {
@@ -215,13 +225,19 @@ async function discovery(clusters: number, empty: number): Promise<'joins' | 'be
   }
   // It writes this line after a first round without a result.
   const waiting = Object.assign(Object.create(log), { info: () => round.abort() })
-  const { voters } = initialConfiguration
+  const voters = upTo(size).map((at) => ({ id: at + 1, address: `node${at + 1}:50050` }))
   const { clusterId } = await discoverCluster(1, voters, peers, systemClock, waiting, round.signal)
   if (round.signal.aborted) return 'waits'
   return clusterId === '' ? 'begins' : 'joins'
 }
 
-/** `[clusters][empty]`: what a node with an empty disk does if it hears of 0, 1 or more clusters, and of empty nodes. */
+/** `[size - 1][clusters][empty]`: what a node with an empty disk does if it hears of 0, 1 or more clusters, and of empty nodes. */
 export const DISCOVERY = await Promise.all(
-  [0, 1, 2].map((clusters) => Promise.all([0, 1, 2, 3, 4].map((n) => discovery(clusters, n)))),
+  upTo(MAX_SIZE).map((others) =>
+    Promise.all(
+      [0, 1, 2].map((clusters) =>
+        Promise.all(upTo(others + 1).map((n) => discovery(others + 1, clusters, n))),
+      ),
+    ),
+  ),
 )

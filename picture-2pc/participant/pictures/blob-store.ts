@@ -38,6 +38,8 @@ export class BlobStore {
   /** It must hear of all work on the files. */
   readonly disk: DiskWatcher
   readonly #folder: string
+  /** The files that a reading has found damaged. */
+  readonly damaged = new Set<string>()
   readonly #removals: Removal[] = []
   /** Settles when the last of them is gone. */
   #removed: Promise<void> = Promise.resolve()
@@ -120,6 +122,7 @@ export class BlobStore {
   /** Removes a file if it is there. Resolves when it and all files before it are gone. */
   async remove(blob: string): Promise<void> {
     const path = this.#path(blob)
+    this.damaged.delete(blob)
     if (this.#removals.length >= MAX_WAITING) {
       rmSync(path, { force: true })
       return this.#removed
@@ -155,6 +158,14 @@ export class BlobStore {
 
   async isEmpty(): Promise<boolean> {
     return (await readdir(this.#folder)).length === 0
+  }
+
+  /** Those of these files that are not there, or are known to be damaged. */
+  async unsound(needed: Set<string>): Promise<ReadonlySet<string>> {
+    for await (const { name } of await opendir(this.#folder, { bufferSize: 1000 })) {
+      if (!this.damaged.has(name)) needed.delete(name)
+    }
+    return needed
   }
 
   /** Removes all files except those that are needed. `missing` are the needed ones that are not there. */

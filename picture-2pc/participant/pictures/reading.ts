@@ -31,7 +31,14 @@ export async function* readPicture(
   while (picture !== undefined) {
     const file = await blobs.read(picture.blob)
     if (file !== null) {
-      yield* chunksOf(blobs, file, filename, picture, isCancelled)
+      try {
+        yield* chunksOf(blobs, file, filename, picture, isCancelled)
+        blobs.damaged.delete(picture.blob)
+      } catch (error) {
+        if (error instanceof CodedError && error.code === 'DAMAGED_PICTURE')
+          blobs.damaged.add(picture.blob)
+        throw error
+      }
       return
     }
     const missing = picture.blob

@@ -1,0 +1,26 @@
+import { test } from 'node:test'
+import { musicNodes, situations, type Trouble } from '../../test/situations.ts'
+import { Enumeration } from './test/follow-advice.ts'
+
+const isLost = ({ disk }: Trouble) => disk === 'empty'
+
+for (const [members, listed] of [
+  [1, 1],
+  [2, 2],
+  [3, 3],
+  [4, 4],
+  [6, 6],
+  [7, 7],
+  [4, 3],
+  [6, 5],
+  [7, 5],
+] as const) {
+  test(`the advice is right for ${members} members, of which ${listed} are in the settings`, () => {
+    const enumeration = new Enumeration({ size: { members, listed } })
+    const nodes = musicNodes(listed)
+    for (const count of [0, 1, 2])
+      for (const each of situations(nodes, count)) enumeration.check(each)
+    for (const count of [3, 4])
+      for (const each of situations(nodes, count, isLost)) enumeration.check(each)
+  })
+}

@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { removeFolder, temporaryFolder } from './leftovers.ts'
+import { needsLinux } from './needs.ts'
+
+const SCRIPT = join(import.meta.dirname, '../../operating/swarm.sh')
+/** A swarm whose job has ended, and whose logs never do. */
+const DOCKER = `case "$1 $2" in
+  'service logs') exec sleep 600 ;;
+  'service create') cat >/dev/null; echo job ;;
+  'service ps') echo task ;;
+  'inspect --type') echo 'complete 0' ;;
+esac`
+
+test('swarm.sh ends although the logs of a job do not', { skip: needsLinux }, (t) => {
+  const bin = temporaryFolder('swarm-')
+  t.after(() => removeFolder(bin))
+  const timeout = execFileSync('sh', ['-c', 'command -v timeout'], { encoding: 'utf8' }).trim()
+  const shortened = `shift; [ "$3" = logs ] && exec ${timeout} 0.2 "$@"; exec "$@"`
+  for (const [name, code] of Object.entries({ docker: DOCKER, timeout: shortened })) {
+    writeFileSync(join(bin, name), `#!/bin/sh\n${code}\n`, { mode: 0o755 })
+  }
+  const env = { PATH: `${bin}:${process.env['PATH']}` }
+  const words = ['run', 'music_raft-node1', 'votelab', 'doctor']
+  const { status, stderr } = spawnSync(SCRIPT, words, { env, encoding: 'utf8', timeout: 30_000 })
+  assert.equal(status, 1)
+  assert.match(
+    stderr,
+    /docker service logs has not ended.*exit code 0, and its output may be incomplete/s,
+  )
+})
