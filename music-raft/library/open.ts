@@ -3,7 +3,6 @@ import type { Logger } from '../../common/process/logger.ts'
 import { Certificates } from '../../common/tls/certificates.ts'
 import { openNode } from '../shell/assembly.ts'
 import { grpcNetwork } from '../shell/peers/grpc-network.ts'
-import { growthFor } from '../shell/storage/compaction.ts'
 import { systemPlatform } from '../shell/system-platform.ts'
 import { RaftError } from './error.ts'
 import { explain } from './explain.ts'
@@ -15,29 +14,8 @@ import type { RaftNode } from './raft-node.ts'
 import { Replica } from './replica.ts'
 import { reloaded, rowsOf } from './rows.ts'
 import { RunningNode } from './running-node.ts'
+import { settingsOf } from './settings.ts'
 import { Warnings } from './warnings.ts'
-
-const SETTINGS = {
-  // The node shares its event loop with the user's program. With these times, that may block it for over a second.
-  // Ticks are long, because at each one a busy leader tells all followers what is committed.
-  tickMs: 50,
-  heartbeatTicks: 5,
-  electionTimeoutMinTicks: 30,
-  electionTimeoutMaxTicks: 60,
-  fastFailover: true,
-  bootstrapGraceMs: 5000,
-  // Of one attempt. A call has time for several.
-  requestTimeoutMs: 3000,
-  maxRequests: 10_000,
-  maxLogBytes: 64 * 1024 * 1024,
-  snapshotEntries: 10_000,
-  logGrowsWithState: true,
-  appliesAtStart: true,
-  guardsFounding: true,
-}
-
-/** With `growthFor`, a snapshot by time comes after 30 to 60 minutes. So the nodes do not pause together. */
-const QUARTER_HOUR_MS = 900_000
 
 /**
  * Opens the data of a node and listens for its peers. The node finds its cluster in the background: see `ready`.
@@ -63,9 +41,7 @@ export async function openRaft<State, C extends Commands<State>, Row>(
     // A write on the event loop would be quicker, but a spike of the disk would block the user's program.
     const disk = { directory: data.path, writeMode: 'threaded' } as const
     const platform = systemPlatform(disk, grpcNetwork({ ...address, certificates }))
-    const initialConfiguration = { voters: join === true ? [] : members, learners: [] }
-    const snapshotIntervalMs = growthFor(id) * QUARTER_HOUR_MS
-    const settings = { ...SETTINGS, id, members, initialConfiguration, snapshotIntervalMs }
+    const settings = settingsOf(id, members, join === true)
     const replica = new Replica(machine, warnings)
     const node = await openNode({ machine: replica, platform, settings, log })
     const stopWatching = certificates?.watch(log)

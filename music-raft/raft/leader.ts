@@ -7,7 +7,7 @@ import {
   type InstallSnapshotResponse,
   NOOP,
 } from './messages.ts'
-import { confirmLeaderReads, flushLeaderReads } from './read-index.ts'
+import { awaitsQuickest, confirmLeaderReads, flushLeaderReads } from './read-index.ts'
 import type { Refusal, RequestId } from './ready.ts'
 import { appendRecoveryBarrier, noteRecovery } from './recovery.ts'
 import {
@@ -130,14 +130,14 @@ export function tickLeader(state: State, leader: LeaderRole): void {
     else askForOverdue(state, progress)
   }
   const isHeartbeatDue = tick - leader.heartbeatTick >= options.heartbeatTicks
-  if (isHeartbeatDue) leader.heartbeatDue = true
+  if (isHeartbeatDue || awaitsQuickest(state)) leader.heartbeatDue = true
   else sendCommitNotices(state, leader)
 }
 
 /** The ticks before the next heartbeat, if the leader has no other timeout pending. Otherwise 0. */
 export function idleLeaderTicks(state: State, leader: LeaderRole): number {
   if (leader.commitNoticeDue || leader.transfer !== null) return 0
-  if (state.saves.pendingSince !== null) return 0
+  if (state.saves.pendingSince !== null || awaitsQuickest(state)) return 0
   for (const { mode, inflight, leavingSince, cutOffSince } of leader.progress.values()) {
     if (mode.kind === 'snapshot' || inflight.count > 0 || leavingSince !== null) return 0
     if (cutOffSince !== null) return 0

@@ -35,7 +35,13 @@ export function appendAsLeader(
   const term = state.currentTerm
   const index = state.log.lastIndex + 1
   const encoded = state.options.encodeEntry({ term, index, command, data })
-  const entry: Entry = { term, index, command, data, encoded }
+  const entry: Entry = {
+    term,
+    index,
+    command,
+    data: state.options.dataOf?.(encoded) ?? data,
+    encoded,
+  }
   leader.uncommittedBytes += encoded.length
   appendEntries(state, [entry])
   return entry

@@ -21,6 +21,8 @@ export interface Options {
     readonly command: string
     readonly data: Uint8Array
   }) => Uint8Array
+  /** Finds `data` within those bytes. With it, the log of a leader holds the data of an entry once instead of twice. */
+  readonly dataOf?: (encoded: Uint8Array) => Uint8Array | undefined
   readonly heartbeatTicks: number
   readonly electionTimeoutMinTicks: number
   readonly electionTimeoutMaxTicks: number
@@ -54,6 +56,8 @@ export interface Options {
   readonly maxApplyEntries: number
   /** At most this many reads of this node's clients may wait. */
   readonly maxPendingReads: number
+  /** For a read, the leader asks only the followers that confirmed the last one, and the others at the next tick. */
+  readonly thriftyReads: boolean
   /** This many entries stay before a snapshot, if there is room, for followers that are only a little behind. */
   readonly trailingEntries: number
   /** A learner may be at most this many entries behind when it becomes a voter. */
@@ -86,6 +90,7 @@ export const DEFAULTS: Omit<Options, RequiredOptions> = {
   maxApplyBytes: 64 * KIB,
   maxApplyEntries: 32,
   maxPendingReads: 10_000,
+  thriftyReads: false,
   trailingEntries: 1000,
   promotionLagEntries: 1000,
 }

@@ -42,6 +42,8 @@ export class PendingReads {
   /** At most one for each follower: a newer request replaces the older one. */
   #remotes = new Map<NodeId, RemoteRead>()
   attempt: ReadBatch | null = null
+  /** With `thriftyReads`: the followers that were the first to confirm the last attempt of this leader. */
+  quickest: readonly NodeId[] = []
   #confirmed: { readonly readIndex: LogIndex; locals: readonly LocalRead[] }[] = []
   #confirmedCount = 0
 
@@ -86,6 +88,7 @@ export class PendingReads {
     this.#waiting = [...(this.attempt?.locals ?? []), ...this.#waiting]
     this.#remotes = new Map()
     this.attempt = null
+    this.quickest = []
   }
 
   /** Takes the confirmed reads whose entry the state machine has applied. */

@@ -69,7 +69,9 @@ export function flushLeaderReads(state: State, leader: LeaderRole): void {
   if (reads.attempt === null && reads.waiting > 0 && hasCommittedInTerm(state)) {
     const { sequence, commitIndex: readIndex } = state
     reads.attempt = { kind: 'quorum', sequence, readIndex, ...reads.takeWaiting() }
-    leader.heartbeatDue = true
+    const asked = reads.quickest.flatMap((id) => leader.progress.get(id) ?? [])
+    for (const progress of asked) progress.isHeartbeatOwed = true
+    if (asked.length === 0) leader.heartbeatDue = true
   }
   confirmLeaderReads(state, leader)
 }
@@ -83,7 +85,17 @@ export function confirmLeaderReads(state: State, leader: LeaderRole): void {
     const { readIndex } = attempt
     sendNow(state, { ...envelope, type: 'ReadIndexResponse', success: true, readIndex })
   }
+  if (state.options.thriftyReads) {
+    const hasConfirmed = (id: NodeId) =>
+      (leader.progress.get(id)?.ackedSequence ?? 0) > attempt.sequence
+    state.reads.quickest = voterIds(state.configurations.current).filter(hasConfirmed)
+  }
   state.reads.confirm(attempt.readIndex)
+}
+
+/** Whether a read waits for followers that may have been asked alone. Then the next tick asks all. */
+export function awaitsQuickest({ reads }: State): boolean {
+  return reads.attempt !== null && reads.quickest.length > 0
 }
 
 /** The newest of our messages for which a majority has confirmed that we were still the leader when we sent it. */

@@ -229,3 +229,28 @@ test('a read index commits only what the present leader showed to be in its log'
   const given = { from: 3, term: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 3 }
   assert.equal(server.receive('AppendEntries', given).drainReady().answers[0]?.kind, 'read')
 })
+
+test('a thrifty leader asks the followers that confirmed the last read, and all at the next tick', () => {
+  const cluster = new Cluster({ size: 5, thriftyReads: true })
+  cluster.elect(1)
+  let silent = 0
+  const asked = new Set<number>()
+  cluster.filter = ({ type, from, to }) => {
+    if (type === 'AppendEntries') asked.add(to)
+    return from !== silent
+  }
+  const read = () => {
+    asked.clear()
+    const requestId = cluster.read(1)
+    cluster.settle()
+    return () => cluster.answer(1, requestId)?.kind
+  }
+  assert.deepEqual([read()(), asked.size], ['read', 4])
+  assert.deepEqual([read()(), asked.size], ['read', 2])
+  silent = [...asked][0] ?? 0
+  const late = read()
+  assert.equal(late(), undefined)
+  cluster.tick(1)
+  assert.equal(late(), 'read')
+  assert.deepEqual([read()(), asked.size, asked.has(silent)], ['read', 2, false])
+})

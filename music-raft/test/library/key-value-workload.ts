@@ -3,6 +3,7 @@ import { RaftError } from '../../library/index.ts'
 import type { AnyMachine } from '../../library/machine.ts'
 import { Replica } from '../../library/replica.ts'
 import { RunningNode } from '../../library/running-node.ts'
+import { FEATURES } from '../../library/settings.ts'
 import type { KeyValue } from '../../library/test/example.ts'
 import type { Entry } from '../../raft/messages.ts'
 import type { Model } from '../linearizability/history.ts'
@@ -17,6 +18,8 @@ type Input =
 type Output = string
 type Values = Readonly<Record<string, string | number | undefined>>
 
+const PAUSE_CHANCE = 0.02
+const MAX_PAUSE_MS = 3000
 const THREW = 'threw'
 const KEYS = ['a', 'b'] as const
 
@@ -86,12 +89,20 @@ export function keyValueWorkload(machine: KeyValue): Workload<Replica, Input, Ou
     })
   }
   return {
+    settings: FEATURES,
     machine: () => new CheckedReplica(machine, refused),
     start(node, replica, platform) {
       const running = new RunningNode(node, replica, platform, () => Promise.resolve())
       return {
-        serve: ({ input }) =>
-          call(running, input).then((value) => ({ kind: 'done', output: String(value) }), answerOf),
+        serve: ({ input }) => {
+          // A state of two keys is saved at once, so this stands for the pause of a large one.
+          const resume = platform.random() < PAUSE_CHANCE ? node.member.loop?.pause() : undefined
+          if (resume !== undefined) platform.clock.after(platform.random() * MAX_PAUSE_MS, resume)
+          return call(running, input).then(
+            (value) => ({ kind: 'done', output: String(value) }),
+            answerOf,
+          )
+        },
         stop: () => running.close(),
       }
     },

@@ -364,7 +364,9 @@ function settingsOf(world: World, id: NodeId, joins: boolean): NodeSettings {
   const ids = Array.from({ length: joins ? MAX_NODES : cluster.voters }, (_, i) => i + 1)
   const members = ids.map((each) => ({ id: each, address: addressOf(each) }))
   const [least, most] = cluster.electionTicks
+  const { settings } = world.workload
   return {
+    ...settings,
     id,
     members,
     initialConfiguration: { voters: joins ? [] : members, learners: [] },
@@ -380,6 +382,6 @@ function settingsOf(world: World, id: NodeId, joins: boolean): NodeSettings {
     // A majority of empty disks that does not reach the recovered node would begin another cluster (bootstrap.ts).
     bootstrapGraceMs: isRecovered ? Number.POSITIVE_INFINITY : 0,
     fastFailover: false, // see failure-hints.ts
-    core: { ...cluster.options, trailingEntries: cluster.trailingEntries },
+    core: { ...settings?.core, ...cluster.options, trailingEntries: cluster.trailingEntries },
   }
 }

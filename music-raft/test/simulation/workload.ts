@@ -4,6 +4,7 @@ import type { RequestIdentity } from '../../queue/validate.ts'
 import type { Entry } from '../../raft/messages.ts'
 import type { ReplicatedNode } from '../../shell/assembly.ts'
 import type { Platform } from '../../shell/platform.ts'
+import type { NodeSettings } from '../../shell/settings.ts'
 import type { StateMachine } from '../../shell/state-machine.ts'
 import type { Model } from '../linearizability/history.ts'
 import type { Checks } from './checkers/all.ts'
@@ -37,6 +38,8 @@ export interface Workload<
   Input = unknown,
   Output = unknown,
 > {
+  /** Those that the plan does not choose. */
+  readonly settings?: Partial<NodeSettings>
   /** A new one for each start of a process. */
   machine(clock: Clock): Machine
   /** Starts `node`. */
