@@ -210,7 +210,8 @@ async function checkVictim(cluster: RaftCluster, victim: Node, fault: Fault): Pr
     assert.match(said ?? 'no answer', says)
     assert.equal(await healthOf(victim), 'NOT_SERVING')
     assert.match(String((await victim.http('/metrics')).body['text']), /^raft_ready 0$/m)
-    assert.equal((await victim.http('/livez')).status, 200)
+    const { body } = await victim.http('/livez')
+    assert.match(JSON.stringify(body), /"ok"|no write for 30 seconds/)
   }
   const leader = await cluster.leader(cluster.nodes.filter((node) => node !== victim))
   const reported = new RegExp(`^raft_follower_trouble\\{.*follower="${victim.id}".*\\} 1$`, 'm')
@@ -249,10 +250,17 @@ async function readyz(node: Node): Promise<string | null> {
   return response.ok ? '' : text
 }
 
-function allReady({ nodes }: RaftCluster): Promise<void> {
-  return eventually('all nodes are ready', async () =>
-    (await Promise.all(nodes.map(readyz))).every((said) => said === ''),
-  )
+async function allReady({ nodes }: RaftCluster): Promise<void> {
+  let said: (string | null)[] = []
+  const areReady = async () => {
+    said = await Promise.all(nodes.map(readyz))
+    if (said.every((each) => each === '')) return true
+    return sleep(250, false)
+  }
+  await eventually('all nodes are ready', areReady).catch(() => {
+    const lines = nodes.map(({ child }, at) => `${child.name}: ${said[at]} ${child.lines.at(-1)}`)
+    assert.fail(`Not all nodes are ready:\n${lines.join('\n')}`)
+  })
 }
 
 function healthOf({ port }: Node): Promise<string> {

@@ -12,7 +12,7 @@ const LASTING_MS = 15_000
 const HAND_OVER_MS = 10_000
 const START_MS = 60_000
 
-const GRADUAL: readonly HalfFailure[] = ['crawlingDisk', 'slowLinks', 'slowLink']
+const GRADUAL: readonly HalfFailure[] = ['crawlingDisk', 'slowLinks', 'slowLink', 'lateLinks']
 const BITS_PER_SECOND = [64_000, 128_000, 128_000, 2_000_000] as const
 
 /** A phase with one or two faults that last. The rules are checked at its end, before anything is repaired. */
@@ -53,7 +53,7 @@ export class HalfFailures {
     if (mustStay && (this.#leader !== leader || leader.server?.leadership.term !== term)) {
       world.fail(`Needless election: n${leader.id} had a sound majority`)
     }
-    if (mustStay) await this.#checkSlowFollowersCatchUp(leader)
+    if (mustStay && !faults.includes('lateLinks')) await this.#checkSlowFollowersCatchUp(leader)
     world.count(this.#leader === leader ? 'leaders kept' : 'leaders replaced')
   }
 
@@ -62,8 +62,9 @@ export class HalfFailures {
     const others = nodes.filter((node) => node !== victim)
     const one = this.#anyOther(victim)
     const firewall = this.#random.pick<Firewall>(['all', 'all', 'new'])
-    const rate = this.#bitsPerSecond / 8
+    const slow = { bytesPerSecond: this.#bitsPerSecond / 8, delayMs: 0 }
     const latencyMs = this.#random.pick([200, 700, 1_400, 2_500, 4_000, 8_000])
+    const late = { bytesPerSecond: Number.POSITIVE_INFINITY, delayMs: latencyMs / 2 }
     const actions: Record<HalfFailure, () => unknown> = {
       hungDisk: () => this.#ill.add(victim) && victim.hangDisk(),
       crawlingDisk: () => this.#ill.add(victim) && victim.crawl(latencyMs),
@@ -72,8 +73,9 @@ export class HalfFailures {
       noWayOut: () => others.map((other) => this.#block(victim, other, firewall)),
       oneWayLink: () => this.#block(one, victim, firewall),
       cutLink: () => [this.#block(one, victim, 'all'), this.#block(victim, one, 'all')],
-      slowLinks: () => others.map(({ id }) => links.throttle(victim.id, id, rate)),
-      slowLink: () => links.throttle(victim.id, one.id, rate),
+      slowLinks: () => others.map(({ id }) => links.slow(victim.id, id, slow)),
+      slowLink: () => links.slow(victim.id, one.id, slow),
+      lateLinks: () => others.map(({ id }) => links.slow(victim.id, id, late)),
     }
     actions[fault]()
     this.#world.count(fault)

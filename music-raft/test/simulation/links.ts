@@ -13,12 +13,18 @@ export interface Connection {
 /** `new`: connections that are open go on. */
 export type Firewall = 'new' | 'all'
 
+export interface Speed {
+  readonly bytesPerSecond: number
+  /** What every message takes besides. */
+  readonly delayMs: number
+}
+
 /** The lasting faults of the connections between nodes. Without one, it passes everything on at once. */
 export class Links {
   readonly #scheduler: Pick<Scheduler, 'now' | 'after'>
   readonly #open = new Set<string>()
   readonly #firewalls = new Map<string, Firewall>()
-  readonly #bytesPerSecond = new Map<string, number>()
+  readonly #speeds = new Map<string, Speed>()
   readonly #busyUntil = new Map<string, number>()
 
   constructor(scheduler: Pick<Scheduler, 'now' | 'after'>) {
@@ -31,22 +37,20 @@ export class Links {
     this.#firewalls.set(`${opener}>${other}`, firewall)
   }
 
-  /** Each connection between the two gets this rate, in each direction. */
-  throttle(one: NodeId, other: NodeId, bytesPerSecond: number): void {
-    for (const way of [`${one}>${other}`, `${other}>${one}`]) {
-      this.#bytesPerSecond.set(way, bytesPerSecond)
-    }
+  /** Each connection between the two gets this speed, in each direction. */
+  slow(one: NodeId, other: NodeId, speed: Speed): void {
+    for (const way of [`${one}>${other}`, `${other}>${one}`]) this.#speeds.set(way, speed)
   }
 
   heal(): void {
     this.#firewalls.clear()
-    this.#bytesPerSecond.clear()
+    this.#speeds.clear()
     this.#busyUntil.clear()
   }
 
   /** Whether both can open connections to each other, and those are fast. */
   isSound(one: NodeId, other: NodeId): boolean {
-    return !this.isBlocked(one, other) && !this.#bytesPerSecond.has(`${one}>${other}`)
+    return !this.isBlocked(one, other) && !this.#speeds.has(`${one}>${other}`)
   }
 
   isBlocked(one: NodeId, other: NodeId): boolean {
@@ -69,16 +73,17 @@ export class Links {
   /** Calls `send` when the bytes of `from`, and all before them, have passed the link. False: they never will. */
   pass(connection: Connection, from: NodeId, bytes: number, send: () => void): boolean {
     if (!this.connect(connection)) return false
-    const rate = this.#bytesPerSecond.get(`${connection.opener}>${connection.other}`)
-    if (rate === undefined) {
+    const speed = this.#speeds.get(`${connection.opener}>${connection.other}`)
+    if (speed === undefined) {
       send()
       return true
     }
     const { now } = this.#scheduler
     const queue = queueOf(connection, from)
-    const until = Math.max(now, this.#busyUntil.get(queue) ?? 0) + (1000 * bytes) / rate
+    const until =
+      Math.max(now, this.#busyUntil.get(queue) ?? 0) + (1000 * bytes) / speed.bytesPerSecond
     this.#busyUntil.set(queue, until)
-    this.#scheduler.after(until - now, send)
+    this.#scheduler.after(until - now + speed.delayMs, send)
     return true
   }
 }

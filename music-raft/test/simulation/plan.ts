@@ -17,7 +17,8 @@ export type FaultKind = (typeof FAULTS)[number]
 /** Faults that leave a process alive, and last. `frozen` is what a hung disk does to a write that blocks. */
 const OF_DISKS = ['hungDisk', 'crawlingDisk', 'frozen'] as const
 const OF_CONNECTIONS = ['noWayIn', 'noWayOut', 'oneWayLink', 'cutLink'] as const
-export const HALF_FAILURES = [...OF_DISKS, ...OF_CONNECTIONS, 'slowLinks', 'slowLink'] as const
+const OF_SPEED = ['slowLinks', 'slowLink', 'lateLinks'] as const
+export const HALF_FAILURES = [...OF_DISKS, ...OF_CONNECTIONS, ...OF_SPEED] as const
 export type HalfFailure = (typeof HALF_FAILURES)[number]
 
 export interface HalfFailureModel {
