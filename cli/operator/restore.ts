@@ -2,7 +2,11 @@ import { createReadStream } from 'node:fs'
 import { mkdir, stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { freeSpace } from '../../common/disk/free-space.ts'
-import { isMarkedByOther, RestoreMarkers } from '../../common/disk/restore-marker.ts'
+import {
+  checkNoRestore,
+  isMarkedByOther,
+  RestoreMarkers,
+} from '../../common/disk/restore-marker.ts'
 import { DiskFull } from '../../common/disk/storage-errors.ts'
 import { CodedError, messageOf } from '../../common/errors.ts'
 import { type Backup, openBackup, wrongHalf } from '../../common/operator/backup-file.ts'
@@ -54,6 +58,9 @@ export async function restore(
   const checkAll = async () => {
     for (const cluster of clusters) await checkEmpty(cluster, terminal, isContainer)
   }
+  const nodes = (await Promise.all(clusters.map((cluster) => cluster.nodes()))).flat()
+  const directories = dataDirectories(nodes)
+  for (const directory of directories) await checkNoRestore(directory)
   await checkAll()
   const lacks = await lackOfRoom(verified?.needs ?? [])
   if (lacks.length > 0) throw new Error(`Nothing was restored. ${lacks.join(' ')}`)
@@ -64,8 +71,6 @@ export async function restore(
     return 0
   }
 
-  const nodes = (await Promise.all(clusters.map((cluster) => cluster.nodes()))).flat()
-  const directories = dataDirectories(nodes)
   await using markers = new RestoreMarkers()
   try {
     for (const directory of directories.filter(isMarkedByOther)) await markers.takeOver(directory)

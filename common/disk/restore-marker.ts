@@ -18,6 +18,16 @@ export function isMarkedByOther(directory: string): boolean {
   return !own.has(resolve(directory)) && existsSync(join(directory, RESTORE_MARKER))
 }
 
+/** Rejects with `DataDirectoryInUse` if another restore is at work there. Changes nothing. */
+export async function checkNoRestore(directory: string): Promise<void> {
+  await using file = await open(join(directory, RESTORE_MARKER), 'r').catch(() => null)
+  if (file !== null && !tryLock(file.fd, { shared: true })) throw inUse(directory)
+}
+
+function inUse(directory: string): Error {
+  return new DataDirectoryInUse(`Another restore is filling ${directory}.`)
+}
+
 /** The markers of one restore. They keep nodes from starting until every disk is complete. */
 export class RestoreMarkers implements AsyncDisposable {
   readonly #held = new Map<string, FileHandle>()
@@ -38,7 +48,7 @@ export class RestoreMarkers implements AsyncDisposable {
     // A marker without a name is that of a restore which has just finished.
     if (file === null || !tryLock(file.fd) || (await file.stat()).nlink === 0) {
       await file?.close()
-      throw new DataDirectoryInUse(`Another restore is filling ${directory}.`)
+      throw inUse(directory)
     }
     this.#held.set(directory, file)
     await file.truncate(0)

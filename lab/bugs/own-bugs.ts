@@ -181,7 +181,11 @@ export const ownBugs: readonly Mutation[] = [
       'A copy of the coordinator is accepted, although the original has committed more since the copy asked.',
     rule: 'A participant accepts an incarnation only if that has judged all that the participant knows.',
     edits: [edit('picture-2pc/protocol/handshake.ts', 'judged === undefined', 'true')],
-    killer: killedBy(handshakeSafety, 'between the two rounds', /agreement/),
+    killer: killedBy(
+      'picture-2pc/test/explorer/explorer.test.ts',
+      'with a changed disk',
+      /one commits what another aborts/,
+    ),
   },
   {
     id: 'P20-commit-from-a-superseded-disk',

@@ -277,8 +277,9 @@ export const twoPhaseCommit: readonly Mutation[] = [
       edit(guard, '.every(({ acceptedBy }) => acceptedBy !== null)', '.length > 0'),
     ],
     killer: killedBy(
-      'picture-2pc/test/simulation/older-coordinator.slow.test.ts',
-      'a coordinator on an older copy',
+      'picture-2pc/test/explorer/explorer.test.ts',
+      'with a changed disk',
+      /one commits what another aborts/,
     ),
   },
   {

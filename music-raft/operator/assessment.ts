@@ -107,7 +107,8 @@ function stateOf(
 /** Whether all that this node holds has been seen. A process that does not answer may hold what its disk has lost. */
 function isKnown(node: NodeDescription, holders: readonly Holder[]): boolean {
   const { status, disk, facts } = node
-  if (status !== null) return true
+  // Elsewhere, its own disk may have been mounted under a process that began empty.
+  if (status !== null) return node.isLocal || disk.kind !== 'deleted' || facts !== null
   if (disk.kind === 'unseen' || disk.kind === 'unusable') return false
   if (!mayRun(node)) return true
   if (facts === null) return false

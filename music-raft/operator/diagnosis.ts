@@ -280,20 +280,16 @@ function clusterFindings(
 
 /** The unknown voters were added later, so only their peer addresses are known. They may well run. */
 function withMembersElsewhere(state: Assessment): Step[] {
-  const { cluster, unknown } = state
+  const { cluster, unknown, nodes } = state
   const names = joined(unknown)
-  if (
-    cluster === undefined ||
-    cluster.able.length + unknown.length >= quorum(cluster.voters.length)
-  ) {
-    return [
-      manual(
-        `${names} cannot be asked from here. Start what is down there, and let it reach the other nodes.`,
-      ),
-    ]
+  const reach = `${names} cannot be asked from here. Start what is down there, and let it and ${joined(namesOf(nodes))} reach each other on their peer ports.`
+  if (cluster === undefined) return [manual(reach)]
+  if (rivalsOf(state, cluster).length > 0) {
+    return [manual(`Decide which of the clusters is the right one, but try this first: ${reach}`)]
   }
+  if (cluster.able.length + unknown.length >= quorum(cluster.voters.length)) return [manual(reach)]
   const { name, facts } = cluster.best
-  const text = `Even with ${names}, which cannot be asked from here, there is no majority. Look there whether the log goes beyond entry ${facts.last.index} of term ${facts.last.term}; then go on from that disk with recover.js (docs/DISKS.md). Otherwise go on with ${name}, and add ${names} again with an empty disk:`
+  const text = `Even with ${names}, which cannot be asked from here, there is no majority. If a log there goes beyond entry ${facts.last.index} of term ${facts.last.term}, go on from that disk with recover.js (docs/DISKS.md). Otherwise go on with ${name}, and add ${names} again with an empty disk:`
   return [manual(text), { ...repairStep(cluster.best), from: name }]
 }
 
@@ -339,12 +335,11 @@ function lostMajority(state: Assessment, cluster: ClusterState): Finding {
   if (rivalsOf(state, cluster).length === 0) {
     return fault('no-majority', [best], text, repairOf(state, best))
   }
-  const decide = manual('Decide which of the clusters is the right one.')
   return fault(
     'no-majority',
     [best],
     text,
-    [decide],
+    [manual('Decide which of the clusters is the right one.')],
     choicesOf(state, cluster, 'If no other disk is left'),
   )
 }

@@ -20,7 +20,8 @@ for (const [members, listed] of [
     const nodes = musicNodes(listed)
     for (const count of [0, 1, 2])
       for (const each of situations(nodes, count)) enumeration.check(each)
-    for (const count of [3, 4])
+    // Without any disk, nothing tells of the members that the settings lack.
+    for (const count of [3, 4].filter((it) => it < listed || listed === members))
       for (const each of situations(nodes, count, isLost)) enumeration.check(each)
   })
 }

@@ -4,17 +4,6 @@ import { decisionRequest, hasPicture } from './test/build.ts'
 import { deliver, stores, TestCoordinator, TestParticipant } from './test/harness.ts'
 
 describe('disks of the coordinator', () => {
-  test('an idle start on an empty disk does not shut the right disk out', () => {
-    const participants = stores()
-    const right = new TestCoordinator(participants)
-    right.begin('T1')
-    const empty = new TestCoordinator(participants)
-    assert.equal(empty.core.allAccepted, true, 'it may be there because the other disk is lost')
-    const again = new TestCoordinator(participants, right.disk)
-    again.begin('T2')
-    assert.deepEqual([...right.told, ...again.told], ['commit', 'commit'])
-  })
-
   test('a second process on an empty disk leaves the participants to the one with the data', () => {
     const participants = stores()
     const right = new TestCoordinator(participants)
@@ -187,23 +176,6 @@ describe('disks of a participant', () => {
     )
   })
 
-  test('an Ack that comes before the handshake is not credited to the empty disk that was there before', () => {
-    const participants = stores()
-    const office = new TestCoordinator(participants)
-    office.late = []
-    office.begin('T1')
-    const right = new TestParticipant('n1', participants.get('n1')?.disk ?? [])
-    participants.set('n1', new TestParticipant('n1', []))
-    for (const vote of office.late) office.step(vote)
-    office.meet('n1')
-    participants.delete('n1')
-    office.meet('n1')
-    office.step({ kind: 'ack', transactionId: 'T1', from: 'n1', position: 6 })
-    participants.set('n1', right)
-    office.wait(200)
-    assert.deepEqual([right.isOutdated, right.core.state.prepared.size], [false, 0])
-  })
-
   test('a filled disk goes on if it has committed what was in doubt, and its Ack was lost', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
@@ -247,21 +219,6 @@ describe('disks of a participant', () => {
     })
   }
 
-  test('an older copy is refused if it lacks a yes that was counted during a handshake', () => {
-    const participants = stores()
-    const office = new TestCoordinator(participants)
-    office.begin('T1')
-    const copy = new TestParticipant('n1', [...(participants.get('n1')?.disk ?? [])])
-    office.late = []
-    office.begin('T2')
-    participants.delete('n1')
-    office.meet('n1')
-    for (const vote of office.late) office.step(vote)
-    participants.set('n1', copy)
-    office.meet('n1')
-    assert.deepEqual([office.core.committing, copy.isOutdated], [1, true])
-  })
-
   test('the right disk goes on if it repeats its yes after a restart', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
@@ -280,17 +237,5 @@ describe('disks of a participant', () => {
     for (const name of participants.keys()) office.meet(name)
     assert.deepEqual(office.told, ['commit', 'commit'])
     for (const store of participants.values()) assert.equal(store.isOutdated, false)
-  })
-
-  test('an older copy that lacks a commit is refused', () => {
-    const participants = stores()
-    const office = new TestCoordinator(participants)
-    office.begin('T1')
-    const copy = [...(participants.get('n1')?.disk ?? [])]
-    office.begin('T2')
-    const store = new TestParticipant('n1', copy)
-    participants.set('n1', store)
-    office.meet('n1')
-    assert.equal(store.isOutdated, true)
   })
 })

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { CoordinatorDisks, NAMES, Process } from './test/coordinator-disks.ts'
 
-// The argument in handshake.ts, tried on the real cores. Each story needs one of its steps.
+// The argument in handshake.ts, in stories with more faults than the explorer tries in `npm test`.
 
 /** T0 is committed on the disk of `original`, and no participant has heard that. `copy` is from before T0. */
 function undelivered() {
@@ -20,18 +20,6 @@ test('a restarted coordinator tells a commit before its handshake, and a copy wi
   world.ask('n1', new Process(original.disk))
   assert.equal(world.decisionOf('n1', 'T0'), 'commit')
   const stale = world.start(copy)
-  world.ask('n2', stale)
-  world.assertAgreement()
-  assert(stale.core.fenced)
-})
-
-test('a commit that comes between the two rounds of a handshake fences the copy', () => {
-  const { world, original, copy } = undelivered()
-  const stale = new Process(copy)
-  world.round(stale)
-  stale.waiting = []
-  world.send(original, 'n1')
-  world.round(stale)
   world.ask('n2', stale)
   world.assertAgreement()
   assert(stale.core.fenced)
@@ -73,13 +61,6 @@ test('nor do they forget it if the transaction begins only afterwards', () => {
   world.ask('n2', copy)
   world.assertAgreement()
   assert(original.core.fenced)
-})
-
-test('without a copy, the right disk finishes its commit after a start on an empty one', () => {
-  const { world, original } = undelivered()
-  world.start([])
-  world.round(world.start(original.disk))
-  for (const name of NAMES) assert.equal(world.decisionOf(name, 'T0'), 'commit')
 })
 
 const STEPS = [

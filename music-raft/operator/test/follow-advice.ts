@@ -294,7 +294,10 @@ function harmless(visit: Visit, isNamed: boolean, change: () => void, isNoticed 
   // If an old copy can vote, or most disks are foreign, only a silent node's memory could show that writes are missing.
   const isMisled = isDeceptive(world)
   const before = writesIn(
-    world.filter(({ files, link }) => !isMisled || files === 'sound' || link === 'good'),
+    world
+      .filter(({ files, link }) => !isMisled || files === 'sound' || link === 'good')
+      // A later term counts as further, also if its leader was elected by an old copy.
+      .map((node) => (node.copy?.position === 'rewritten' ? { ...node, under: null } : node)),
   )
   // A node whose folder is deleted ends when it next writes there, as it may after any change. In a container, nothing
   // can be known about one that does not answer.
@@ -395,13 +398,14 @@ function restore({ world, place }: Visit): void {
 function actAsPerson({ world, place }: Visit, text: string, mustHelp: boolean): void {
   const named = world.filter(({ name }) => text.includes(name))
   const before = keyOf(world)
+  if (/^(Decide|Even with)/.test(text)) return
   if (/^(Free|Make the data directory)/.test(text)) {
     const cause = text.startsWith('Free') ? 'full' : 'read-only'
     for (const node of named) if (node.space === cause) node.space = 'free'
   } else if (/reach|to answer|is slow/.test(text)) {
     const isMended = (node: ModelNode) => named.includes(node) || node.id === place
     for (const node of world.filter(isMended)) node.link = 'good'
-  } else if (/^(Decide|Even with)/.test(text)) return
+  }
   assert(!mustHelp || keyOf(world) !== before, `nothing of this is wrong: ${text}`)
   settle(world)
 }

@@ -227,7 +227,10 @@ export function settle(world: World): void {
   )
   for (const node of olderCopies) end(node, 74)
   const active = world.filter(takesPart)
-  discover(world, active)
+  discover(
+    world,
+    active.filter(({ isListed }) => isListed),
+  )
   for (const candidate of active) {
     if (candidate.runs && candidate.leaderId === 0) campaign(world, candidate)
   }

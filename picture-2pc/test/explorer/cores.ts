@@ -3,20 +3,22 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { mutations } from '../../../lab/bugs/all.ts'
 import { type Edit, patched } from '../../../lab/bugs/mutation.ts'
 import { removeFolder, temporaryFolder } from '../../../test/leftovers.ts'
-import type { Coordinator } from '../../protocol/coordinator.ts'
-import type { Participant } from '../../protocol/participant.ts'
+import { Coordinator } from '../../protocol/coordinator.ts'
+import { Participant } from '../../protocol/participant.ts'
 
 export const PROTOCOL = 'picture-2pc/protocol/'
 
-export interface Cores {
-  readonly Coordinator: typeof Coordinator
-  readonly Participant: typeof Participant
-}
+const SHIPPED = { Coordinator, Participant }
+export type Cores = typeof SHIPPED
+
+/** The known bug that `npm run repro` has put in. It sees that only in modules that are imported, as they are above. */
+const REPRODUCED = mutations.find(({ id }) => id === process.env['MUTATION'])?.edits ?? []
 
 /** The one change to the code, apart from these edits: each `#field` becomes `$field`. */
-export async function loadCores(edits: readonly Edit[] = []): Promise<Cores> {
+export async function loadCores(edits: readonly Edit[] = REPRODUCED): Promise<Cores> {
   const [built, copy] = [join(import.meta.dirname, '../../protocol'), temporaryFolder('cores-')]
   try {
     writeFileSync(join(copy, 'package.json'), '{"type":"module"}')

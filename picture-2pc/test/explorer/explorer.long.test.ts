@@ -11,6 +11,7 @@ const MEETS: Partial<Record<string, readonly string[]>> = {
   'two changed disks': [
     'Forgetful coordinator',
     'Lost decision',
+    'Lost end',
     'Lost vote',
     'No witness',
     'Undecided newcomer',

@@ -167,7 +167,10 @@ export class CoordinatorProcess extends Process {
     return (isEmpty || this.#isMissed()) && super.restore(isEmpty)
   }
 
-  /** Whether it runs on an older copy of which no running participant knows. Then no other disk may go back. */
+  /**
+   * Whether it runs on an older copy of which no running participant knows. Then no other disk may go back: that is the
+   * limit "No witness" of docs/WRONG-DISKS.md, which the explorer covers.
+   */
   get lacksWitness(): boolean {
     return this.disk.isCopy && !this.isIdle && !this.#isMissed()
   }
