@@ -111,7 +111,7 @@ export interface State {
   verifiedIndex: LogIndex
   /** The last committed entry that the current leader has named. This log may not have it yet. */
   leaderCommit: LogIndex
-  /** The entries that this node knows of and has not applied. */
+  /** The entries that this node knows of and has not applied. Under each leader their time begins anew. */
   readonly unapplied: Backlog
   snapshot: SnapshotMetadata | null
   /** An installed snapshot that the state machine has not received yet. */

@@ -17,8 +17,8 @@ export interface ReadinessDependencies {
 }
 
 const NO_LEADER = 'No leader is known.'
-/** After a stall, the probe must be this much faster than the limit. So a node near the limit does not flap. */
-const RECOVERED_SHARE = 2 / 5
+/** After a stall, the probe may take only this share of the stall time. So a node near the limit does not flap. */
+const RECOVERED_SHARE = 3 / 5
 
 /**
  * Whether this node can answer clients. It probes that once for each leader, by a linearizable read: that
