@@ -33,6 +33,17 @@ export interface Step<T extends Types> {
   next?(seen: Seen<T>): Click | null
 }
 
+/** If a request has not finished its step in this time, the step asks for one again. In milliseconds of the run. */
+const REQUEST_MS = 3000
+
+/** Whether the viewer has done what the step asks for, so that only time must pass. */
+export function isOnlyWaiting<T extends Types>(step: Step<T>, seen: Seen<T>): boolean {
+  const click = step.next?.(seen)
+  if (click !== 'add') return click === null
+  const from = Math.max(seen.since, seen.now - REQUEST_MS)
+  return seen.actions.some(({ kind, at }) => kind === 'ask' && at >= from)
+}
+
 /** The part of a step that asks for a partition: it is done when these links are cut. */
 export function cuts(...lines: readonly string[]) {
   type Cut = {

@@ -16,8 +16,9 @@ import { costOf } from '../replicated/cost.ts'
 import { replicatedCourse } from '../replicated/course.ts'
 import type { ReplicatedTypes } from '../replicated/types.ts'
 import type { Course } from '../run/course.ts'
-import type { Lesson } from '../run/lesson.ts'
+import { isOnlyWaiting, type Lesson } from '../run/lesson.ts'
 import { Lines } from '../run/lines.ts'
+import { Run } from '../run/run.ts'
 import type { Types } from '../world/process.ts'
 import { World } from '../world/world.ts'
 import { played } from './follow.ts'
@@ -29,6 +30,20 @@ function testLesson<T extends Types, L extends Lesson<T>>(course: Course<T, L>, 
     const run = played(course, lesson)
     assert.equal(run.done.length, lesson.steps.length)
     assert.deepEqual(run.world.recording.violations, [])
+  })
+
+  test(`${lesson.id}: no step goes on asking for a click that was made`, () => {
+    const { actions } = played(course, lesson)
+    const run = new Run<T>({ lesson, bug: null, actions: [] }, course.protocol(lesson, null))
+    for (const [place, action] of actions.entries()) {
+      run.advanceTo(action.at)
+      const step = run.steps[run.done.length]
+      const asked = step?.next?.(run.seen)
+      run.act(action)
+      if (step?.next === undefined || step !== run.steps[run.done.length]) continue
+      const isLast = actions[place + 1]?.at !== action.at
+      if (isLast && !isOnlyWaiting(step, run.seen)) assert.notEqual(step.next?.(run.seen), asked)
+    }
   })
 
   // Left alone, the timers of this lesson split the vote too.

@@ -21,6 +21,12 @@ const PICTURE_OUTAGES = [
   ['http-node1', 'grpc-node1', 'grpc-node2'],
 ]
 
+/** For work that is awaited later. If the test fails before, the error of this work must not hide the reason. */
+function later<T>(work: Promise<T>): Promise<T> {
+  work.catch(() => undefined)
+  return work
+}
+
 /** Presses a button of each of these nodes, and waits until the page offers the opposite. */
 async function press(page: Page, word: 'Kill' | 'Start', nodes: readonly string[]): Promise<void> {
   const button = (node: string, name: string) =>
@@ -53,13 +59,13 @@ test('an evening in a room: nobody is stranded, and what the pages call done is 
   const failMusic = async (nodes: readonly string[], round: number) => {
     await press(music, 'Kill', nodes)
     await restless.reload()
-    const added = restless.addAndVote(`${round}R`, round)
+    const added = later(restless.addAndVote(`${round}R`, round))
     if (nodes.length === 1) await Promise.all([added, allGoOn(busy, `without ${nodes}`, 'add')])
     else if (nodes === MAJORITY) {
       await music.getByText('Nothing can be written').waitFor()
       const late = await arrive(1)
       busy.push(late)
-      lateUse = use(late)
+      lateUse = later(use(late))
     } else {
       await music.reload()
       await music.getByText('No node answers').waitFor()
@@ -71,7 +77,7 @@ test('an evening in a room: nobody is stranded, and what the pages call done is 
     await press(pictures, 'Kill', nodes)
     await restless.reload()
     await Promise.all([...busy, restless].map((guest) => guest.hearsOf(nodes[0] ?? '')))
-    const uploaded = restless.uploadAndLike(round)
+    const uploaded = later(restless.uploadAndLike(round))
     await press(pictures, 'Start', nodes)
     await Promise.all([uploaded, room.ready(), allGoOn(busy, `with ${nodes} again`, 'upload')])
   }

@@ -73,9 +73,15 @@ export class Room implements AsyncDisposable {
     laptop.ip(`address add ${LAPTOP}/24 dev wifi`)
     phones.ip(...PHONES.map((address) => `address add ${address}/24 dev wifi`))
     const room = new Room(laptop, phones, env)
-    room.#start.start()
-    await room.ready()
+    await room.start()
     return room
+  }
+
+  /** Waits until an earlier `start` has ended. */
+  async start(): Promise<void> {
+    await this.#start.exit
+    this.#start.start()
+    await this.ready()
   }
 
   /** The command `votelab` on the laptop. */

@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals'
-import { processes } from '../server.ts'
+import { processes, server } from '../server.ts'
 import { Dialog } from './Dialog.tsx'
 import { Button } from './parts.tsx'
 import { toast } from './Toasts.tsx'
@@ -61,7 +61,7 @@ export function NodeCommands(props: NodeCommandsProps) {
         </>
       )}
       {isDead && canStart && button('Start', 'start')}
-      {isDead && !canStart && <span class="hint">Starts again by itself</span>}
+      {isDead && !canStart && <span class="hint">Its container may restart it</span>}
       {choosing.value && (
         <CutDialog
           {...props}
@@ -118,7 +118,8 @@ function CutDialog({ node, name, others, cutOff, onClose }: CutDialogProps) {
 export async function sendCommand(node: string, command: string): Promise<void> {
   const url = `./nodes/${encodeURIComponent(node)}/${command}`
   const answer = await fetch(url, { method: 'POST' }).catch(() => null)
-  // The node of this page may die before its answer arrives.
+  // The node of this page may die before its answer arrives. The supervisor does not.
+  if (answer === null && server.peek().isSupervisor) toast('bad', 'No answer came to the command.')
   if (answer === null || answer.ok) return
   const body = (await answer.json().catch(() => null)) as {
     message?: string

@@ -2,7 +2,7 @@ import { useEffect } from 'preact/hooks'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { Button, Notice } from '../../../common/web/view/parts.tsx'
 import { detourWords } from '../../run/detours.ts'
-import type { Lesson, Rule } from '../../run/lesson.ts'
+import { isOnlyWaiting, type Lesson, type Rule } from '../../run/lesson.ts'
 import type { Types } from '../../world/process.ts'
 import type { Player, SearchProgress } from '../player.ts'
 import { finish } from '../progress.ts'
@@ -25,9 +25,8 @@ export function LessonCard<T extends Types, L extends Lesson<T>>(props: LessonCa
   const at = player.calmAt.value
   const done = run.done.filter((time) => time <= at).length
   const step = run.steps[done]
-  // The viewer has done what the step asks for, and only time must pass.
-  const isWaiting =
-    done === run.done.length && run.now - at < PRESENT_MS && step?.next?.(run.seen) === null
+  const isPresent = done === run.done.length && run.now - at < PRESENT_MS
+  const isWaiting = step !== undefined && isPresent && isOnlyWaiting(step, run.seen)
   const waiting = player.playing.value
     ? 'Now watch what happens.'
     : 'Press play, and watch what happens.'

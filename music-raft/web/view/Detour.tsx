@@ -11,7 +11,7 @@ function ownServer(): string {
 }
 
 /** Why the page hears nothing, as far as it can know. */
-export function silence(): string {
+function silence(): string {
   return silenceWords(causeOf(connection.value), ownServer(), 'No node answers')
 }
 
@@ -42,7 +42,7 @@ export function Detour({ view }: { readonly view: string }) {
       )}
       {(chosen.kind === 'none' || (server.value.isSupervisor && cause !== null)) && (
         <Notice tone="bad" testId="stranded">
-          {silence()}.
+          {silence()}.{!offersLinks && ' This page keeps trying.'}
           {offersLinks && chosen.alive.length > 0 && <> Open the page of {links(chosen.alive)}.</>}
           {offersLinks && chosen.alive.length === 0 && others.length > 0 && (
             <> This page reaches no other node. Try the page of {links(others)}.</>

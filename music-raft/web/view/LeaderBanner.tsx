@@ -78,8 +78,9 @@ function saying(leadership: Leadership, at: number): [IconName, string, string] 
       if (before === null || model.asked === null) {
         return ['clock', 'Nothing is heard yet', 'Asking for the events of the nodes']
       }
-      const led = id === null ? '' : ` At that time node ${id} led, in term ${term}.`
-      const detail = `This page shows what was true ${ageText(at - before)} ago.${led}`
+      const led =
+        id === null ? '' : ` The last leader that was heard is node ${id}, in term ${term}.`
+      const detail = `The last news came ${ageText(at - before)} ago.${led}`
       return ['clock', 'No node is heard', detail]
     }
   }

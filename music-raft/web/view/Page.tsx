@@ -75,9 +75,9 @@ export function Page() {
 }
 
 function introSentence(): string {
-  const what = 'A music queue that several nodes keep alike with Raft'
+  const what = 'A music queue that several nodes keep in step with Raft'
   if (chosen.value === 'queue') return `${what}: add a song, and vote.`
-  if (chosen.value === 'members') return `${what}: hand leadership to another one.`
+  if (chosen.value === 'members') return `${what}: hand leadership to another node.`
   const { isGuest, isSupervisor } = server.value
   const mayKill = !isGuest && (isSupervisor || about.value?.faults === true)
   return `${what}: ${mayKill ? 'kill the leader, and watch the election' : 'watch who leads'}.`
