@@ -5,11 +5,12 @@ import { basename, dirname, join, resolve } from 'node:path'
 export type CommandFormatter = (words: string) => string
 
 /** In a checkout, people call it through npm. */
-export const byNpm: CommandFormatter = (words) => {
+export function byNpm(words: string, platform: NodeJS.Platform = process.platform): string {
   const [word = '', ...more] = words.split(' ')
-  if (word === 'client') return ['npm run --silent client --', ...more].join(' ')
-  const command = word === 'start' ? 'npm start' : `npm run ${word}`
-  return more.length === 0 ? command : `${command} -- ${more.join(' ')}`
+  const script = { client: 'run --silent client', start: 'start' }[word] ?? `run ${word}`
+  if (more.length === 0 && word !== 'client') return `npm ${script}`
+  // In PowerShell, `npm` is a script that loses the `--`. `npm.cmd` works in every shell of Windows.
+  return [platform === 'win32' ? 'npm.cmd' : 'npm', script, '--', ...more].join(' ')
 }
 
 /** An installed program is called by its name. Only npx finds one that was not installed with -g. */

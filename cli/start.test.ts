@@ -321,7 +321,8 @@ test('data are in the checkout, or in one place of the user, or where --data say
 
 test('a hint is a command that works where it is read', () => {
   const root = '/project/node_modules/votelab'
-  assert.equal(byNpm('nodes start raft-node2'), 'npm run nodes -- start raft-node2')
+  assert.equal(byNpm('nodes start raft-node2', 'linux'), 'npm run nodes -- start raft-node2')
+  assert.equal(byNpm('repair x --yes', 'win32'), 'npm.cmd run repair -- x --yes')
   assert.equal(byNpm('start'), 'npm start')
   assert.equal(byName(root, {})('start raft'), 'votelab start raft')
   assert.equal(byName(root, { npm_lifecycle_event: 'npx' })('nodes'), 'npx votelab nodes')
