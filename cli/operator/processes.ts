@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { open, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { tryLock } from 'fs-native-extensions'
+import { tryLock } from '../../common/disk/file-lock.ts'
 import { KINDS, type Kind } from '../../common/operator/backup-file.ts'
 import type { InventoryNode } from '../../common/operator/maintenance.ts'
 import { clusters, type Member, reachable } from '../clusters.ts'

@@ -2,10 +2,10 @@ import { constants, existsSync } from 'node:fs'
 import { type FileHandle, mkdir, open, readdir, readFile } from 'node:fs/promises'
 import { constants as system } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { tryLock as tryToLock } from 'fs-native-extensions'
 import { messageOf } from '../errors.ts'
 import { ConfigError } from '../process/config-error.ts'
 import { syncDirectory } from './durable-file.ts'
+import { tryLock as tryToLock } from './file-lock.ts'
 import { isMarkedByOther } from './restore-marker.ts'
 import {
   DataDirectoryInUse,
@@ -155,8 +155,7 @@ async function lock(
   tryLock = tryToLock,
 ): Promise<void> {
   if (!tryLock(file.fd)) {
-    // On Windows a locked file cannot be read.
-    const holder = (await file.readFile('utf8').catch(() => '')).trim() || 'another process'
+    const holder = (await file.readFile('utf8')).trim() || 'another process'
     throw new DataDirectoryInUse(
       `${directory} is in use by ${holder}; stop it, or give ${owner} its own DATA_DIR.`,
     )

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { freeSpace } from './free-space.ts'
 import { isOutOfFiles, StorageFailure } from './storage-errors.ts'
+import { openCopy, retryWhileOpen } from './windows-files.ts'
 
 /**
  * - `create`: a new, empty file to write. If there is one of this name, it is replaced.
@@ -78,8 +79,9 @@ const close = promisify(fs.close)
  * systems an fsync must follow, or a forced write promises nothing.
  */
 const isForcedByFlag = !['win32', 'darwin'].includes(process.platform)
+const isWindows = process.platform === 'win32'
 /** Windows refuses to fsync a directory. Its file system journals directory changes. */
-const forcesDirectories = process.platform !== 'win32'
+const forcesDirectories = !isWindows
 /** The mode of each open file. */
 const modes = new Map<number, OpenMode>()
 
@@ -117,7 +119,8 @@ export const nodeFileSystem: FileSystem = {
   list: (directory) => retryOnTooManyFiles(() => promises.readdir(directory)),
   read: (path) => retryOnTooManyFiles(() => promises.readFile(path)),
   open: async (path, mode) => {
-    const fd = await retryOnTooManyFiles(() => open(path, flags[mode], 0o600))
+    const openFile = (name: string) => retryOnTooManyFiles(() => open(name, flags[mode], 0o600))
+    const fd = await (isWindows && mode === 'read' ? openCopy(path, openFile) : openFile(path))
     modes.set(fd, mode)
     return fd
   },
@@ -145,7 +148,8 @@ export const nodeFileSystem: FileSystem = {
     modes.delete(fd)
     return close(fd)
   },
-  rename: (from, to) => promises.rename(from, to),
+  rename: (from, to) =>
+    isWindows ? retryWhileOpen(() => promises.rename(from, to)) : promises.rename(from, to),
   remove: (path) => promises.unlink(path),
   freeBytes: async (directory) => (await freeSpace(directory)).bytes,
 }

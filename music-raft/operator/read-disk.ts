@@ -1,7 +1,7 @@
 import { constants, existsSync } from 'node:fs'
 import { access, open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { tryLock } from 'fs-native-extensions'
+import { tryLock } from '../../common/disk/file-lock.ts'
 import { nodeFileSystem } from '../../common/disk/file-system.ts'
 import { freeSpace, nearestExisting } from '../../common/disk/free-space.ts'
 import { CorruptLog, errnoOf, StorageFailure } from '../../common/disk/storage-errors.ts'

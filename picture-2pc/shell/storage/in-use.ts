@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
-import { tryLock } from 'fs-native-extensions'
+import { tryLock } from '../../../common/disk/file-lock.ts'
 
 /** Whether a process has this data directory open, in whichever container. Changes nothing in it. */
 export async function isInUse(directory: string): Promise<boolean> {
