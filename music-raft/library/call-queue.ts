@@ -5,7 +5,7 @@ import { explain } from './explain.ts'
 /** A call that no leader has taken after this time fails. That is long enough for several elections. */
 export const TIMEOUT_MS = 10_000
 /** A batch gets this long even if its first call has less time left, because the others may have just come. */
-const MIN_ATTEMPT_MS = 3000
+export const MIN_ATTEMPT_MS = 3000
 const RETRY_MS = 25
 
 /** With its header, a batch is smaller than the largest entry of the log, which has 1 MiB. */

@@ -1,7 +1,9 @@
-import type { Clock } from '../../common/clock.ts'
+import { type Clock, sleep } from '../../common/clock.ts'
 import type { ReplicatedNode } from '../shell/assembly.ts'
 import { Refused } from '../shell/pending-requests.ts'
-import type { Call, Serve } from './call-queue.ts'
+import { type Call, MIN_ATTEMPT_MS, type Serve } from './call-queue.ts'
+
+const POLL_MS = 10
 
 export type Query = (state: unknown) => unknown
 
@@ -13,6 +15,25 @@ export function catchUp(node: ReplicatedNode, clock: Clock, until: number): Prom
     )
     void node.read().then(resolve, reject).then(cancel)
   })
+}
+
+/**
+ * Like `catchUp`, but the time does not run out while the node pauses for a snapshot: that is its own work, and ends by
+ * itself.
+ */
+export async function catchUpPatiently(
+  node: ReplicatedNode,
+  clock: Clock,
+  until: number,
+): Promise<void> {
+  const { member } = node
+  try {
+    if (!member.loop?.isPaused) return await catchUp(node, clock, until)
+  } catch (error) {
+    if (!member.loop?.isPaused) throw error
+  }
+  while (member.loop?.isPaused && !member.isEnded) await sleep(clock, POLL_MS)
+  return catchUp(node, clock, Math.max(until, clock.now() + MIN_ATTEMPT_MS))
 }
 
 /**

@@ -12,7 +12,7 @@ import { Listeners } from './listeners.ts'
 import { addMember, removeMember } from './members.ts'
 import { checkId, checkText, splitAddress } from './options.ts'
 import type { RaftStatus, ReadOptions } from './raft-node.ts'
-import { answerReads, catchUp, type Query, staleReads } from './reads.ts'
+import { answerReads, catchUpPatiently, type Query, staleReads } from './reads.ts'
 import type { Replica } from './replica.ts'
 import { Session, type Write } from './session.ts'
 
@@ -52,7 +52,7 @@ export class RunningNode {
     this.#session = new Session(node, replica, platform)
     this.#writes = new CallQueue(clock, (batch, until) => this.#session.serve(batch, until))
     const serveReads: Serve<Query> = async (batch, until) => {
-      await catchUp(node, clock, until)
+      await catchUpPatiently(node, clock, until)
       answerReads(batch, replica.state)
     }
     this.#reads = new CallQueue(clock, serveReads)

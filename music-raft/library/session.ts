@@ -7,7 +7,7 @@ import { type Call, forget, TIMEOUT_MS } from './call-queue.ts'
 import { hasThrown, LOST, type Result, returnedValue } from './command.ts'
 import { RaftError } from './error.ts'
 import { explain, mayHaveEffect } from './explain.ts'
-import { catchUp } from './reads.ts'
+import { catchUp, catchUpPatiently } from './reads.ts'
 import type { Replica } from './replica.ts'
 import { OwnResults, type Results } from './results.ts'
 
@@ -120,6 +120,10 @@ export class Session {
       if (response === 'tooLarge') return await this.#largeResults(own, until)
       if (response !== 'noSession') return await this.#withStacks(own, response)
     } catch (cause) {
+      // A leader that could not hand over answers after its pause.
+      if (mayHaveEffect(cause) && this.#node.member.loop?.isPaused) {
+        await catchUpPatiently(this.#node, this.#platform.clock, until).catch(() => undefined)
+      }
       if (own.collected !== null) return own.collected // no answer came, but this node has applied the batch
       if (!mayHaveEffect(cause)) throw cause
       const message =
@@ -148,7 +152,7 @@ export class Session {
     const end = Math.max(until, clock.now() + TIMEOUT_MS)
     while (own.collected === null && !this.#node.member.isEnded && clock.now() < end) {
       try {
-        await catchUp(this.#node, clock, end)
+        await catchUpPatiently(this.#node, clock, end)
         break
       } catch (error) {
         why = explain(error)

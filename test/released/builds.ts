@@ -30,6 +30,11 @@ export function build(commit: string): string | false {
   return false
 }
 
+/** Where `build` has put a commit. */
+export function folderOf(commit: string): string {
+  return join(builds, commit)
+}
+
 /** The same process, with the build of that commit. */
 export function older(commit: string, main: string, { name, environment }: Child): Child {
   const child = new Child(

@@ -104,8 +104,11 @@ export class Compactor {
     if (this.#entries === 0) return false
     const { policy, core, storage } = this.#deps
     const lastSize = storage.snapshot.current?.size ?? 0
-    const extraBytes = policy.growsWithState ? (lastSize * policy.growth) / 4 : 0
-    if (core.logBytes >= policy.maxLogBytes / 2 + extraBytes) return true
+    // Without a limit, only applied entries count: a node that replays a long log would pause again and again.
+    const bytes = policy.growsWithState
+      ? this.#bytes - (lastSize * policy.growth) / 4
+      : core.logBytes
+    if (bytes >= policy.maxLogBytes / 2) return true
     if (now - this.#since >= policy.intervalMs) return true
     // A large state is not written again for a few entries.
     return this.#entries >= policy.entries && this.#bytes >= lastSize * policy.growth

@@ -2,7 +2,7 @@ import { type Clock, nextTurn, sleep } from '../../../common/clock.ts'
 
 /** A time slice is as long as all other work took since the last one, within these bounds. */
 const MIN_SLICE_MS = 2
-const MAX_SLICE_MS = 10
+const MAX_SLICE_MS = 5
 /** With many more chunks in memory, V8 would collect the whole heap again and again. */
 const CHUNKS_AHEAD = 16
 const WAIT_MS = 1

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { nodeFileSystem } from '../../../common/disk/file-system.ts'
 import { Random } from '../../../lab/world/random.ts'
 import { Child, eventually } from '../../../test/child.ts'
 import { temporaryFolder } from '../../../test/leftovers.ts'
 import { freePorts } from '../../../test/ports.ts'
+import { TIMEOUT_MS } from '../../library/call-queue.ts'
 import { defineMachine, type NodeOf, restoreBackup } from '../../library/index.ts'
 import { sample } from '../../library/test/values.ts'
 import { Cluster } from './cluster.ts'
@@ -145,4 +147,23 @@ test('the cluster serves while a snapshot or a backup pauses its leader, and no 
   await cluster.close()
   await cluster.openAll((id) => ({ machine: machineOf(id) }))
   for (const node of cluster.nodes) assert.equal(await node.read((items) => items.length), length)
+})
+
+test('the calls of a sole node outlast a pause that is longer than their timeout', async (context) => {
+  let until = 0
+  function* save() {
+    while (performance.now() < until) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0.1)
+      yield 0
+    }
+  }
+  const cluster = await Cluster.start(context, { ...list, save }, 1)
+  const node = cluster.node(1)
+  until = performance.now() + TIMEOUT_MS + 4000
+  const backup = node.backup(join(cluster.folder, 'backup'))
+  await sleep(500)
+  const write = node.write('push', 0)
+  await sleep(100)
+  const read = node.read(() => 'read')
+  assert.deepEqual(await Promise.all([write, read, backup]), [1, 'read', undefined])
 })

@@ -164,6 +164,8 @@ describe('running a cluster', { concurrency: 3 }, () => {
     for (let count = 0; count < 3000 && !follower.status().diverged; count++)
       await leader.write('ask')
     assert.deepEqual([leader.status().diverged, follower.status().diverged], [false, true])
+    assert.match(follower.status().notReadyBecause ?? '', /state differs/)
+    await cluster.logs(/error .*DIVERGED/)
   })
 
   test('wrong options are refused by their names, and leave nothing open', async (context) => {

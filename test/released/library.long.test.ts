@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { pathToFileURL } from 'node:url'
+import * as current from '../../music-raft/library/index.ts'
+import { temporaryFolder } from '../leftovers.ts'
+import { freePorts } from '../ports.ts'
+import { build, folderOf } from './builds.ts'
+
+const RELEASE = '4277d271'
+const skip = build(RELEASE)
+const IDS = [1, 2, 3]
+
+const machine = current.defineMachine({
+  name: 'list',
+  initial: (): unknown[] => [],
+  commands: {
+    push: (items, item: unknown) => items.push(item),
+    repeat: (_items, times: number) => 'x'.repeat(times),
+    fail: () => assert.fail('mine'),
+    asMap: () => new Map([[1, 2]]),
+    fill: (_items, _filler: string) => undefined,
+  },
+  save: (items) => items,
+  load: (rows) => rows,
+})
+
+test('votelab/raft is upgraded and downgraded node by node, and the builds read each other', {
+  skip,
+}, async (context) => {
+  const url = pathToFileURL(join(folderOf(RELEASE), 'dist/music-raft/library/index.js'))
+  const released = (await import(url.href)) as typeof current
+  const folder = temporaryFolder('mixed-')
+  const ports = await freePorts(IDS.length)
+  const peers = Object.fromEntries(IDS.map((id) => [id, `127.0.0.1:${ports[id - 1]}`]))
+  const nodes = new Map<number, current.NodeOf<typeof machine>>()
+  const node = (id: number) => nodes.get(id) ?? assert.fail()
+  const lines: string[] = []
+  const closeAll = () => Promise.all([...nodes.values()].map((each) => each.close()))
+  context.after(closeAll)
+  const open = async (id: number, library: typeof current, name = `${id}`) => {
+    await nodes.get(id)?.close()
+    const log = (_level: string, line: string) => lines.push(line)
+    nodes.set(id, await library.openRaft({ id, peers, dataDir: join(folder, name), machine, log }))
+    await node(id).ready()
+  }
+  let length = 0
+  const work = async () => {
+    for (const each of nodes.values()) {
+      assert.equal(await each.write('push', length), ++length)
+      assert.deepEqual(await each.write('asMap'), {})
+      await assert.rejects(each.write('fail'), { code: 'COMMAND_THREW' })
+      const sizes = [400_000, 1, 400_000]
+      const texts = await Promise.all(sizes.map((size) => each.write('repeat', size)))
+      assert.deepEqual(
+        texts.map((text) => text.length),
+        sizes,
+      )
+      assert.deepEqual(await each.read((items) => items), [...Array(length).keys()])
+    }
+  }
+  const snapshots = async () => {
+    lines.length = 0
+    const hasAll = () =>
+      IDS.every((id) => lines.some((line) => line.startsWith(`Node ${id} took a snapshot`)))
+    while (!hasAll()) await node(1).write('fill', 'f'.repeat(500_000))
+  }
+
+  await Promise.all(IDS.map((id) => open(id, released)))
+  await work()
+  await snapshots()
+  await open(1, current)
+  await work()
+  // The nodes compare their hashes every 1,024 entries.
+  while (node(1).status().appliedIndex < 1100) await node(2).write('repeat', 1)
+  await open(2, current, 'an empty disk')
+  await work()
+  await snapshots()
+  assert.deepEqual(
+    IDS.map((id) => node(id).status().diverged),
+    [false, false, false],
+  )
+  await node(3).backup(join(folder, 'released.gz'))
+  await open(3, current)
+  await node(3).backup(join(folder, 'current.gz'))
+  const backedUp = length
+  await work()
+  await open(1, released)
+  await open(3, released, 'another empty disk')
+  await work()
+  await closeAll()
+
+  for (const [library, file] of [
+    [current, 'released.gz'],
+    [released, 'current.gz'],
+  ] as const) {
+    const options = {
+      id: 1,
+      peers: { 1: peers[1] ?? '' },
+      dataDir: join(folder, `${file}.data`),
+      machine,
+    }
+    await library.restoreBackup(join(folder, file), options)
+    nodes.set(1, await library.openRaft(options))
+    assert.equal(await node(1).read((items) => items.length), backedUp)
+    await node(1).close()
+  }
+})
