@@ -47,14 +47,17 @@ export const halfFailuresRaft: readonly Mutation[] = [
     story:
       'A follower that cannot reach its leader says that it is ready, because it gets heartbeats.',
     rule: 'A node whose requests get no answer is not ready.',
-    edits: [edit(stall, 'raft.unansweredTicks >= limit', 'false')],
+    edits: [
+      edit(stall, 'raft.unansweredTicks >= limit', 'false'),
+      edit(stall, '&& raft.readTicks < limit', ''),
+    ],
     killer: seenBySimulation(/is ready and does not serve/),
   },
   {
     id: 'L12-ready-though-behind',
     story: 'A follower that is minutes behind says that it is ready, and its reads time out.',
     rule: 'A node that does not apply its entries in time is not ready.',
-    edits: [edit(stall, 'raft.behindTicks < limit', 'true')],
+    edits: [edit(stall, 'raft.behindTicks < limit && raft.readTicks < limit', 'true')],
     killer: seenBySimulation(/is ready and does not serve/),
   },
   {

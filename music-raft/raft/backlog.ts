@@ -18,10 +18,6 @@ export class Backlog {
     this.#marks = marks
   }
 
-  clear(): void {
-    this.#marks = []
-  }
-
   /** How many ticks the oldest entry after `done` has waited. 0: none waits. */
   age(done: LogIndex, tick: number): number {
     return tick - (this.#marks.find(({ index }) => index > done)?.tick ?? tick)

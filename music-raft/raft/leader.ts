@@ -47,7 +47,7 @@ export function becomeLeader(state: State): void {
   syncProgress(state, leader)
   state.role = leader
   state.reads.restart()
-  state.unapplied.clear()
+  state.leaderSinceTick = state.tick
   appendAsLeader(state, leader, NOOP, new Uint8Array())
   const { currentTerm: term } = state
   state.output.events.push({ kind: 'becameLeader', term, index: leader.termStart })

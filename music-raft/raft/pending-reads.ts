@@ -3,6 +3,7 @@ import type { RequestId } from './ready.ts'
 
 export interface LocalRead {
   readonly requestId: RequestId
+  readonly sinceTick: number
   readonly deadlineTick: number
 }
 
@@ -54,6 +55,12 @@ export class PendingReads {
 
   get waiting(): number {
     return this.#waiting.length + this.#remotes.size
+  }
+
+  /** The read that has waited longest. */
+  get oldest(): LocalRead | undefined {
+    const confirmed = this.#confirmed.find(({ locals }) => locals.length > 0)
+    return confirmed?.locals[0] ?? this.attempt?.locals[0] ?? this.#waiting[0]
   }
 
   add(read: LocalRead): void {

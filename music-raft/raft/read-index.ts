@@ -23,7 +23,7 @@ export function handleRead(state: State, requestId: RequestId): void {
     return
   }
   const deadlineTick = state.tick + READ_TIMEOUT_ELECTIONS * state.options.electionTimeoutMaxTicks
-  state.reads.add({ requestId, deadlineTick })
+  state.reads.add({ requestId, sinceTick: state.tick, deadlineTick })
 }
 
 /**

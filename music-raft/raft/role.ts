@@ -42,7 +42,7 @@ export function becomeFollower(
   state.verifiedIndex = 0
   state.reads.restart()
   state.leaderCommit = 0
-  state.unapplied.clear()
+  state.leaderSinceTick = state.tick
   if (newTerm || was.kind !== 'follower') {
     resetElectionTimer(state)
     emitRoleChanged(state, reason)

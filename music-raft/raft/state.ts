@@ -111,7 +111,7 @@ export interface State {
   verifiedIndex: LogIndex
   /** The last committed entry that the current leader has named. This log may not have it yet. */
   leaderCommit: LogIndex
-  /** The entries that this node knows of and has not applied. Under each leader their time begins anew. */
+  /** The entries that this node knows of and has not applied. */
   readonly unapplied: Backlog
   snapshot: SnapshotMetadata | null
   /** An installed snapshot that the state machine has not received yet. */
@@ -123,6 +123,8 @@ export interface State {
   abstainUntilTick: number
   /** When another node last asked for a pre-vote that this one refused because it has a leader. null: never. */
   candidateTick: number | null
+  /** When the leader that this node knows last changed. */
+  leaderSinceTick: number
   /** The last contact with a leader of the current term. null: never, or it seems to be down. */
   leaderContactTick: number | null
   /** Counts our messages. It starts at a random number, so that no reply from before a crash matches. */
@@ -191,6 +193,7 @@ export function restartedState(options: Options, restart: RestartState): State {
     electionDeadline: 0,
     abstainUntilTick: 0,
     candidateTick: null,
+    leaderSinceTick: 0,
     leaderContactTick: null,
     sequence,
   }

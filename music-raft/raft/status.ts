@@ -53,8 +53,9 @@ export interface Status {
   /** On a leader: the nodes that could lead next, the best one first. */
   readonly successors: readonly NodeId[]
   readonly pendingReads: number
-  /** For how long this node has known of an entry that it has not applied. */
+  /** How long its oldest entry that is not applied, and its oldest read, have waited under the present leader. */
   readonly behindTicks: number
+  readonly readTicks: number
   /** For how long this follower has asked its leader in vain. */
   readonly unansweredTicks: number
   /** This node lost its disk and does not vote yet. */
@@ -67,7 +68,8 @@ export interface Status {
 const MAX_TERMS = 8
 
 export function statusOf(state: State): Status {
-  const { role, log } = state
+  const { role, log, tick } = state
+  const underThisLeader = (ticks: number) => Math.min(ticks, tick - state.leaderSinceTick)
   const progress = role.kind === 'leader' ? [...role.progress.values()] : []
   return {
     id: state.id,
@@ -91,7 +93,8 @@ export function statusOf(state: State): Status {
     transferTarget: role.kind === 'leader' ? (role.transfer?.target ?? null) : null,
     successors: role.kind === 'leader' ? successors(state, role) : [],
     pendingReads: state.reads.size,
-    behindTicks: state.unapplied.age(state.applied, state.tick),
+    behindTicks: underThisLeader(state.unapplied.age(state.applied, tick)),
+    readTicks: underThisLeader(tick - (state.reads.oldest?.sinceTick ?? tick)),
     unansweredTicks: unansweredTicks(state),
     recovering: state.recovering !== 0,
     peers: progress.map((peer) => ({

@@ -36,17 +36,23 @@ export function stallOf(
     const address = configuration.voters.find(({ id }) => id === leaderId)?.address
     return `Its requests get no answer from its leader, Node ${leaderId}${address ? ` at ${address}` : ''}.`
   }
-  if (raft.behindTicks < limit) return ''
+  if (raft.behindTicks < limit && raft.readTicks < limit) return ''
   if (isPaused) return 'It is writing a snapshot.'
   if (savedIndex < Math.min(commitIndex, lastIndex)) return 'Its disk is too slow for the writes.'
   if (lastApplied < commitIndex) return 'It applies the entries too slowly.'
   if (raft.role === 'leader') {
     const lacking = raft.peers.filter(({ matchIndex }) => matchIndex <= commitIndex)
-    return `No majority stores its entries in time: it waits for ${named(lacking)}.`
+    return commitIndex < lastIndex
+      ? `No majority stores its entries in time: it waits for ${named(lacking)}.`
+      : 'No majority answers it in time.'
   }
-  return raft.leaderCommit > commitIndex
-    ? `It is behind its leader, Node ${leaderId}: the link between them, or its disk, is too slow.`
-    : `Its leader, Node ${leaderId}, commits no entries in time.`
+  const leader = `Node ${leaderId}`
+  if (raft.leaderCommit > commitIndex) {
+    return `It is behind its leader, ${leader}: the link between them, or its disk, is too slow.`
+  }
+  return raft.behindTicks < limit
+    ? `Its leader, ${leader}, or the link to it, is too slow for its reads.`
+    : `Its leader, ${leader}, commits no entries in time.`
 }
 
 function named(nodes: readonly { readonly id: NodeId }[]): string {

@@ -204,7 +204,7 @@ async function checkVictim(cluster: RaftCluster, victim: Node, fault: Fault): Pr
   if (says === 'slow')
     return assert.match(
       said ?? '',
-      /too slow|No leader|not caught up|get no answer|finished no write/,
+      /too slow|in time|No leader|not caught up|get no answer|finished no write/,
     )
   if (said !== null || mayFreeze !== true) {
     assert.match(said ?? 'no answer', says)
