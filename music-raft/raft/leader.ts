@@ -131,7 +131,9 @@ export function tickLeader(state: State, leader: LeaderRole): void {
     else askForOverdue(state, progress)
   }
   const isHeartbeatDue = tick - leader.heartbeatTick >= options.heartbeatTicks
-  if (isHeartbeatDue || awaitsQuickest(state)) leader.heartbeatDue = true
+  const asksAll = awaitsQuickest(state)
+  if (asksAll) state.reads.quickest = []
+  if (isHeartbeatDue || asksAll) leader.heartbeatDue = true
   else sendCommitNotices(state, leader)
 }
 

@@ -20,6 +20,7 @@ export type ReadBatch =
       readonly kind: 'quorum'
       readonly sequence: number
       readonly readIndex: LogIndex
+      readonly beganTick: number
       readonly locals: readonly LocalRead[]
       readonly remotes: readonly RemoteRead[]
     }
@@ -43,7 +44,7 @@ export class PendingReads {
   /** At most one for each follower: a newer request replaces the older one. */
   #remotes = new Map<NodeId, RemoteRead>()
   attempt: ReadBatch | null = null
-  /** With `thriftyReads`: the followers that were the first to confirm the last attempt of this leader. */
+  /** With `thriftyReads`: the followers that were the first to confirm the last attempt, if that was quick. */
   quickest: readonly NodeId[] = []
   #confirmed: { readonly readIndex: LogIndex; locals: readonly LocalRead[] }[] = []
   #confirmedCount = 0

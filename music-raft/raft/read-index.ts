@@ -67,8 +67,8 @@ export function handleReadIndexResponse(state: State, message: ReadIndexResponse
 export function flushLeaderReads(state: State, leader: LeaderRole): void {
   const { reads } = state
   if (reads.attempt === null && reads.waiting > 0 && hasCommittedInTerm(state)) {
-    const { sequence, commitIndex: readIndex } = state
-    reads.attempt = { kind: 'quorum', sequence, readIndex, ...reads.takeWaiting() }
+    const { sequence, commitIndex: readIndex, tick: beganTick } = state
+    reads.attempt = { kind: 'quorum', sequence, readIndex, beganTick, ...reads.takeWaiting() }
     const asked = reads.quickest.flatMap((id) => leader.progress.get(id) ?? [])
     for (const progress of asked) progress.isHeartbeatOwed = true
     if (asked.length === 0) leader.heartbeatDue = true
@@ -85,7 +85,9 @@ export function confirmLeaderReads(state: State, leader: LeaderRole): void {
     const { readIndex } = attempt
     sendNow(state, { ...envelope, type: 'ReadIndexResponse', success: true, readIndex })
   }
-  if (state.options.thriftyReads) {
+  // On a slow network every read would need the second round.
+  state.reads.quickest = []
+  if (state.options.thriftyReads && state.tick === attempt.beganTick) {
     const hasConfirmed = (id: NodeId) =>
       (leader.progress.get(id)?.ackedSequence ?? 0) > attempt.sequence
     state.reads.quickest = voterIds(state.configurations.current).filter(hasConfirmed)

@@ -252,5 +252,6 @@ test('a thrifty leader asks the followers that confirmed the last read, and all 
   assert.equal(late(), undefined)
   cluster.tick(1)
   assert.equal(late(), 'read')
+  assert.deepEqual([read()(), asked.size], ['read', 4], 'after a slow read')
   assert.deepEqual([read()(), asked.size, asked.has(silent)], ['read', 2, false])
 })
