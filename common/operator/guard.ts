@@ -59,11 +59,17 @@ export interface Guard {
   check(): Promise<void>
 }
 
+/**
+ * `isInUse`: the node runs on this very disk. That is further than what the survey has seen whenever clients work, so
+ * positions are compared only in the plan that is made after the node's stop.
+ */
 export async function guard(
   node: string,
   read: () => Promise<Holding | null>,
-  coming: Coming,
+  planned: Coming,
+  isInUse: boolean,
 ): Promise<Guard> {
+  const coming = isInUse ? { ...planned, position: [Number.POSITIVE_INFINITY] } : planned
   const old = await read()
   const losses = lossesOf(node, old, coming)
   return {

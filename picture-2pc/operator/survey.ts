@@ -7,6 +7,7 @@ import type { Picture } from '../protocol/pictures.ts'
 import { summaryOf } from '../shell/completeness.ts'
 import { reasonOf } from '../shell/reason.ts'
 import { livesOnMemory } from './assessment.ts'
+import { isInUse } from '../shell/storage/in-use.ts'
 import { checkPictures } from './check-pictures.ts'
 import { askCoordinator, askReadiness, coordinatorOf } from './coordinator-api.ts'
 import {
@@ -107,7 +108,7 @@ async function withReplacement<Node extends NodeDescription>(
   inventory: Inventory,
   node: Node,
 ): Promise<Node> {
-  if (node.directory === null || !livesOnMemory(node)) return node
+  if (node.directory === null || !livesOnMemory(node) || (await isInUse(node.directory))) return node
   const replacedBy = await readHolding(inventory, node.directory)
   return replacedBy === null ? node : { ...node, replacedBy }
 }

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { type Coming, guard, type Holding, lossesOf, NOTHING } from './guard.ts'
+
+function at(history: string, term: number, index: number, more: Partial<Coming> = {}): Coming {
+  const text = `${history} ${term}/${index}`
+  return { history, position: [term, index], hasWrites: true, isMemory: false, text, ...more }
+}
+
+test('only what is further, or gives way to a memory or an empty cluster, is a loss', () => {
+  const old = at('a', 2, 5)
+  const cases: [Holding | null, Coming, boolean][] = [
+    [old, at('a', 2, 4), true],
+    [old, at('a', 1, 9), true],
+    [old, at('a', 2, 5), false],
+    [old, at('a', 3, 1, { isMemory: true }), false],
+    [old, at('b', 1, 1), false],
+    [old, at('b', 9, 9, { isMemory: true }), true],
+    [old, at('b', 9, 9, { hasWrites: false }), true],
+    [old, NOTHING, true],
+    [{ ...old, hasWrites: false }, NOTHING, false],
+    [null, NOTHING, false],
+  ]
+  for (const [before, coming, isLoss] of cases) {
+    assert.equal(lossesOf('n', before, coming).length > 0, isLoss, JSON.stringify([before, coming]))
+  }
+})
+
+test('consent covers the loss that was shown, and no larger one', async () => {
+  let disk = at('a', 1, 5)
+  const guarded = await guard('n', async () => disk, at('a', 1, 4), false)
+  assert.equal(guarded.comparison, 'On the disk of n now: a 1/5. Afterwards: a 1/4.')
+  await guarded.check()
+  disk = at('a', 1, 6)
+  await assert.rejects(guarded.check(), /has changed since the plan was shown.*a 1\/6/)
+})
+
+test('a node that goes on writing to its own disk is no loss', async () => {
+  const guarded = await guard('n', async () => at('a', 1, 5), at('a', 1, 4), true)
+  assert.deepEqual(guarded.losses, [])
+  await guarded.check()
+})
