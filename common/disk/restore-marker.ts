@@ -1,9 +1,9 @@
 import { constants, existsSync, rmSync } from 'node:fs'
 import { type FileHandle, open, readdir, rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { tryLock } from 'fs-native-extensions'
 import { RESTORE_MARKER } from '../operator/maintenance.ts'
 import { syncDirectory } from './durable-file.ts'
+import { tryLock } from './file-lock.ts'
 import { DataDirectoryInUse, errnoOf } from './storage-errors.ts'
 
 /** What a restore writes into a data directory. Everything else stays, such as the content that a repair kept aside. */
