@@ -37,7 +37,8 @@
  * | F5 | (otherwise)                      | goes on                                                                 |
  *
  * The participant judges a Hello (`judgeHello`). `known` is its position at its last commit, as the coordinator has it.
- * That is "elsewhere" if it is on another disk, unless this disk took over from that one at this very position.
+ * The table calls `known` "elsewhere" if it is a position in the log of another disk. There is one exception: a disk that
+ * took over from that other disk, at that position or a later one, has all its commits.
  * `report`: it replies, and changes nothing. `stop`: its process ends.
  *
  * |    | `known` is  | the coordinator  | the participant                               | so its disk is      | verdict |
