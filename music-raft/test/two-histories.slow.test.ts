@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { cp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { status } from '@grpc/grpc-js'
+import { hasStatus } from '../../common/rpc/client.ts'
 import { eventually } from '../../test/child.ts'
 import { readSurvivor } from '../operator/survivor.ts'
 import { type Node, RaftCluster } from './cluster.ts'
@@ -9,6 +11,7 @@ import { Operator } from './operated.ts'
 
 const CAMPAIGNS = { ELECTION_TIMEOUT_MIN_MS: '4000', ELECTION_TIMEOUT_MAX_MS: '4500' }
 const WAITS = { ELECTION_TIMEOUT_MIN_MS: '200000', ELECTION_TIMEOUT_MAX_MS: '300000' }
+const NO_ANSWER = [status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status.CANCELLED]
 
 /** Starts the nodes so that `leader` wins. Resolves with its term. */
 async function elect(cluster: RaftCluster, leader: Node, nodes: readonly Node[]): Promise<number> {
@@ -51,8 +54,11 @@ describe('two histories in one term', { timeout: 600_000 }, () => {
 
       for (const { child } of returning) child.start(WAITS)
       await eventually('they have ended', async () => {
-        const reads = returning.map((node) => node.ids().catch(() => queue))
-        for (const ids of await Promise.all(reads)) assert.deepEqual(ids, queue)
+        // They may refuse or end, but never answer from their own history.
+        for (const read of await Promise.allSettled(returning.map((node) => node.ids()))) {
+          if (read.status === 'fulfilled') assert.deepEqual(read.value, queue)
+          else assert.ok(hasStatus(read.reason, ...NO_ANSWER), read.reason)
+        }
         return returning.every(({ child }) => !child.running)
       })
       for (const { id, child, dataFolder } of returning) {

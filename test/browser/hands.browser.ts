@@ -67,6 +67,7 @@ test('the buttons of the page break the nodes of npm start and start them again'
   await dialog.getByRole('button', { name: 'Join again' }).click()
   await eventually('it votes', async () => (await like()) === 200)
 
+  await pictures.tab.assertSound()
   // A coordinator that has just started may not reach any participant yet.
   pictures.tab.expect(/status of 503.*\/list/)
   await click('Kill http-node1')
