@@ -88,14 +88,14 @@ export function wordsOf(
     }
     default:
       return (
-        hearsayWords({ at, node, event }, recording) ??
+        inferenceWords({ at, node, event }, recording) ??
         decisionWords(who, { at, node, event }, recording)
       )
   }
 }
 
 /** What the coordinator knows of a participant whose part is missing from a recording. */
-function hearsayWords(
+function inferenceWords(
   { at, event }: TimedEvent<CommitEvent>,
   recording: Recording<Watched>,
 ): Words | null {

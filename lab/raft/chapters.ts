@@ -10,10 +10,10 @@ export function raftChapters({ events }: Recording<RaftTypes>): readonly Chapter
   const began = new Map<Term, number>()
   const winners = new Map<Term, string>()
   for (const { at, node, event } of events) {
-    const isHearsay = event.kind === 'hearsay' && event.what === 'leads'
+    const isInference = event.kind === 'inference' && event.what === 'leads'
     const isCampaign = event.kind === 'roleChanged' && event.role === 'candidate'
-    if ((isHearsay || isCampaign) && !began.has(event.term)) began.set(event.term, at)
-    if (isHearsay) winners.set(event.term, `n${event.id}`)
+    if ((isInference || isCampaign) && !began.has(event.term)) began.set(event.term, at)
+    if (isInference) winners.set(event.term, `n${event.id}`)
     if (event.kind === 'becameLeader') winners.set(event.term, node)
   }
   const elections = [...began].map(([term, at]) => {
@@ -25,12 +25,12 @@ export function raftChapters({ events }: Recording<RaftTypes>): readonly Chapter
 }
 
 function chapterOf({ at, node, event }: TimedEvent<LabRaftEvent>): Chapter | [] {
-  if (event.kind === 'taken' || (event.kind === 'hearsay' && event.what === 'took')) {
+  if (event.kind === 'taken' || (event.kind === 'inference' && event.what === 'took')) {
     const { what, adds } = event.asked
     if (adds === null) return []
     return { at, title: capitalized(what), plural: adds === 'one' ? 'songs' : 'lists of songs' }
   }
-  if (event.kind === 'hearsay' && event.what === 'silent') {
+  if (event.kind === 'inference' && event.what === 'silent') {
     return { at, title: `Node ${event.id} falls silent`, isFault: true }
   }
   if (event.kind === 'roleChanged' && event.reason === 'quorumLost') {

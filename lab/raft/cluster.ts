@@ -4,7 +4,7 @@ import type { RaftNode } from '../../music-raft/raft/node.ts'
 import type { Options } from '../../music-raft/raft/options.ts'
 import type { Name, Protocol } from '../world/process.ts'
 import { Disk } from './disk.ts'
-import { hearsayOf, Witness } from './hearsay.ts'
+import { inferencesOf, Witness } from './inference.ts'
 import { Invariants, type RaftInvariant } from './invariants.ts'
 import { messageKey, traceOf } from './message-keys.ts'
 import { nameOf, type RaftPart, RaftProcess, type RaftTypes } from './raft-process.ts'
@@ -34,7 +34,9 @@ export function raftCluster(core: typeof RaftNode, setup: ClusterSetup): Protoco
     processes(fail) {
       const invariants = new Invariants(fail)
       const disks = nodes.map((id) => diskOf(setup.disks?.[nameOf(id)]))
-      const witness = new Witness(hearsayOf((setup.recording?.parts ?? []) as readonly RaftPart[]))
+      const witness = new Witness(
+        inferencesOf((setup.recording?.parts ?? []) as readonly RaftPart[]),
+      )
       const words = new RequestWords()
       return new Map(
         disks.map((disk, index) => {

@@ -4,7 +4,7 @@ import type { RaftStart, RecordedInput } from '../../music-raft/shell/recorded.t
 import { type Asked, RequestWords } from './requests.ts'
 
 /** What a message tells about its sender, whose own part is missing from the recording. */
-export type Hearsay = { readonly kind: 'hearsay'; readonly id: NodeId } & (
+export type Inference = { readonly kind: 'inference'; readonly id: NodeId } & (
   | { readonly what: 'leads' | 'follows'; readonly term: Term }
   | { readonly what: 'took' | 'committed'; readonly asked: Asked }
   /** This is its last message, or the last one for a long time. */
@@ -22,9 +22,9 @@ interface Heard {
 const SILENT_HEARTBEATS = { leader: 1.5, follower: 5 } as const
 
 /** What the recorded nodes have heard from the others, by the input that brought it. */
-export function hearsayOf(
+export function inferencesOf(
   parts: readonly Part<RaftStart, unknown, RecordedInput>[],
-): ReadonlyMap<RecordedInput, Hearsay[]> {
+): ReadonlyMap<RecordedInput, Inference[]> {
   const recorded = new Set(parts.map(({ start }) => start.options.id))
   const bySender = new Map<NodeId, Heard[]>()
   let end = 0
@@ -45,7 +45,7 @@ export function hearsayOf(
   }
   const { tickMs = 100, options } = parts[0]?.start ?? {}
   const heartbeatMs = tickMs * (options?.heartbeatTicks ?? 10)
-  const all = new Map<RecordedInput, Hearsay[]>()
+  const all = new Map<RecordedInput, Inference[]>()
   for (const [id, heard] of bySender) {
     heard.sort((a, b) => a.at - b.at)
     const sender = new Sender(id)
@@ -60,7 +60,7 @@ export function hearsayOf(
 
 /** What is known of one node without a part. */
 class Sender {
-  readonly #about: { readonly kind: 'hearsay'; readonly id: NodeId }
+  readonly #about: { readonly kind: 'inference'; readonly id: NodeId }
   #role: 'leads' | 'follows' | null = null
   #term: Term = 0
   #lastIndex = 0
@@ -68,12 +68,12 @@ class Sender {
   readonly #words = new RequestWords()
 
   constructor(id: NodeId) {
-    this.#about = { kind: 'hearsay', id }
+    this.#about = { kind: 'inference', id }
   }
 
   /** What is new in this message. `silence`: how many heartbeat intervals pass until the next one. */
-  sent(message: Receipt['message'], silence: number): Hearsay[] {
-    const news: Hearsay[] = []
+  sent(message: Receipt['message'], silence: number): Inference[] {
+    const news: Inference[] = []
     if (message.type === 'AppendEntries') {
       news.push(...this.#becomes('leads', message.term), ...this.#requestsIn(message))
     } else if (message.type === 'AppendEntriesResponse') {
@@ -87,7 +87,7 @@ class Sender {
     return news
   }
 
-  #becomes(role: 'leads' | 'follows', term: Term): Hearsay[] {
+  #becomes(role: 'leads' | 'follows', term: Term): Inference[] {
     if (term < this.#term || (term === this.#term && role === this.#role)) return []
     if (term > this.#term) {
       this.#lastIndex = 0
@@ -98,8 +98,8 @@ class Sender {
     return [{ ...this.#about, what: role, term }]
   }
 
-  #requestsIn(message: Extract<Receipt['message'], { type: 'AppendEntries' }>): Hearsay[] {
-    const news: Hearsay[] = []
+  #requestsIn(message: Extract<Receipt['message'], { type: 'AppendEntries' }>): Inference[] {
+    const news: Inference[] = []
     for (const entry of message.entries) {
       if (entry.term !== this.#term || entry.index <= this.#lastIndex) continue
       this.#lastIndex = entry.index
@@ -117,18 +117,18 @@ class Sender {
   }
 }
 
-/** Passes the hearsay of a recording on while it is replayed, and remembers the last role of each node. */
+/** Passes what was inferred from a recording on while it is replayed, and remembers the last role of each node. */
 export class Witness {
-  readonly #hearsay: ReadonlyMap<RecordedInput, readonly Hearsay[]>
+  readonly #inferences: ReadonlyMap<RecordedInput, readonly Inference[]>
   readonly #roles = new Map<NodeId, { readonly role: 'leader' | 'follower'; readonly term: Term }>()
 
-  constructor(hearsay: ReadonlyMap<RecordedInput, readonly Hearsay[]>) {
-    this.#hearsay = hearsay
+  constructor(inferences: ReadonlyMap<RecordedInput, readonly Inference[]>) {
+    this.#inferences = inferences
   }
 
   /** What this input tells about a node without a part. */
-  hears(input: RecordedInput): readonly Hearsay[] {
-    const news = this.#hearsay.get(input) ?? []
+  hears(input: RecordedInput): readonly Inference[] {
+    const news = this.#inferences.get(input) ?? []
     for (const each of news) {
       if (each.what === 'silent') this.#roles.delete(each.id)
       if (!('term' in each)) continue

@@ -29,7 +29,7 @@ import {
 import type { Host, Name, Process, Replay } from '../world/process.ts'
 import type { Trace } from '../world/trace.ts'
 import type { Disk } from './disk.ts'
-import type { Hearsay, Witness } from './hearsay.ts'
+import type { Inference, Witness } from './inference.ts'
 import type { Invariants } from './invariants.ts'
 import { type Asked, askedSong, type RequestWords } from './requests.ts'
 import { ADD, bytesOf, encodeEntry, songOf } from './songs.ts'
@@ -42,7 +42,7 @@ export type RaftRequest =
 /** The events of the core, and those that its process adds. */
 export type LabRaftEvent =
   | RaftEvent
-  | Hearsay
+  | Inference
   /** The leader has appended the request to its log. It may still be lost. */
   | ({ readonly kind: 'taken'; readonly term: Term } & Pending)
   /** The client gets the answer that the request is committed. */

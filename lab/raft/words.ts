@@ -6,7 +6,7 @@ import { secondsOf } from '../run/time-words.ts'
 import type { Name } from '../world/process.ts'
 import type { Recording, TimedEvent } from '../world/recording.ts'
 import type { TimedAction } from '../world/world.ts'
-import type { Hearsay } from './hearsay.ts'
+import type { Inference } from './inference.ts'
 import { eventsOfKind, splitVotes } from './queries.ts'
 import type { LabRaftEvent, RaftTypes } from './raft-process.ts'
 import { capitalized } from './requests.ts'
@@ -114,8 +114,8 @@ export function wordsOf(
       const text = `${capitalized(asked.what)} is on ${disks} disks. ${who} ${verdict}`
       return { text, weight: 'main', rule: RULES.commit }
     }
-    case 'hearsay':
-      return hearsayWords(event)
+    case 'inference':
+      return inferenceWords(event)
     case 'truncated': {
       const text = `${who} throws away place ${event.from} and all after it: the leader has something else there.`
       return { text, weight: 'main', rule: RULES.conflict }
@@ -140,7 +140,7 @@ export function wordsOf(
 }
 
 /** What the others know of a node whose part is missing. */
-function hearsayWords(event: Hearsay): Words {
+function inferenceWords(event: Inference): Words {
   const who = `node ${event.id}`
   switch (event.what) {
     case 'leads':

@@ -23,7 +23,7 @@ import { checkRestore, restore } from './restore.ts'
 import { directoryOf, survey, verified } from './survey.ts'
 
 /** Nodes that can reach each other have done so after this time. */
-const PATIENCE_MS = 15_000
+const SETTLE_TIMEOUT_MS = 15_000
 const POLL_MS = 500
 /** A log takes a segment of this size at once. */
 const SEGMENT_BYTES = 8 * 1024 * 1024
@@ -47,7 +47,7 @@ export const maintenance: Maintenance = {
 }
 
 async function diagnose(inventory: Inventory, { verify }: { verify: boolean }): Promise<Finding[]> {
-  const until = performance.now() + PATIENCE_MS
+  const until = performance.now() + SETTLE_TIMEOUT_MS
   let description = await survey(inventory)
   while (findingsOf(description).some(mayPass) && performance.now() < until) {
     inventory.progress('waiting for the nodes to reach each other')
@@ -78,7 +78,8 @@ export async function guardedPlan(
   for (const [each, coming] of replacedIn(state, node, change)) {
     const directory = directoryOf(inventory, each.name)
     if (directory === null) continue
-    const isInUse = each.disk.kind !== 'deleted' && (await examineDirectory(directory)).isLocked === true
+    const isInUse =
+      each.disk.kind !== 'deleted' && (await examineDirectory(directory)).isLocked === true
     guards.set(each.name, await guard(each.name, () => readHolding(directory), coming, isInUse))
   }
   const comparisons = [...guards.values()].map(({ comparison }) => comparison)

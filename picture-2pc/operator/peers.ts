@@ -10,7 +10,7 @@ import { TRANSFER_MS } from '../shell/limits.ts'
 import { CheckpointReader, type ElementConsumers } from '../shell/storage/checkpoint.ts'
 import type { PictureClient } from '../shell/wire.ts'
 import { coordinatorOf } from './coordinator-api.ts'
-import { PATIENCE_MS } from './probe.ts'
+import { ANSWER_TIMEOUT_MS } from './probe.ts'
 
 /** Connections to participants in the name of `node`, which log nothing. The caller closes them. */
 export function connect(node: string, addresses: readonly NamedAddress[]): Participants {
@@ -47,7 +47,7 @@ export async function snapshotOf(
 ): Promise<ParticipantSnapshot> {
   const reader = new CheckpointReader<ParticipantSnapshot>('the copy', consumers)
   const lines = client.serverStream('Copy', {}, { deadlineMs: TRANSFER_MS })
-  const idle = setTimeout(() => lines.cancel(), PATIENCE_MS)
+  const idle = setTimeout(() => lines.cancel(), ANSWER_TIMEOUT_MS)
   try {
     for await (const { line } of lines as AsyncIterable<CopyChunk__Output>) {
       reader.add(line)

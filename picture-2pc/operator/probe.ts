@@ -8,7 +8,7 @@ import type { ProcessState } from './description.ts'
 import { directoryOf } from './local-disk.ts'
 
 /** A node on a slow machine gets this long to answer. */
-export const PATIENCE_MS = 15_000
+export const ANSWER_TIMEOUT_MS = 15_000
 /** A process that turns calls away gets this long, because it may be starting. */
 const STARTING_MS = 5000
 /** A call that fails later than this was not turned away, but has waited in vain. */
@@ -38,7 +38,7 @@ export async function probe<Answer>(
     const asked = performance.now()
     let silence: string
     try {
-      return { answer: await ask(Math.max(WAITED_MS + 100, PATIENCE_MS - (asked - began))) }
+      return { answer: await ask(Math.max(WAITED_MS + 100, ANSWER_TIMEOUT_MS - (asked - began))) }
     } catch (error) {
       silence = reasonOf(error)
     }
@@ -56,7 +56,7 @@ export async function probe<Answer>(
     const exists = hasLock || node.hasProcess === true || (listens && (hasWaited || !isLocal(node)))
     if (!exists) return { ...stopped, silence }
     const hangs = listens && hasWaited
-    if (performance.now() - began > (hangs ? PATIENCE_MS : STARTING_MS)) {
+    if (performance.now() - began > (hangs ? ANSWER_TIMEOUT_MS : STARTING_MS)) {
       const hasLostItsLock = listens && isLocal(node) && !hasLock
       return { process: hangs ? 'hangs' : 'unreachable', silence, hasLostItsLock }
     }

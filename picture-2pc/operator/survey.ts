@@ -6,8 +6,8 @@ import { MIN_FREE_BYTES } from '../participant/status.ts'
 import type { Picture } from '../protocol/pictures.ts'
 import { summaryOf } from '../shell/completeness.ts'
 import { reasonOf } from '../shell/reason.ts'
-import { livesOnMemory } from './assessment.ts'
 import { isInUse } from '../shell/storage/in-use.ts'
+import { livesOnMemory } from './assessment.ts'
 import { checkPictures } from './check-pictures.ts'
 import { askCoordinator, askReadiness, coordinatorOf } from './coordinator-api.ts'
 import {
@@ -30,7 +30,7 @@ import {
   readParticipantDisk,
 } from './local-disk.ts'
 import { snapshotOf, statusOf, withParticipants } from './peers.ts'
-import { PATIENCE_MS, probe, type Silence } from './probe.ts'
+import { ANSWER_TIMEOUT_MS, probe, type Silence } from './probe.ts'
 
 /** A node gets this long to read its whole log. */
 const VERIFY_MS = 120_000
@@ -108,7 +108,8 @@ async function withReplacement<Node extends NodeDescription>(
   inventory: Inventory,
   node: Node,
 ): Promise<Node> {
-  if (node.directory === null || !livesOnMemory(node) || (await isInUse(node.directory))) return node
+  if (node.directory === null || !livesOnMemory(node) || (await isInUse(node.directory)))
+    return node
   const replacedBy = await readHolding(inventory, node.directory)
   return replacedBy === null ? node : { ...node, replacedBy }
 }
@@ -165,7 +166,8 @@ async function afterHandshake(
   let handshake = first
   while (handshake !== null && !isOver(handshake) && performance.now() < until) {
     await sleep(300)
-    handshake = (await askReadiness(inventory, PATIENCE_MS).catch(() => ({ handshake }))).handshake
+    handshake = (await askReadiness(inventory, ANSWER_TIMEOUT_MS).catch(() => ({ handshake })))
+      .handshake
   }
   return handshake
 }
@@ -181,7 +183,7 @@ async function askAgain(
     return coordinator
   }
   try {
-    const now = await askCoordinator(inventory, verify ? VERIFY_MS : PATIENCE_MS, { verify })
+    const now = await askCoordinator(inventory, verify ? VERIFY_MS : ANSWER_TIMEOUT_MS, { verify })
     const undelivered = log.undelivered.filter((id) => now.log?.undelivered.includes(id))
     return { ...coordinator, disk: now.disk, log: { ...log, undelivered } }
   } catch (error) {
@@ -260,7 +262,9 @@ function withLastingDoubts(participants: readonly ParticipantDescription[], peer
       let lastingDoubts = prepared.map(({ transactionId }) => transactionId)
       while (lastingDoubts.length > 0 && performance.now() < until) {
         await sleep(200)
-        const status = await statusOf(peers.named(each.name), {}, PATIENCE_MS).catch(() => null)
+        const status = await statusOf(peers.named(each.name), {}, ANSWER_TIMEOUT_MS).catch(
+          () => null,
+        )
         const now = new Set(status?.inDoubt.map(({ transactionId }) => transactionId))
         lastingDoubts = lastingDoubts.filter((id) => status === null || now.has(id))
       }

@@ -12,7 +12,7 @@ import { OFFLINE } from './tab.ts'
 /** The picture that all guests like. */
 export const LIKED = 'a party.png'
 /** A change may have to wait until a node is back, also on a busy machine. */
-export const PATIENCE_MS = 180_000
+export const CHANGE_TIMEOUT_MS = 180_000
 
 /** A change, and what the page has called it in the end. */
 export interface Told {
@@ -59,7 +59,7 @@ export class Guest {
     for (const { tab, page } of [queue, gallery]) {
       tab.expect(OFFLINE)
       tab.expect(/status of (409|503|504)/)
-      page.setDefaultTimeout(PATIENCE_MS)
+      page.setDefaultTimeout(CHANGE_TIMEOUT_MS)
       // This also proves that nobody reloads, because the watcher would be gone.
       guest.#socketWords.push(await watchSocketWords(page))
     }
@@ -146,7 +146,7 @@ export class Guest {
       if (state === 'unknown') await row.getByRole('button', { name: 'Ask again' }).click()
       return ['committed', 'aborted', 'refused'].includes(state ?? '')
     }
-    await eventually(`the ${kind} of ${subject} has ended`, isKnown, PATIENCE_MS)
+    await eventually(`the ${kind} of ${subject} has ended`, isKnown, CHANGE_TIMEOUT_MS)
     this.told.push({ kind, subject, isDone: state === 'committed' })
     await page.getByRole('button', { name: 'Clear your changes' }).click()
     await sleep(THINK_MS)

@@ -8,7 +8,7 @@ import { needsNamespaces } from '../room/machine.ts'
 import { GUESTS, Room, TEACHER } from '../room/room.ts'
 import { chromiumOrInstall } from './chromium.ts'
 import { allGoOn, assertMusic, assertPictures, done } from './evening.ts'
-import { Guest, LIKED, PATIENCE_MS } from './evening-guest.ts'
+import { CHANGE_TIMEOUT_MS, Guest, LIKED } from './evening-guest.ts'
 import { PARTICIPANTS, PicturesPage } from './pictures-page.ts'
 import { plain } from './png.ts'
 import { RaftPage } from './raft-page.ts'
@@ -47,7 +47,7 @@ test('an evening in a room: nobody is stranded, and what the pages call done is 
   const options = { size: 'laptop', reducedMotion: true } as const
   const music = (await RaftPage.open(laptop, TEACHER, options)).page
   const pictures = (await PicturesPage.open(laptop, `${TEACHER}/pictures`, options)).page
-  for (const page of [music, pictures]) page.setDefaultTimeout(PATIENCE_MS)
+  for (const page of [music, pictures]) page.setDefaultTimeout(CHANGE_TIMEOUT_MS)
   const arrive = (place: number) => Guest.arrive(phones, place, GUESTS, `${GUESTS}/pictures`, false)
   const [steady, restless] = [await arrive(0), await arrive(2)]
   const busy = [steady]

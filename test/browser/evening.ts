@@ -6,7 +6,7 @@ import { LONG_TIMEOUTS, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import type { QueueList__Output } from '../../protos/types/queue/QueueList.ts'
 import { type Child, eventually } from '../child.ts'
-import { Guest, LIKED, PATIENCE_MS, type Told } from './evening-guest.ts'
+import { CHANGE_TIMEOUT_MS, Guest, LIKED, type Told } from './evening-guest.ts'
 import { PARTICIPANTS } from './pictures-page.ts'
 import { plain } from './png.ts'
 import { openBrowser } from './tab.ts'
@@ -79,7 +79,7 @@ export async function allGoOn(
   const before = guests.map((guest) => guest.done(...kinds))
   const haveGoneOn = () =>
     guests.every((guest, place) => guest.done(...kinds) > (before[place] ?? 0))
-  await eventually(`all guests go on ${when}`, haveGoneOn, PATIENCE_MS)
+  await eventually(`all guests go on ${when}`, haveGoneOn, CHANGE_TIMEOUT_MS)
 }
 
 /** The queue goes on while a node is away. */

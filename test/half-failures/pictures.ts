@@ -78,13 +78,13 @@ export const FAULTS = {
   },
 } as const satisfies Record<string, Fault>
 
-/** A cluster with one node whose disk and links can half work. `BUILD` names the checkout of another build to run. */
+/** A cluster with one node whose disk and links can half work. `CHECKOUT` names the checkout of another build to run. */
 export async function startWith(node: string, env: Readonly<Record<string, string>> = {}) {
-  const { BUILD } = process.env
+  const { CHECKOUT } = process.env
   const cluster = await PictureCluster.create({
     relayed: true,
     env: { LOG_LEVEL: 'warn', ...env },
-    ...(BUILD !== undefined && { measured: BUILD }),
+    ...(CHECKOUT !== undefined && { measured: CHECKOUT }),
   })
   const disk = new SlowDisk(join(cluster.folder, node))
   for (const child of cluster.all) child.start(child.name === node ? disk.environment : {})

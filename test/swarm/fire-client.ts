@@ -6,7 +6,7 @@ import { QueueClient } from '../../music-raft/client/client.ts'
 import { parseEndpoints } from '../../music-raft/client/endpoints.ts'
 
 /** Much longer than any pause that is acceptable. If a request fails, it has failed after all its retries. */
-const PATIENCE_MS = 60_000
+const TIMEOUT_MS = 60_000
 /**
  * With so many clients, every fault hits some requests that are in flight, and some that are stored but not answered.
  */
@@ -38,7 +38,7 @@ export class FireClient {
   constructor(endpoint: string) {
     const { log } = createLogger({ node: '0', level: 'silent', format: 'json' })
     const endpoints = parseEndpoints(endpoint)
-    this.#client = new QueueClient({ endpoints, log, timeoutMs: PATIENCE_MS })
+    this.#client = new QueueClient({ endpoints, log, timeoutMs: TIMEOUT_MS })
     this.#lanes = Array.from({ length: LANES }, (_, lane) => this.#lane(`lane${lane}`))
   }
 

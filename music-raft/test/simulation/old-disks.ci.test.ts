@@ -10,10 +10,10 @@ import { quietWorld } from './quiet-cluster.ts'
 import type { Answer } from './workload.ts'
 import type { World } from './world.ts'
 
-const PATIENCE_MS = 30_000
+const TIMEOUT_MS = 30_000
 
 async function until(world: World, what: string, isSo: () => boolean): Promise<void> {
-  const within = await world.scheduler.run(PATIENCE_MS, () => world.failure !== null || isSo())
+  const within = await world.scheduler.run(TIMEOUT_MS, () => world.failure !== null || isSo())
   assert.equal(world.failure, null)
   assert(within, what)
 }

@@ -7,7 +7,7 @@ import type { Ended } from './reporter.ts'
 
 const BUILD = join(import.meta.dirname, '../../..')
 /** A test that takes longer than this has not found the bug. */
-const PATIENCE_MS = 120_000
+const TIMEOUT_MS = 120_000
 
 /** The result of running a test. */
 export interface Run {
@@ -102,7 +102,7 @@ function spawned(
   signal: AbortSignal | undefined,
 ): Promise<string> {
   return new Promise((resolve, reject) => {
-    const options = { timeout: PATIENCE_MS, killSignal: 'SIGKILL', signal } as const
+    const options = { timeout: TIMEOUT_MS, killSignal: 'SIGKILL', signal } as const
     const child = spawn(process.execPath, args, { ...options, env, cwd: join(BUILD, '..') })
     const output: Buffer[] = []
     for (const stream of [child.stdout, child.stderr]) {
