@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test'
 import { freePort } from '../../test/ports.ts'
 import { call } from './forward.ts'
 import { Pool } from './pool.ts'
+import { SharedStream } from './shared-stream.ts'
 import { Upstream } from './upstream.ts'
 
 const refuse = (retryable: boolean) => (response: ServerResponse) =>
@@ -111,4 +112,27 @@ test('a request with an id leaves a node that has begun to hang, for one that is
   context.after(() => pool.close())
   const { body } = await call(pool, { ...CHANGE, isRepeatable: true }, true, context.signal)
   assert.deepEqual([hangs, String(body)], [true, 'second'])
+})
+
+test('the shared stream passes over a node that has too many viewers, and is read once for all', async (context) => {
+  const head = { node: '2', start: 'a', sequence: 0, time: 0 }
+  let streams = 0
+  const full = await serve(context, (_url, _headers, response) => {
+    response.writeHead(503).end('{"code":"TOO_MANY_VIEWERS"}')
+  })
+  const free = await serve(context, (_url, _headers, response) => {
+    streams += 1
+    for (const kind of ['hello', 'snapshot'])
+      response.write(`data: ${JSON.stringify({ ...head, kind })}\n\n`)
+  })
+  const streamOf = (...ports: readonly number[]) =>
+    new SharedStream(
+      new ReadyPool(ports.map((port) => new Upstream('', '127.0.0.1', port, PROCESS))),
+      new Set(),
+    )
+  await assert.rejects(streamOf(full).feed(undefined), { code: 'TOO_MANY_VIEWERS' })
+  const shared = streamOf(full, free)
+  context.after(() => shared.close())
+  const feeds = await Promise.all(Array.from({ length: 100 }, () => shared.feed(undefined)))
+  assert.deepEqual([new Set(feeds).size, streams], [1, 1])
 })

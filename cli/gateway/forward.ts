@@ -57,14 +57,19 @@ export async function call(
   return refused
 }
 
-/** For reads of any length. Resolves when the head of an answer has come. Rejects as `call` does. */
+/**
+ * For reads of any length. Resolves when the head of an answer has come. If `accepts` refuses that answer, the next node
+ * is asked. Rejects as `call` does.
+ */
 export async function open(
   pool: Pool,
   outgoing: Outgoing,
   signal: AbortSignal,
+  accepts: (answer: IncomingMessage) => Promise<boolean> = async () => true,
 ): Promise<{ readonly node: Upstream; readonly answer: IncomingMessage }> {
   for await (const node of candidates(pool, signal)) {
-    const answer = await ask(pool, node, outgoing, signal, async (head) => head).catch(() => null)
+    const accepted = async (head: IncomingMessage) => ((await accepts(head)) ? head : null)
+    const answer = await ask(pool, node, outgoing, signal, accepted).catch(() => null)
     if (answer !== null) return { node, answer }
   }
   throw new Refusal('NOTHING_SENT')

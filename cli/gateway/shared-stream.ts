@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto'
+import type { IncomingMessage } from 'node:http'
+import { json } from 'node:stream/consumers'
 import { systemClock } from '../../common/clock.ts'
 import { CodedError } from '../../common/errors.ts'
 import { Feed } from '../../common/event-stream/feed.ts'
-import { parsed } from '../../common/web/model/json.ts'
+import { fieldsOf, parsed } from '../../common/web/model/json.ts'
 import { SseParser } from '../../common/web/model/sse-parser.ts'
 import { type AnyEvent, isEvent } from '../../common/web/model/stream-reader.ts'
 import { open } from './forward.ts'
@@ -65,9 +67,18 @@ export class SharedStream {
     opened: (feed: Feed) => void,
   ): Promise<void> {
     const headers = authorization === undefined ? {} : { authorization }
-    const { node, answer } = await open(this.#pool, { ...EVENTS, headers }, end.signal)
-    if (answer.statusCode === 503 && node.runs) throw new CodedError('TOO_MANY_VIEWERS')
-    if (answer.statusCode !== 200) return
+    let isFull = false
+    const isStream = async (answer: IncomingMessage) => {
+      if (answer.statusCode === 200) return true
+      isFull ||= fieldsOf(await json(answer))['code'] === 'TOO_MANY_VIEWERS'
+      return false
+    }
+    const { node, answer } = await open(
+      this.#pool,
+      { ...EVENTS, headers },
+      end.signal,
+      isStream,
+    ).catch((error: unknown) => Promise.reject(isFull ? new CodedError('TOO_MANY_VIEWERS') : error))
     this.#watch(node, end)
     const parser = new SseParser()
     let shared: { readonly state: StreamState; readonly feed: Feed } | null = null

@@ -41,7 +41,7 @@ export class RaftPage implements AsyncDisposable {
     return this.tab.page
   }
 
-  async connected(state: 'live' | 'lost'): Promise<void> {
+  async connected(state: 'live' | 'connecting' | 'lost'): Promise<void> {
     await this.page.locator(`[data-testid=connection][data-state=${state}]`).waitFor()
   }
 
