@@ -75,10 +75,14 @@ function linkTrouble(state: State, leader: LeaderRole): 'unreachable' | 'commitS
   return waited >= state.options.stallTicks ? 'commitStalled' : null
 }
 
-/** Whether this follower has said for a whole election timeout that its requests do not reach this leader. */
+/**
+ * Whether all responses of this follower have said, for the shortest election timeout, that its requests do not reach
+ * this leader. A longer time would be too slow if the successor cannot be reached either.
+ */
 export function isCutOff(state: State, leader: LeaderRole, id: NodeId): boolean {
-  const since = leader.progress.get(id)?.cutOffSince ?? null
-  return since !== null && state.tick - since >= state.options.electionTimeoutMaxTicks
+  const progress = leader.progress.get(id)
+  if (progress === undefined || progress.cutOffSince === null) return false
+  return progress.lastContactTick - progress.cutOffSince >= state.options.electionTimeoutMinTicks
 }
 
 /**
