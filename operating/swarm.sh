@@ -188,7 +188,7 @@ exec_in_job() {
   if [ "$machine" = "$(docker info --format '{{.Name}}')" ]; then
     command docker exec -i "$id" "$@"
   else
-    ssh -o ConnectTimeout=30 -o ServerAliveInterval=15 "$machine" docker exec -i "$id" "$@"
+    ssh "$machine" docker exec -i "$id" "$@"
   fi
 }
 

@@ -62,7 +62,10 @@ export function findingsOf(description: Description): Finding[] {
   ]
   const ofCluster = clusterFindings(state, ofNodes, having('nothing'))
   const findings = [
-    ...having('save').flatMap((node) => defective(state, node)),
+    // The repair of one without writes may only ask for its restart, which could end the others.
+    ...having('save')
+      .sort((a, b) => Number(b.facts?.hasWrites) - Number(a.facts?.hasWrites))
+      .flatMap((node) => defective(state, node)),
     ...state.nodes.flatMap(diskFindings),
     ...(isDecidedHere(state) ? ofCluster : [...ofNodes, ...ofCluster]),
   ]

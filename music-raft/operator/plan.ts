@@ -72,6 +72,8 @@ export function planOf(state: Assessment, node: NodeDescription, from: string | 
     )
   }
   if (isOutranked(node)) {
+    const first = state.unsaved.find(({ facts }) => facts.hasWrites)
+    if (first !== undefined) return comesFirst(first)
     const why = `${name} needs no repair: its disk holds more than its memory, and a restart reads it.`
     return refused(why, { do: 'restart', nodes: namesOf(state.nodes.filter(isOutranked)) })
   }
@@ -80,11 +82,7 @@ export function planOf(state: Assessment, node: NodeDescription, from: string | 
   }
   const plan = from === null ? usualPlan(state, node) : planFromItself(state, node)
   const [unsaved] = state.unsaved
-  if (plan.kind !== 'none' && unsaved !== undefined) {
-    // Any change makes such a node write to its files, and that ends it.
-    const why = `Only the memory of ${unsaved.name} holds its data, so it comes first.`
-    return refused(why, repairStep(unsaved))
-  }
+  if (plan.kind !== 'none' && unsaved !== undefined) return comesFirst(unsaved)
   if (plan.kind !== 'repair') return plan
   const silent = state.nodes.find((it) => it.isLocal && memoryLoss(state, it).length > 0)
   if (silent && plan.losses.length === 0 && state.cluster?.majority !== 'present') {
@@ -92,6 +90,12 @@ export function planOf(state: Assessment, node: NodeDescription, from: string | 
     return refused(why, inspectOf(silent))
   }
   return obstacleOf(node, plan.change.kind === 'recover' ? (node.facts?.bytes ?? 0) : 0) ?? plan
+}
+
+/** Any change makes such a node write to its files, and that ends it. */
+function comesFirst(unsaved: Holder): Refused {
+  const why = `Only the memory of ${unsaved.name} holds its data, so it comes first.`
+  return refused(why, repairStep(unsaved))
 }
 
 /** The disks that a repair of `node` replaces, and what each will hold once its node has caught up. */

@@ -57,7 +57,7 @@ async function startUnmounted(at: Installation): Promise<() => Promise<void>> {
 }
 
 async function assertWhole(at: Installation): Promise<void> {
-  const operator = new Operator(at, '')
+  const operator = new Operator(at, '', { obey: () => sleep(1000, true) }) // a start may be slow
   await operator.heal()
   assert.deepEqual([...operator.accepted], [])
   for (const cluster of CLUSTERS) assert.deepEqual(await missing(at, cluster, NAMES), [], cluster)
@@ -153,9 +153,9 @@ test('if the empty clusters were written to, the loss needs consent, and the man
     const { code, text } = await at.run(['repair', node, '--yes'])
     assert.equal(code, 1, text)
     assert.match(text, /! The disk of \S+ holds data that its new content lacks/)
-    if (node === 'raft-node1' || node === 'http-node1' || node === 'grpc-node1') {
-      assert.match(await at.succeed('repair', node, '--i-understand'), /before-re(pair|fill)-1/)
-    }
+  }
+  for (const node of ['raft-node1', 'http-node1', 'grpc-node1']) {
+    assert.match(await at.succeed('repair', node, '--i-understand'), /before-re(pair|fill)-1/)
   }
   await at.stop()
 

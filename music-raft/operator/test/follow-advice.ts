@@ -296,8 +296,7 @@ function harmless(visit: Visit, isNamed: boolean, change: () => void, isNoticed 
   const before = writesIn(
     world
       .filter(({ files, link }) => !isMisled || files === 'sound' || link === 'good')
-      // A later term counts as further, also if its leader was elected by an old copy.
-      .map((node) => (node.copy?.position === 'rewritten' ? { ...node, under: null } : node)),
+      .map((node) => withoutOverwritten(world, node)),
   )
   // A node whose folder is deleted ends when it next writes there, as it may after any change. In a container, nothing
   // can be known about one that does not answer.
@@ -313,6 +312,16 @@ function harmless(visit: Visit, isNamed: boolean, change: () => void, isNoticed 
   const lost = before & ~writesIn(world) & ~excused
   assert(lost === 0 || isNamed, 'the last copy of a write is gone, and no loss was named')
   settle(world)
+}
+
+/**
+ * An old copy has elected a leader that lacks a write, while the disk with that write was not mounted. The later term
+ * counts as further, and no node starts on that disk to report the loss. WRONG-DISKS.md names this limit.
+ */
+function withoutOverwritten(world: World, node: ModelNode): ModelNode {
+  if (!world.some(({ copy }) => copy?.position === 'rewritten')) return node
+  const isUncovered = node.exitCode === 74 && node.copy?.position === 'third' && !node.copy.forked
+  return { ...node, under: null, copy: isUncovered ? null : node.copy }
 }
 
 /** Nothing tells a majority of foreign disks from the own cluster. */

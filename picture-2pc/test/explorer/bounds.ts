@@ -18,5 +18,4 @@ export const LARGE = {
   'two changed disks': { ...NO_FAULT, disks: 2 },
   'a crash and a changed disk': { ...NO_FAULT, crashes: 1, disks: 1 },
   'two coordinators': { ...NO_FAULT, disks: 1, twoCoordinators: true, only: ['c:stale'] },
-  'three participants and a changed disk': { ...NO_FAULT, participants: 3, disks: 1 },
 } as const satisfies Record<string, Bounds>

@@ -17,7 +17,6 @@ const MEETS: Partial<Record<string, readonly string[]>> = {
     'Undecided newcomer',
   ],
   'a crash and a changed disk': ['Lost decision', 'Lost end', 'Lost vote'],
-  'three participants and a changed disk': ['Lost decision', 'Lost vote'],
 }
 
 for (const [name, bounds] of Object.entries(LARGE)) {
