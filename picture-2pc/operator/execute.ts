@@ -8,8 +8,8 @@ import {
   type RepairResult,
   type Step,
 } from '../../common/operator/maintenance.ts'
-import { beginReplacement, finishReplacement, writeNewLog } from '../shell/storage/replacement.ts'
 import { isInUse } from '../shell/storage/in-use.ts'
+import { beginReplacement, finishReplacement, writeNewLog } from '../shell/storage/replacement.ts'
 import { writeSavedState } from '../shell/storage/saved-state.ts'
 import type { Assessment } from './assessment.ts'
 import { coordinatorState } from './coordinator-api.ts'
@@ -35,7 +35,13 @@ export async function executable(
   const { name } = node
   const coming = comingAfter(cluster, work)
   const guarded =
-    coming && (await guard(name, () => readHolding(inventory, directoryOf(node)), coming, await isInUse(directoryOf(node))))
+    coming &&
+    (await guard(
+      name,
+      () => readHolding(inventory, directoryOf(node)),
+      coming,
+      await isInUse(directoryOf(node)),
+    ))
   const saveState = async () => {
     await guarded?.check()
     const state =
