@@ -11,20 +11,13 @@ export const needsNamespaces =
   spawnSync('unshare', ['--net', 'ip', 'link', 'add', 'type', 'veth']).status !== 0 &&
   'this needs root on Linux, and the commands unshare, nsenter and ip'
 
-type Dialed = { readonly id: number; readonly error?: string }
-
 /** A network namespace, as a stand-in for a computer or a phone. It ends with its last process. */
 export class Machine implements Disposable {
   readonly #dialer: ChildProcess
-  readonly #waiting = new Map<number, (dialed: Dialed, socket: Socket) => void>()
-  #lastId = 0
+  #dialed: Promise<unknown> = Promise.resolve()
 
   private constructor(dialer: ChildProcess) {
     this.#dialer = dialer
-    dialer.on('message', (dialed: Dialed, socket: Socket) => {
-      this.#waiting.get(dialed.id)?.(dialed, socket)
-      this.#waiting.delete(dialed.id)
-    })
   }
 
   static async start(): Promise<Machine> {
@@ -61,16 +54,19 @@ export class Machine implements Disposable {
     return path
   }
 
-  /** A connection that begins here, at the address `localAddress`. */
+  /**
+   * A connection that begins here, at the address `localAddress`. They are handed over one by one, so they are also opened
+   * one by one. Otherwise the server would wait in vain for the requests of the last ones.
+   */
   connect(host: string, port: number, localAddress?: string): Promise<Socket> {
-    this.#lastId += 1
-    const id = this.#lastId
-    return new Promise((resolve, reject) => {
-      this.#waiting.set(id, ({ error }, socket) =>
-        error === undefined && socket !== undefined ? resolve(socket) : reject(new Error(error)),
-      )
-      this.#dialer.send({ id, host, port, localAddress })
+    const dialed = this.#dialed.then(async () => {
+      this.#dialer.send({ host, port, localAddress })
+      const [said, socket] = await once(this.#dialer, 'message')
+      if (socket === undefined) throw new Error(said)
+      return socket as Socket
     })
+    this.#dialed = dialed.catch(() => undefined)
+    return dialed
   }
 
   /** For undici's `fetch` and `request`. Like a browser, it has six connections to a server. */
