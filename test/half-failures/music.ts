@@ -12,6 +12,8 @@ import { SlowDisk } from './slow-disk.ts'
 
 /** The rules hold once a fault has lasted this long. */
 const LASTING_MS = 15_000
+/** On a busy machine, the processes of two clusters can take over a minute to start. */
+const START_MS = 180_000
 const SHIPPED = {
   HEARTBEAT_INTERVAL_MS: '1000',
   ELECTION_TIMEOUT_MIN_MS: '1500',
@@ -257,7 +259,7 @@ async function allReady({ nodes }: RaftCluster): Promise<void> {
     if (said.every((each) => each === '')) return true
     return sleep(250, false)
   }
-  await eventually('all nodes are ready', areReady).catch(() => {
+  await eventually('all nodes are ready', areReady, START_MS).catch(() => {
     const lines = nodes.map(({ child }, at) => `${child.name}: ${said[at]} ${child.lines.at(-1)}`)
     assert.fail(`Not all nodes are ready:\n${lines.join('\n')}`)
   })
