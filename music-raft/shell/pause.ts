@@ -3,8 +3,9 @@ import { transferLeadership } from './leadership.ts'
 import type { ClusterMember } from './member.ts'
 import type { Observer } from './observer.ts'
 
-/** The snapshot of a small state is made sooner, and is not worth a change of the leader. */
-const HAND_OVER_AFTER_MS = 250
+/** A small state takes long only on a busy machine, and is seldom worth a change of the leader. */
+const HAND_OVER_AFTER_MS = { small: 1000, large: 250 }
+const LARGE_BYTES = 64 * 1024 * 1024
 const TRANSFER_TIMEOUT_MS = 1000
 /** If all others have refused, for example because they pause too, they are asked again after this time. */
 const RETRY_MS = 250
@@ -27,7 +28,9 @@ export class PauseHandOver implements Observer {
   ticked(): void {
     const member = this.#member
     const { loop, leadership, requests } = member
-    if ((loop?.pausedForMs ?? 0) < HAND_OVER_AFTER_MS || leadership.role !== 'leader') return
+    if (!loop?.isPaused || leadership.role !== 'leader') return
+    const size = (member.raft.snapshot?.size ?? 0) < LARGE_BYTES ? 'small' : 'large'
+    if (loop.pausedForMs < HAND_OVER_AFTER_MS[size]) return
     if (requests.size === 0 || this.#clock.now() < this.#nextAt) return
     this.#nextAt = Number.POSITIVE_INFINITY
     void transferLeadership(member, leadership, this.#clock, TRANSFER_TIMEOUT_MS).then(() => {

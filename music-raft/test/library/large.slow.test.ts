@@ -99,7 +99,8 @@ test('the cluster serves while a snapshot or a backup pauses its leader, and no 
     ...list,
     *save(items: unknown[]) {
       yield items.length
-      while (slow === id) {
+      const until = performance.now() + 120_000 // also if the test has failed
+      while (slow === id && performance.now() < until) {
         isSaving = true
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0.05)
         yield 'a row that is slow to make'
