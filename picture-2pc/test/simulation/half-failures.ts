@@ -25,7 +25,9 @@ export async function runHalfFailures(seed: number, tracing = false): Promise<Re
   const voteTimeout = random.between(500, 2000)
   const plan = { ...planOf(seed), clients: 0, network: noFaults, faults: calm.faults, voteTimeout }
   const rest = { saveTime: calm.saveTime, maxPrepared: calm.maxPrepared, clockRate: calm.clockRate }
-  const world = new World({ ...plan, ...rest }, tracing)
+  // Readiness watches only the votes. So it needs an ack timeout that is as long as theirs, which is the default.
+  const delivery = { ...plan.delivery, ackTimeout: voteTimeout }
+  const world = new World({ ...plan, ...rest, delivery }, tracing)
   try {
     return { world, found: await new HalfFailures(world, random).run() }
   } catch (error) {
