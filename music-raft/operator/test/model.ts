@@ -234,6 +234,8 @@ export function settle(world: World): void {
   for (const candidate of active) {
     if (candidate.runs && candidate.leaderId === 0) campaign(world, candidate)
   }
+  // A voter that has ended may leave its leader without a majority.
+  if (active.some(({ runs }) => !runs)) settle(world)
 }
 
 function discover(world: World, active: readonly ModelNode[]): void {
