@@ -9,7 +9,7 @@ import type {
   SnapshotMetadata,
 } from './messages.ts'
 import { replyTo, sendAfterSave } from './outbox.ts'
-import { unansweredTicks } from './read-index.ts'
+import { isUnserved } from './read-index.ts'
 import { noteBarrier } from './recovery.ts'
 import type { State } from './state.ts'
 
@@ -70,7 +70,7 @@ function respond(
     conflictIndex,
     conflictTerm,
     recovering: state.recovering,
-    ...(unansweredTicks(state) >= state.options.electionTimeoutMinTicks && { cutOff: true }),
+    ...(isUnserved(state) && { cutOff: true }),
     ...(hearsCandidate(state) && { hearsCandidate: true }),
   }
   sendAfterSave(state, response, matchIndex)

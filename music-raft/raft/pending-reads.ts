@@ -46,6 +46,8 @@ export class PendingReads {
   attempt: ReadBatch | null = null
   /** With `thriftyReads`: the followers that were the first to confirm the last attempt, if that was quick. */
   quickest: readonly NodeId[] = []
+  /** When this follower's last request was answered, if that took too long. */
+  lateAnswerTick: number | null = null
   #confirmed: { readonly readIndex: LogIndex; locals: readonly LocalRead[] }[] = []
   #confirmedCount = 0
 
@@ -97,6 +99,7 @@ export class PendingReads {
     this.#remotes = new Map()
     this.attempt = null
     this.quickest = []
+    this.lateAnswerTick = null
   }
 
   /** Takes the confirmed reads whose entry the state machine has applied. */

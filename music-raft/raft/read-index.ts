@@ -15,6 +15,10 @@ import {
 
 /** A read waits this many election timeouts. So it is answered by the next leader if the present one dies. */
 const READ_TIMEOUT_ELECTIONS = 2
+/** A read may wait for two requests to the leader. If each takes this share of the stall time, the node is not ready. */
+const LATE_SHARE = 2 / 5
+/** A request that begins within so many ticks of the last answer follows it at once. */
+const FOLLOWS_TICKS = 3
 
 /** A linearizable read of a client. It waits for a leader, but not for ever. */
 export function handleRead(state: State, requestId: RequestId): void {
@@ -52,6 +56,8 @@ export function handleReadIndexResponse(state: State, message: ReadIndexResponse
     if (attempt.locals.length === 0) state.reads.restart()
     return
   }
+  const isLate = unansweredTicks(state) >= LATE_SHARE * state.options.stallTicks
+  state.reads.lateAnswerTick = isLate ? state.tick : null
   state.reads.confirm(message.readIndex)
   state.leaderCommit = Math.max(state.leaderCommit, message.readIndex)
   // The response also tells what is committed, so we need not wait for the next AppendEntries. It counts only for
@@ -123,6 +129,14 @@ export function flushFollowerReads(state: State): void {
 /** For how long this follower has asked its leader in vain. 0: it waits for no answer. */
 export function unansweredTicks({ reads: { attempt }, tick }: State): number {
   return attempt?.kind === 'asked' ? tick - attempt.sinceTick : 0
+}
+
+/** Whether the leader does not serve this follower: a request gets no answer, or one after the other gets a late one. */
+export function isUnserved(state: State): boolean {
+  const waited = unansweredTicks(state)
+  if (waited >= state.options.electionTimeoutMinTicks) return true
+  const { lateAnswerTick } = state.reads
+  return lateAnswerTick !== null && state.tick - waited <= lateAnswerTick + FOLLOWS_TICKS
 }
 
 function askLeader(state: State, to: NodeId, sequence: number, locals: readonly LocalRead[]): void {

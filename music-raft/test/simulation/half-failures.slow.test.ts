@@ -42,6 +42,10 @@ test('the queue under lasting faults: who is ready serves, and a sound majority 
   }
 })
 
+test('a leader whose links answer every read late hands over', async () => {
+  assert.equal((await runHalfFailures(1878320965)).failure, null)
+})
+
 test('the same holds for the library', async () => {
   await run(30, keyValueWorkload(await exampleMachine()))
 })
