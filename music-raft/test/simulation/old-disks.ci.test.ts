@@ -126,7 +126,8 @@ async function fork({ leaders, songs, away, snapshotEntries, isNewElection }: Fo
     node(1).enter(() => node(1).server?.loop?.submit({ kind: 'campaign' }))
   }
   const queues = new Set<string>()
-  for (let round = 0; round < 200 && world.failure === null; round += 1) {
+  // A paused leader goes on for one election timeout, and its follower waits for another: up to 12 s.
+  for (let round = 0; round < 220 && world.failure === null; round += 1) {
     for (const each of nodes) {
       ask(each, { rpc: 'GetQueue' }, (answer) => {
         if (answer.kind !== 'done') return
