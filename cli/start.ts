@@ -71,6 +71,7 @@ export async function start(
     controls: chosen.map(([, { control }]) => control),
     host,
     process,
+    environment,
     called,
     gateway: hasGateway ? { port: gatewayPort(data), room } : null,
   })

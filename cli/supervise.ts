@@ -15,6 +15,8 @@ export interface Supervised {
   readonly members: readonly (Member & { readonly flags?: readonly string[] })[]
   readonly controls: readonly ControlAddress[]
   readonly host: string
+  /** It says what kind of terminal there is. */
+  readonly environment?: NodeJS.ProcessEnv
   readonly process: NodeJS.Process
   readonly called?: CommandFormatter
   /** Null: only the nodes listen. */
@@ -35,11 +37,12 @@ export async function supervise({
   controls,
   host,
   process,
+  environment = {},
   called = byNpm,
   gateway: wanted = null,
 }: Supervised): Promise<number> {
   const { stdout } = process
-  const screen = new Screen(stdout, process.env)
+  const screen = new Screen(stdout, environment)
   const say = (line: string) => screen.line(`--> ${line}`)
   let stop: (why: string) => void = () => undefined
   const stopRequested = new Promise<string>((resolve) => {
