@@ -56,7 +56,9 @@ export function handleReadIndexResponse(state: State, message: ReadIndexResponse
     if (attempt.locals.length === 0) state.reads.restart()
     return
   }
-  const isLate = unansweredTicks(state) >= LATE_SHARE * state.options.stallTicks
+  // After a longer wait, the leader has had time to notice. Such an answer ends an outage.
+  const share = unansweredTicks(state) / state.options.stallTicks
+  const isLate = share >= LATE_SHARE && share < 1
   state.reads.lateAnswerTick = isLate ? state.tick : null
   state.reads.confirm(message.readIndex)
   state.leaderCommit = Math.max(state.leaderCommit, message.readIndex)
