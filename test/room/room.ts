@@ -77,9 +77,9 @@ export class Room implements AsyncDisposable {
     return room
   }
 
-  /** Waits until an earlier `start` has ended. */
+  /** Ends an earlier `start`, which goes on after a reset of one cluster. */
   async start(): Promise<void> {
-    await this.#start.exit
+    await this.#start.end()
     this.#start.start()
     await this.ready()
   }
