@@ -26,7 +26,7 @@ test('it blocks while the disk is fast, uses threads after a stall, and blocks a
   const writer = new ForcedWriter(disk.fs, { now: () => disk.nowMs })
   const write = (bytes = 160): Promise<void> => writer.write(3, new Uint8Array(bytes), 0)
   for (let i = 0; i < 10; i++) await write()
-  assert.deepEqual(new Set(disk.ways.splice(0)), new Set(['blocking']))
+  assert.deepEqual(disk.ways.splice(0), ['threaded', ...Array(9).fill('blocking')])
   disk.latencyMs = 100
   for (let i = 0; i < 10; i++) await write()
   assert.deepEqual(disk.ways.splice(0), ['blocking', ...Array(9).fill('threaded')])
@@ -37,9 +37,19 @@ test('it blocks while the disk is fast, uses threads after a stall, and blocks a
   assert.deepEqual(disk.ways.splice(0), ['threaded'])
 })
 
+test('it never blocks after a rest, so a node that is not busy can report a disk that hangs', async () => {
+  const disk = new SlowDisk()
+  const writer = new ForcedWriter(disk.fs, { now: () => disk.nowMs })
+  for (const restMs of [0, 9, 11, 1000, 0]) {
+    disk.nowMs += restMs
+    await writer.write(3, new Uint8Array(160), 0)
+  }
+  assert.deepEqual(disk.ways, ['threaded', 'blocking', 'threaded', 'threaded', 'blocking'])
+})
+
 test('it never blocks for a batch that is larger than the limit', async () => {
   const disk = new SlowDisk()
   const writer = new ForcedWriter(disk.fs, { blockingLimitBytes: 1024, now: () => disk.nowMs })
   for (const bytes of [160, 1024, 1025, 4096]) await writer.write(3, new Uint8Array(bytes), 0)
-  assert.deepEqual(disk.ways, ['blocking', 'blocking', 'threaded', 'threaded'])
+  assert.deepEqual(disk.ways, ['threaded', 'blocking', 'threaded', 'threaded'])
 })

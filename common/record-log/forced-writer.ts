@@ -4,9 +4,11 @@ import { StorageFailure } from '../disk/storage-errors.ts'
 
 const BLOCKING_LIMIT_BYTES = 64 << 10
 const SLOW_MS = 2
+/** A node whose writes are further apart has CPU time to spare. */
+const BUSY_GAP_MS = 10
 const WEIGHT = 1 / 8
 
-/** How a batch is written to the disk. Nodes use `adaptive`. The others are for benchmarks. */
+/** How a batch is written to the disk. Music nodes use `adaptive`, all others `threaded`. `blocking` is for tests. */
 export type WriteMode = 'adaptive' | 'blocking' | 'threaded'
 
 export interface ForcedWriterOptions {
@@ -20,8 +22,9 @@ export interface ForcedWriterOptions {
 /**
  * Decides how a batch is written. A write that blocks the process takes half the CPU time of one in the thread pool,
  * and is done sooner. But the process does nothing else meanwhile, not even send heartbeats. So only small batches are
- * written like this, and only while the disk is fast, as a moving average of the write latency shows. When the disk
- * stalls, one write blocks the process, and the next ones are done in the thread pool until the disk is fast again.
+ * written like this, and only while one follows the other at once and the disk is fast, as a moving average of the write
+ * latency shows. When the disk stalls just then, one write blocks the process, and the next ones are done in the thread
+ * pool until the disk is fast again.
  */
 export class ForcedWriter {
   readonly #fs: FileSystem
@@ -30,6 +33,7 @@ export class ForcedWriter {
   readonly #now: () => number
   /** The latency of a small forced write: a moving average. */
   #averageMs = 0
+  #lastEnd = Number.NEGATIVE_INFINITY
 
   constructor(fs: FileSystem, options: ForcedWriterOptions = {}) {
     this.#fs = fs
@@ -41,12 +45,13 @@ export class ForcedWriter {
   /** Resolves when `bytes` are durable. `fd` must be open for forced (synchronous) writes. */
   async write(fd: number, bytes: Uint8Array, position: number): Promise<void> {
     const isSmall = bytes.byteLength <= this.#limit
-    const isFast = isSmall && this.#averageMs < SLOW_MS
-    const blocks = this.#mode === 'blocking' || (this.#mode === 'adaptive' && isFast)
     const start = this.#now()
+    const isWorthIt = isSmall && this.#averageMs < SLOW_MS && start - this.#lastEnd < BUSY_GAP_MS
+    const blocks = this.#mode === 'blocking' || (this.#mode === 'adaptive' && isWorthIt)
     if (blocks) this.#writeBlocking(fd, bytes, position)
     else await writeAll(this.#fs, fd, bytes, position)
-    if (isSmall) this.#averageMs += (this.#now() - start - this.#averageMs) * WEIGHT
+    this.#lastEnd = this.#now()
+    if (isSmall) this.#averageMs += (this.#lastEnd - start - this.#averageMs) * WEIGHT
   }
 
   /** Writes all of `bytes`, and blocks the process meanwhile. */

@@ -37,8 +37,6 @@ interface Fault {
   inject(parts: Parts): unknown
   /** What the node says then. `ready`: it serves. `slow`: either. */
   readonly says: RegExp | 'ready' | 'slow'
-  /** The write that hangs may block the process. Then it says nothing. */
-  readonly mayFreeze?: true
   /** No client asks anything while the fault lasts. */
   readonly isIdle?: true
   /** So many bytes of tracks are loaded when the fault begins. */
@@ -71,7 +69,6 @@ export const FAULTS = {
   'forced writes hang': {
     inject: ({ disk }) => disk.hang(),
     says: STUCK,
-    mayFreeze: true,
     deposes: true,
   },
   'the disk slows down, then all of it hangs': {
@@ -200,7 +197,7 @@ export async function checkCell(
 }
 
 async function checkVictim(cluster: RaftCluster, victim: Node, fault: Fault): Promise<void> {
-  const { says, mayFreeze } = fault
+  const { says } = fault
   const said = await readyz(victim)
   if (says === 'ready' || (says === 'slow' && said === '')) return assertReadyAndServes(victim)
   if (says === 'slow')
@@ -208,13 +205,11 @@ async function checkVictim(cluster: RaftCluster, victim: Node, fault: Fault): Pr
       said ?? '',
       /too slow|in time|No leader|not caught up|get no answer|finished no write/,
     )
-  if (said !== null || mayFreeze !== true) {
-    assert.match(said ?? 'no answer', says)
-    assert.equal(await healthOf(victim), 'NOT_SERVING')
-    assert.match(String((await victim.http('/metrics')).body['text']), /^raft_ready 0$/m)
-    const { body } = await victim.http('/livez')
-    assert.match(JSON.stringify(body), /"ok"|no write for 30 seconds/)
-  }
+  assert.match(said ?? 'no answer', says)
+  assert.equal(await healthOf(victim), 'NOT_SERVING')
+  assert.match(String((await victim.http('/metrics')).body['text']), /^raft_ready 0$/m)
+  const { body } = await victim.http('/livez')
+  assert.match(JSON.stringify(body), /"ok"|no write for 30 seconds/)
   const leader = await cluster.leader(cluster.nodes.filter((node) => node !== victim))
   const reported = new RegExp(`^raft_follower_trouble\\{.*follower="${victim.id}".*\\} 1$`, 'm')
   await eventually(
