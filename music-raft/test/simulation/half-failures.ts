@@ -46,7 +46,14 @@ export class HalfFailures {
     for (const fault of faults) {
       this.#inject(fault, this.#random.chance(0.5) ? leader : this.#anyOther(leader))
     }
-    const mustStay = this.#hasSoundMajority(leader)
+    let mustStay = this.#hasSoundMajority(leader)
+    // A leader of the library hands over on purpose when it pauses for a snapshot.
+    leader.running?.replicated?.observe({
+      event: ({ kind }) => {
+        const isPaused = leader.server?.loop?.isPaused && leader.server.leadership.term === term
+        if (kind === 'transferStarted' && isPaused) mustStay = false
+      },
+    })
     await this.#until(LASTING_MS + this.#random.pick([0, 0, 5_000, 20_000]))
     await this.#checkMajorityIsReady()
     await this.#checkReadyNodesServe()
