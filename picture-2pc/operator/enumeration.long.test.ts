@@ -1,9 +1,10 @@
 import { test } from 'node:test'
 import { Random } from '../../lab/world/random.ts'
 import { drawSituation, PICTURE_NODES, situations } from '../../test/situations.ts'
+import { isThorough, sampleOf } from '../../test/thorough.ts'
 import { Checker, isFirstOfItsKind } from './test/follow.ts'
 
-const SAMPLES = 10_000
+const SAMPLES = isThorough ? 10_000 : 500
 
 test('with two troubled nodes, every --from is safe whichever participant has which trouble', () => {
   const checker = new Checker()
@@ -12,7 +13,7 @@ test('with two troubled nodes, every --from is safe whichever participant has wh
 
 test('with three troubled nodes, the advice does no harm, has an end, and "healthy" is true', () => {
   const checker = new Checker()
-  for (const situation of situations(PICTURE_NODES, 3)) {
+  for (const situation of sampleOf(situations(PICTURE_NODES, 3), 97)) {
     checker.check(situation, isFirstOfItsKind(situation))
   }
 })

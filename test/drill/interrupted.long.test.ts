@@ -9,6 +9,7 @@ import * as music from '../../music-raft/operator/read-disk.ts'
 import * as pictures from '../../picture-2pc/operator/local-disk.ts'
 import { checksumsIn } from '../../picture-2pc/operator/local-pictures.ts'
 import { MUSIC_NODES, PICTURE_NODES } from '../situations.ts'
+import { isThorough } from '../thorough.ts'
 import { ALL, PARTICIPANTS } from './disasters.ts'
 import { copyDisk, damageLogs, emptyDisk, replaceDisk } from './disks.ts'
 import { Installation, killedAtStep } from './installation.ts'
@@ -16,6 +17,7 @@ import { Operator } from './operator.ts'
 import { missing, write } from './users.ts'
 
 const NAMES = ['one', 'two']
+const STRIDE = isThorough ? 1 : 5
 const HALVES = { '2pc': PICTURE_NODES, raft: MUSIC_NODES } as const
 type Half = keyof typeof HALVES
 
@@ -61,19 +63,19 @@ async function assertHeals(half: Half): Promise<void> {
   await at.stop()
 }
 
-/** Kills the command at its first step, then at its second, and so on until it ends by itself. */
+/** Kills the command at its first step, then STRIDE steps later, and so on until it ends by itself. Returns how often. */
 async function killAtEachStep(
   words: readonly string[],
   prepare: () => Promise<void>,
   check: () => Promise<void>,
 ): Promise<number> {
-  for (let step = 1; ; step += 1) {
+  for (let step = 1; ; step += STRIDE) {
     await prepare()
     const { code, text } = await at.run(words, { env: killedAtStep(step) })
     if (code !== null) {
       assert.equal(code, 0, text)
-      assert(step > 4, 'it was hardly killed')
-      return step - 1
+      assert(step > Math.max(4, STRIDE + 1), 'it was hardly killed')
+      return (step - 1) / STRIDE
     }
     await check().catch((cause) =>
       assert.fail(new Error(`killed at step ${step}: ${cause}`, { cause })),
@@ -138,12 +140,12 @@ for (const [what, { half, node, harm, contents }] of Object.entries(REPAIRS)) {
   }
 
   test(`the repair of ${what} can be killed at each step, and is finished by the next`, async (t) => {
-    const steps = await killAtEachStep(words, prepare, async () => {
+    const kills = await killAtEachStep(words, prepare, async () => {
       assert(contents.includes(await contentOf(node)), 'a node would start on half a disk')
       await at.succeed(...words)
       await assertRepaired()
     })
-    t.diagnostic(`${steps} steps`)
+    t.diagnostic(`${kills} kills`)
     await assertHeals(half)
   })
 
@@ -168,21 +170,22 @@ for (const half of ['2pc', 'raft'] as const) {
   }
 
   test(`a restore of ${half} can be killed at each step, and is finished by the next`, async (t) => {
-    const steps = await killAtEachStep(words, prepare, async () => {
+    const kills = await killAtEachStep(words, prepare, async () => {
       const found = await contents()
       for (const [at, each] of found.entries())
         assert([null, 'empty', whole[at]].includes(each), `${found}`)
       assert(!found.includes('empty') || !found.some((each, at) => each === whole[at]), `${found}`)
       if (found.every((each, at) => each === whole[at])) return
-      if (found.some((each, at) => each === whole[at])) {
-        // It was killed while it removed its markers. The printed command deletes the finished disks.
+      if (found.some((each, at) => each === whole[at] && each !== 'sound')) {
+        // It was killed while it removed its markers. The printed command deletes the finished disks. The log of the
+        // coordinator alone holds no data, and is replaced.
         assert.match((await at.run(words)).text, /delete it first:\n +\$ npm run reset/)
         await at.succeed('reset', '--cluster', half)
       }
       await at.succeed(...words)
       assert.deepEqual(await contents(), whole)
     })
-    t.diagnostic(`${steps} steps`)
+    t.diagnostic(`${kills} kills`)
     await assertHeals(half)
   })
 

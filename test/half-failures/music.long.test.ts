@@ -1,10 +1,12 @@
 import { describe, test } from 'node:test'
+import { sampleOf } from '../thorough.ts'
 import { checkCell, FAULTS, ROLES } from './music.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 
 // The cells mostly wait, so several run at a time.
 describe('the music under a lasting fault', { skip: needsSlowDisk, concurrency: 2 }, () => {
-  for (const fault of Object.keys(FAULTS) as (keyof typeof FAULTS)[]) {
-    for (const role of ROLES) test(`${role}: ${fault}`, () => checkCell(fault, role))
-  }
+  const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[]
+  const cells = faults.flatMap((fault) => ROLES.map((role) => [fault, role] as const))
+  for (const [fault, role] of sampleOf(cells, 3))
+    test(`${role}: ${fault}`, () => checkCell(fault, role))
 })

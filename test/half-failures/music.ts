@@ -210,6 +210,11 @@ async function checkVictim(cluster: RaftCluster, victim: Node, fault: Fault): Pr
   assert.match(String((await victim.http('/metrics')).body['text']), /^raft_ready 0$/m)
   const { body } = await victim.http('/livez')
   assert.match(JSON.stringify(body), /"ok"|no write for 30 seconds/)
+  if (says === UNANSWERED) {
+    // Rule 3: who was too slow, and which setting helps.
+    const late = victim.add('late', { sent: BRIEF, deadlineMs: 10_000 })
+    await assert.rejects(late, /no answer from its leader, .* REQUEST_TIMEOUT_MS allows 5000 ms/)
+  }
   const leader = await cluster.leader(cluster.nodes.filter((node) => node !== victim))
   const reported = new RegExp(`^raft_follower_trouble\\{.*follower="${victim.id}".*\\} 1$`, 'm')
   await eventually(

@@ -2,14 +2,16 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { describe, test } from 'node:test'
 import { assertUntouched } from '../../picture-2pc/test/traces.ts'
+import { sampleOf } from '../thorough.ts'
 import { checkCell, FAULTS, ROLES, startWith } from './pictures.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 
 // The cells mostly wait, so several run at a time.
 describe('the pictures under a lasting fault', { skip: needsSlowDisk, concurrency: 3 }, () => {
-  for (const fault of Object.keys(FAULTS) as (keyof typeof FAULTS)[]) {
-    for (const node of ROLES) test(`${node}: ${fault}`, () => checkCell(fault, node))
-  }
+  const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[]
+  const cells = faults.flatMap((fault) => ROLES.map((node) => [fault, node] as const))
+  for (const [fault, node] of sampleOf(cells, 4))
+    test(`${node}: ${fault}`, () => checkCell(fault, node))
 
   test('past the deadline of an upload, the answer says who was too slow, and nothing is left', async () => {
     const {

@@ -1,0 +1,11 @@
+/**
+ * The longest tests try only a sample, so that `npm run verify` ends within an hour. `THOROUGH=1 npm run test:long` has
+ * them try everything.
+ */
+export const isThorough = process.env['THOROUGH'] === '1'
+
+/** Every `nth` item, from the first on; all of them in a thorough run. */
+export function* sampleOf<T>(items: Iterable<T>, nth: number): Generator<T> {
+  let count = 0
+  for (const item of items) if (isThorough || count++ % nth === 0) yield item
+}
