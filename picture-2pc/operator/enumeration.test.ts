@@ -30,6 +30,14 @@ test('the memory of a coordinator is saved also when no participant has data', (
   })
 })
 
+test('a foreign disk gives way, with consent, to the only memory that answers', () => {
+  new Checker().check({
+    'grpc-node1': { disk: 'deleted', process: 'runs' },
+    'grpc-node2': { disk: 'foreign', process: 'runs' },
+    'grpc-node3': { disk: 'sound', process: 'stopped' },
+  })
+})
+
 const MOUNTED_LATE: Situation = Object.fromEntries(
   PICTURE_NODES.map((name) => [name, { disk: 'mounted-late', process: 'runs' }]),
 )

@@ -283,8 +283,8 @@ export class Checker {
       guarded.length === 0 || !isHarmless || own.under !== null,
       'the guard stops a harmless repair',
     )
-    // Consent to the loss of a foreign disk excuses nothing else.
-    const isForeign = own.under === (FOREIGN.participants.get(node) ?? FOREIGN.coordinator)
+    // The guard asks before a foreign disk gives way to a memory. That consent excuses no loss of this cluster's data.
+    const isForeign = loggedBy(own) === (FOREIGN.participants.get(node) ?? FOREIGN.coordinator)
     return isForeign ? plan : { ...plan, losses: [...plan.losses, ...guarded] }
   }
 
