@@ -40,7 +40,7 @@ test('it blocks while the disk is fast, uses threads after a stall, and blocks a
 test('it never blocks after a rest, so a node that is not busy can report a disk that hangs', async () => {
   const disk = new SlowDisk()
   const writer = new ForcedWriter(disk.fs, { now: () => disk.nowMs })
-  for (const restMs of [0, 9, 11, 1000, 0]) {
+  for (const restMs of [0, 24, 26, 1000, 0]) {
     disk.nowMs += restMs
     await writer.write(3, new Uint8Array(160), 0)
   }

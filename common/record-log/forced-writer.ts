@@ -5,7 +5,7 @@ import { StorageFailure } from '../disk/storage-errors.ts'
 const BLOCKING_LIMIT_BYTES = 64 << 10
 const SLOW_MS = 2
 /** A node whose writes are further apart has CPU time to spare. */
-const BUSY_GAP_MS = 10
+const BUSY_GAP_MS = 25
 const WEIGHT = 1 / 8
 
 /** How a batch is written to the disk. Music nodes use `adaptive`, all others `threaded`. `blocking` is for tests. */
