@@ -6,6 +6,7 @@ import type { Page } from 'playwright-core'
 import { eventually } from '../child.ts'
 import { needsNamespaces } from '../room/machine.ts'
 import { GUESTS, Room, TEACHER } from '../room/room.ts'
+import { sampleOf } from '../thorough.ts'
 import { chromiumOrInstall } from './chromium.ts'
 import { allGoOn, assertMusic, assertPictures, done } from './evening.ts'
 import { CHANGE_TIMEOUT_MS, Guest, LIKED } from './evening-guest.ts'
@@ -15,9 +16,10 @@ import { RaftPage } from './raft-page.ts'
 import { openBrowser } from './tab.ts'
 
 const MAJORITY = ['1', '2', '3']
-const MUSIC_OUTAGES = [['1'], ['2'], ['3'], ['4'], ['5'], MAJORITY, [...MAJORITY, '4', '5']]
+const ALL = [...MAJORITY, '4', '5']
+const MUSIC_OUTAGES = [...[...sampleOf(ALL, 5)].map((node) => [node]), MAJORITY, ALL]
 const PICTURE_OUTAGES = [
-  ...['http-node1', ...PARTICIPANTS].map((node) => [node]),
+  ...[...sampleOf(['http-node1', ...PARTICIPANTS], 3)].map((node) => [node]),
   ['http-node1', 'grpc-node1', 'grpc-node2'],
 ]
 

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { describe, test } from 'node:test'
+import { sampleOf } from '../../../test/thorough.ts'
 import type { InjectedFault } from './scripted-adversary.ts'
 import { type Conditions, duplicating, plain, runSingle, type Scenario } from './single.ts'
 
@@ -96,7 +97,9 @@ describe('one transaction, every place at which something can go wrong', () => {
       const all = places.reduce((sum, count) => sum + count, 0)
       assert.equal(await runSingles(scenario), all * undoubled.length)
     })
-    test(`${operation}, ${votes}: the coordinator and a participant fail`, async () => {
+  }
+  for (const [scenario] of sampleOf(expected, 6)) {
+    test(`${scenario.operation}, ${scenario.votes}: the coordinator and a participant fail`, async () => {
       assert.ok((await runPairs(scenario)) > MIN_PAIRS)
     })
   }
