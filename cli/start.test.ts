@@ -179,8 +179,9 @@ test('keys of the terminal kill a node, start it again and stop all', {
   assert.deepEqual(await ended, [0, null])
 })
 
-test('a port that a connection holds is waited for; one with a server is refused', async () => {
+test('a port that a connection holds is waited for; one with a server is refused', async (context) => {
   const server = createServer((socket) => socket.on('error', () => undefined))
+  context.after(() => server.close())
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   const address = server.address()
   const port = typeof address === 'object' ? (address?.port ?? 0) : 0
@@ -192,6 +193,7 @@ test('a port that a connection holds is waited for; one with a server is refused
     new Error(`port ${port} (node HTTP) is in use by another process`),
   )
   const connection = connect(port, '127.0.0.1')
+  context.after(() => connection.destroy())
   await new Promise((resolve) => connection.once('connect', resolve))
   const held = connection.localPort ?? 0
   await portsFree(listener(held), '127.0.0.1', (line) => {
@@ -201,7 +203,6 @@ test('a port that a connection holds is waited for; one with a server is refused
   assert.deepEqual(said, [
     `port ${held} (node HTTP) is held by a connection: waiting for its end, a minute at most`,
   ])
-  server.close()
 })
 
 /** Runs the program of the test build. Resolves with its exit code and all that it prints. */

@@ -1,7 +1,7 @@
 // Compiles the tests and runs some of them. The end of a file's name says when it is run:
 //   .test.ts        npm test: the tests that find most for their time
-//   .ci.test.ts     also by .ci/run, and by npm run test:all
-//   .slow.test.ts   npm run test:all
+//   .ci.test.ts     npm run test:slow, and .ci/run
+//   .slow.test.ts   npm run test:slow
 //   .long.test.ts   npm run test:long: these start the most processes, fill disks, or run thousands of simulations
 //   .compose.ts     npm run test:compose, which needs a container engine
 //   .swarm.ts       npm run test:swarm, which needs three machines

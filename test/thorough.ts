@@ -1,6 +1,6 @@
 /**
- * The longest tests try only a sample, so that `npm run verify` ends within an hour. `THOROUGH=1 npm run test:long` has
- * them try everything.
+ * The longest tests try only a sample, so that `npm run verify` ends within an hour. With `THOROUGH=1` they try
+ * everything.
  */
 export const isThorough = process.env['THOROUGH'] === '1'
 

@@ -38,3 +38,5 @@ jobs:
       - run: npm run check
       - run: npm run test:all
       - run: npm run test:long
+        env:
+          THOROUGH: '1'

@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PICTURE_NODES, type Situation, situations } from '../../test/situations.ts'
+import { sampleOf } from '../../test/thorough.ts'
 import { planCopy } from './plan-participant.ts'
 import { Checker, isFirstOfItsKind, PRODUCT } from './test/follow.ts'
 
 function* upToTwo(): Generator<Situation> {
-  for (const count of [0, 1, 2]) yield* situations(PICTURE_NODES, count)
+  for (const count of [0, 1]) yield* situations(PICTURE_NODES, count)
+  yield* sampleOf(situations(PICTURE_NODES, 2), 13)
 }
 
-// enumeration.long.test.ts tries every `--from` in the other situations too.
+// enumeration.long.test.ts tries all situations with two troubled nodes, and every `--from` in each.
 test('with up to two troubled nodes, the advice does no harm, has an end, and "healthy" is true', () => {
   const checker = new Checker()
   for (const situation of upToTwo()) checker.check(situation, isFirstOfItsKind(situation))

@@ -100,6 +100,9 @@ function atLeast(bytes: Buffer, length: number): Buffer {
   return Buffer.concat([bytes, Buffer.alloc(length - bytes.byteLength)])
 }
 
+/** `join` writes backslashes on Windows. This disk is the same on every system. */
+const withSlashes = (path: string): string => path.replaceAll('\\', '/')
+
 type Names = Map<string, CachedFile>
 
 interface Handle {
@@ -164,20 +167,20 @@ export class MemoryDisk implements FileSystem {
 
   /** The bytes of a file. A test can change them. */
   bytes(path: string): Buffer {
-    return this.#file(path).current
+    return this.#file(withSlashes(path)).current
   }
 
   /** Gives a file other content, durably. */
   put(path: string, bytes: Uint8Array): void {
     const file = new CachedFile(bytes)
-    this.#names.set(path, file)
-    this.#durableNames.set(path, file)
+    this.#names.set(withSlashes(path), file)
+    this.#durableNames.set(withSlashes(path), file)
   }
 
   /** Makes a file vanish, durably. */
   lose(path: string): void {
-    this.#names.delete(path)
-    this.#durableNames.delete(path)
+    this.#names.delete(withSlashes(path))
+    this.#durableNames.delete(withSlashes(path))
   }
 
   get paths(): string[] {
@@ -195,14 +198,16 @@ export class MemoryDisk implements FileSystem {
     return this.#isReadOnly
   }
 
-  async makeDirectory(path: string): Promise<void> {
+  async makeDirectory(given: string): Promise<void> {
+    const path = withSlashes(given)
     const fault = this.#stepOrFail('mkdir', path)
     this.#assertWritable()
     if (!this.#names.has(path)) this.#change((names) => names.set(path, new Directory()))
     this.#survive(fault)
   }
 
-  async list(directory: string): Promise<string[]> {
+  async list(given: string): Promise<string[]> {
+    const directory = withSlashes(given)
     if (!this.#hasDirectory(directory)) throw systemError('ENOENT')
     return this.#inside(directory).filter((name) => !name.includes('/'))
   }
@@ -226,12 +231,14 @@ export class MemoryDisk implements FileSystem {
     )
   }
 
-  async read(path: string): Promise<Uint8Array> {
+  async read(given: string): Promise<Uint8Array> {
+    const path = withSlashes(given)
     this.#stepOrFail('read', path)
     return Buffer.from(this.#file(path).current)
   }
 
-  async open(path: string, mode: OpenMode): Promise<number> {
+  async open(given: string, mode: OpenMode): Promise<number> {
+    const path = withSlashes(given)
     const fault = this.#stepOrFail('open', path)
     if (mode !== 'read' && mode !== 'directory') this.#assertWritable()
     if (mode === 'createNew' && this.#names.has(path)) throw systemError('EEXIST')
@@ -315,7 +322,8 @@ export class MemoryDisk implements FileSystem {
     this.#open.delete(fd)
   }
 
-  async rename(from: string, to: string): Promise<void> {
+  async rename(oldPath: string, newPath: string): Promise<void> {
+    const [from, to] = [withSlashes(oldPath), withSlashes(newPath)]
     const fault = this.#stepOrFail('rename', to)
     this.#assertWritable()
     const file = this.#file(from)
@@ -329,7 +337,8 @@ export class MemoryDisk implements FileSystem {
     this.#survive(fault)
   }
 
-  async remove(path: string): Promise<void> {
+  async remove(given: string): Promise<void> {
+    const path = withSlashes(given)
     const fault = this.#stepOrFail('remove', path)
     this.#assertWritable()
     const file = this.#file(path)

@@ -4,7 +4,7 @@ import { runHalfFailures, runSeed } from './run-seed.ts'
 import { story } from './simulate.ts'
 
 /** `npm test` runs only these. simulation.slow.test.ts runs more clusters, and some new ones each time. */
-const SEEDS = 5
+const SEEDS = 2
 
 test('a few clusters by seed: safe while all goes wrong, live once it is repaired', async () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) {
