@@ -138,7 +138,8 @@ export class Child {
   signal(signal: NodeJS.Signals): void {
     if (process.env['MUTATION_STORY'] !== undefined && this.running)
       console.log(`${this.name} | ${signal}`)
-    this.#process?.kill(signal)
+    // Windows has no such signal, and no paused process.
+    if (signal !== 'SIGCONT' || process.platform !== 'win32') this.#process?.kill(signal)
   }
 
   /** Sends a signal and waits until the process has ended. */

@@ -53,6 +53,8 @@ export interface Status {
   /** On a leader: the nodes that could lead next, the best one first. */
   readonly successors: readonly NodeId[]
   readonly pendingReads: number
+  /** The ticks that the core has counted so far. */
+  readonly tick: number
   /** How long its oldest entry that is not applied, and its oldest read, have waited under the present leader. */
   readonly behindTicks: number
   readonly readTicks: number
@@ -93,6 +95,7 @@ export function statusOf(state: State): Status {
     transferTarget: role.kind === 'leader' ? (role.transfer?.target ?? null) : null,
     successors: role.kind === 'leader' ? successors(state, role) : [],
     pendingReads: state.reads.size,
+    tick,
     behindTicks: underThisLeader(state.unapplied.age(state.applied, tick)),
     readTicks: underThisLeader(tick - (state.reads.oldest?.sinceTick ?? tick)),
     unansweredTicks: unansweredTicks(state),

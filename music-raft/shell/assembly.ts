@@ -159,7 +159,7 @@ async function assemble<Outcome>(
   const endpoint = new NodeEndpoint({ member, disk, proposer, rollback, lostWrites, diskSpace })
   const autoJoin = new AutoJoin({ member, identity, transport, endpoint, settings, clock })
   const changes = new MemberChanges(member, autoJoin, clock)
-  const readiness = new Readiness({ member, check, settings, log, clock })
+  const readiness = new Readiness({ member, check, router, settings, log, clock })
 
   const observe = (...observers: readonly Observer[]): void => {
     for (const observer of observers) member.observers.add(observer)

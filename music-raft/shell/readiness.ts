@@ -5,12 +5,14 @@ import type { RaftEvent } from '../raft/ready.ts'
 import type { ClusterMember } from './member.ts'
 import type { Observer } from './observer.ts'
 import { NO_MEMBER } from './removal.ts'
+import type { Router } from './router.ts'
 import { type StallSettings, stallOf, stallTicks } from './stall.ts'
 import type { StateCheck } from './state-check.ts'
 
 export interface ReadinessDependencies {
   readonly member: ClusterMember
   readonly check: Pick<StateCheck, 'divergence'>
+  readonly router: Pick<Router, 'forwardedTicks'>
   readonly settings: StallSettings
   readonly log: Logger
   readonly clock: Pick<Clock, 'now'>
@@ -46,10 +48,10 @@ export class Readiness implements Observer {
   }
 
   get #stall(): string {
-    const { member, settings } = this.#deps
+    const { member, router, settings } = this.#deps
     const { loop, isOutside, isDraining } = member
     if (loop === null || isOutside || isDraining || loop.isRestoring) return ''
-    return stallOf(loop, settings)
+    return stallOf(loop, router.forwardedTicks, settings)
   }
 
   #reasonWith(stall: string): string {

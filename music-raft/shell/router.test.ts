@@ -44,6 +44,7 @@ function router(situation: Situation): Router {
       isOutside: false,
       isEnded: false,
       loop: { lastApplied: 41 },
+      raft: { tick: 0 },
       leadership: {
         get leaderId() {
           return leader()

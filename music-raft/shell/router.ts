@@ -24,6 +24,7 @@ export interface RouterDependencies {
   readonly member: Pick<ClusterMember, 'id' | 'isOutside' | 'isEnded'> & {
     readonly leadership: Pick<Leadership, 'leaderId' | 'waitForNewLeader'>
     readonly loop: Pick<Status, 'lastApplied'> | null
+    readonly raft: Pick<Status, 'tick'>
   }
   readonly proposer: Pick<Proposer<unknown>, 'propose'>
   readonly transport: Pick<Transport, 'forward'>
@@ -49,7 +50,8 @@ const TRANSIENT: readonly string[] = [...LEADER_CHANGED, 'starting', 'replaced',
 /** Routes a write to the leader: proposes it on this node, or forwards it (§6.2). */
 export class Router {
   readonly #deps: RouterDependencies
-  #forwarded = 0
+  /** The forwarded writes that wait for an answer, the oldest first. */
+  readonly #forwarded = new Set<{ readonly leader: NodeId; readonly tick: number }>()
 
   constructor(deps: RouterDependencies) {
     this.#deps = deps
@@ -94,17 +96,27 @@ export class Router {
     }
   }
 
+  /** For how many ticks the oldest write has waited that was forwarded to the present leader. */
+  get forwardedTicks(): number {
+    const { member } = this.#deps
+    for (const { leader, tick } of this.#forwarded) {
+      if (leader === member.leadership.leaderId) return member.raft.tick - tick
+    }
+    return 0
+  }
+
   async #forward(leader: NodeId | null, write: Proposal, timeoutMs: number): Promise<Uint8Array> {
-    const { transport, settings } = this.#deps
+    const { member, transport, settings } = this.#deps
     if (leader === null) throw new Refused('notLeader', null)
-    if (this.#forwarded >= settings.maxRequests) throw new CodedError('OVERLOADED')
-    this.#forwarded += 1
+    if (this.#forwarded.size >= settings.maxRequests) throw new CodedError('OVERLOADED')
+    const waiting = { leader, tick: member.raft.tick }
+    this.#forwarded.add(waiting)
     try {
       const { code, detail, response } = await transport.forward(leader, write, timeoutMs)
       if (code === '') return response
       throw asSeenByClient(code, detail)
     } finally {
-      this.#forwarded -= 1
+      this.#forwarded.delete(waiting)
     }
   }
 }

@@ -24,6 +24,7 @@ export function stallTicks(settings: StallSettings): number {
 /** Which work keeps this node from answering its clients in time, as a sentence. '': none does. */
 export function stallOf(
   { status: raft, savingForMs, isPaused }: Work,
+  forwardedTicks: number,
   settings: StallSettings,
 ): string {
   // A node applies only what is on its own disk, so reads would have to wait for the disk.
@@ -36,7 +37,12 @@ export function stallOf(
     const address = configuration.voters.find(({ id }) => id === leaderId)?.address
     return `Its requests get no answer from its leader, Node ${leaderId}${address ? ` at ${address}` : ''}.`
   }
-  if (raft.behindTicks < limit && raft.readTicks < limit) return ''
+  if (raft.behindTicks < limit && raft.readTicks < limit) {
+    // A follower does not see the entries that its leader has yet to send.
+    return forwardedTicks < limit
+      ? ''
+      : `Its leader, Node ${leaderId}, or the link to it, is too slow for its writes.`
+  }
   if (isPaused) return 'It is writing a snapshot.'
   if (savedIndex < Math.min(commitIndex, lastIndex)) return 'Its disk is too slow for the writes.'
   if (lastApplied < commitIndex) return 'It applies the entries too slowly.'

@@ -46,6 +46,10 @@ test('a leader whose links answer every read late hands over', async () => {
   assert.equal((await runHalfFailures(1878320965)).failure, null)
 })
 
+test('a follower is not ready while its leader has a backlog that only forwarded writes show', async () => {
+  assert.equal((await runHalfFailures(2005054649)).failure, null)
+})
+
 test('the same holds for the library', async () => {
   await run(30, keyValueWorkload(await exampleMachine()))
 })
