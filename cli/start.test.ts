@@ -79,7 +79,7 @@ test('a program that npm runs is stopped with npm, though its shell passes no si
 test('a node that dies stays dead, is reported in one line, and the other goes on', async (context) => {
   const { runner, control } = await started(context, { EXIT_WITH: '74' })
   await runner.line(
-    /^--> second is dead: exit code 74\. To start it: npm run nodes -- start second$/,
+    /^--> second is dead: exit code 74\. To start it: npm(\.cmd)? run nodes -- start second$/,
   )
   const [one, second] = (await askControl(control, 'GET', '/nodes')) ?? []
   assert.deepEqual(one, { name: 'one', state: 'running', host: '127.0.0.1' })
@@ -179,7 +179,7 @@ test('keys of the terminal kill a node, start it again and stop all', {
   assert.deepEqual(await ended, [0, null])
 })
 
-test('a port that a connection holds is waited for; one with a server is refused', async (context) => {
+test('a port with a server is refused; one that a connection holds is waited for', async (context) => {
   const server = createServer((socket) => socket.on('error', () => undefined))
   context.after(() => server.close())
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -192,6 +192,7 @@ test('a port that a connection holds is waited for; one with a server is refused
     portsFree(listener(port), '127.0.0.1', say),
     new Error(`port ${port} (node HTTP) is in use by another process`),
   )
+  if (isWindows) return context.skip('on Windows a connection did not hold its port')
   const connection = connect(port, '127.0.0.1')
   context.after(() => connection.destroy())
   await new Promise((resolve) => connection.once('connect', resolve))
@@ -219,7 +220,7 @@ async function program(words: readonly string[], env: NodeJS.ProcessEnv = {}) {
 test('an unknown cluster is refused with what there is', async () => {
   const { code, text } = await program(['start', 'nonsense'])
   assert.equal(code, 2)
-  assert.match(text, /there is no nonsense\nusage: npm start -- \[raft \| 2pc\]/)
+  assert.match(text, /there is no nonsense\nusage: npm(\.cmd)? start -- \[raft \| 2pc\]/)
 })
 
 test('a HOST that this machine does not have is named with its variable', async () => {
@@ -255,7 +256,7 @@ test('start and Compose log the same addresses of the pages, and the README name
 test('options that npm has taken for itself change nothing, and the answer says what to write', async () => {
   const { code, text } = await program(['reset', '/elsewhere'], { npm_config_data: 'true' })
   assert.equal(code, 1)
-  assert.match(text, /npm has taken --data .* Write -- first: npm run reset -- --data …$/m)
+  assert.match(text, /npm has taken --data .* Write -- first: npm(\.cmd)? run reset -- --data …$/m)
 })
 
 test('reset deletes what the nodes wrote, and nothing else', async (context) => {
@@ -307,7 +308,7 @@ test('reset leaves the lock of another program, lost+found, and the data of a no
 test('--data is where the user stands, and neither empty nor a "~" that no shell has replaced', async () => {
   const INIT_CWD = temporaryFolder('stands-')
   const { text } = await program(['nodes', 'kill', '2', '--data', '.'], { INIT_CWD })
-  assert.match(text, /^raft-node2 was not started by npm start -- --data /)
+  assert.match(text, /^raft-node2 was not started by npm(\.cmd)? start -- --data /)
   assert.ok(text.includes(INIT_CWD), text)
   for (const odd of ['--data=', '--data=~/x']) assert.equal((await program(['nodes', odd])).code, 2)
 })

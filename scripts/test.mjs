@@ -39,14 +39,15 @@ if (tests.length === 0) {
   process.exit(1)
 }
 const isLong = containers === 'swarm' || tests.some((path) => tierOf(path) === 'long')
+// Most tests wait for processes and timers, so more files run at a time than there are cores. Tests with containers
+// use the same ports, so they run one after the other.
+const filesAtOnce = tests.every((path) => tierOf(path) === 'quick') ? 4 : 3
 process.exitCode = await runNode(
   '--enable-source-maps',
   '--test',
   // A test that hangs must end the run with its name.
   `--test-timeout=${(isLong ? 60 : 10) * 60_000}`,
-  // Most tests wait for processes and timers, so more files run at a time than there are cores. Tests with containers
-  // use the same ports, so they run one after the other.
-  `--test-concurrency=${containers === undefined ? 3 : 1}`,
+  `--test-concurrency=${containers === undefined ? filesAtOnce : 1}`,
   `--test-reporter=${pathToFileURL(join(import.meta.dirname, 'test-reporter.mjs'))}`,
   ...tests.map((path) => join(testBuild, path)),
 )

@@ -4,7 +4,11 @@ const driver = 'picture-2pc/coordinator/driver.ts'
 const TABLE = 'test/half-failures/pictures.ci.test.ts'
 
 function seenBySimulation(what: RegExp) {
-  return killedBy('picture-2pc/test/simulation/half-failures.test.ts', 'under lasting faults', what)
+  return killedBy(
+    'picture-2pc/test/simulation/half-failures.ci.test.ts',
+    'under lasting faults',
+    what,
+  )
 }
 
 /** Known bugs by which the pictures fail beside a node that half works. */

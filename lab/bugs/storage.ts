@@ -4,7 +4,7 @@ const log = 'common/record-log'
 const replay = `${log}/replay.ts`
 const recovery = `${log}/recovery.ts`
 const crash = 'common/record-log/record-log.crash.test.ts'
-const damage = 'common/record-log/record-log.damage.test.ts'
+const damage = 'common/record-log/record-log.damage.ci.test.ts'
 const durableFile = 'common/disk/durable-file.ts'
 
 /** Known bugs of the files: how they are written, and how they are read after a crash. */

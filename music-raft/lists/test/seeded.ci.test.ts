@@ -6,7 +6,7 @@ import { type ListOptions, ListRefused } from '../decision.ts'
 import { anySongs, FORMS, type Song } from './forms.ts'
 import { open, songs } from './read.ts'
 
-const RUNS = { seed: 1, numRuns: 10 }
+const RUNS = { seed: 1, numRuns: 30 }
 
 function expected(known: readonly Song[], isTimed: boolean): string[] {
   return known.map(

@@ -74,7 +74,9 @@ function steadyReader(t: TestContext, port: number, rate: number): void {
   t.after(() => socket.destroy())
 }
 
-test('while others wait, steady readers of 17 KiB a second and more go on, and slower ones are evicted', async (t) => {
+test('while others wait, steady readers of 17 KiB a second and more go on, and slower ones are evicted', {
+  skip: process.platform !== 'linux' && 'only Linux lists what a client has yet to receive',
+}, async (t) => {
   const rates = [17, 28, 100, 4]
   const semaphore = new TransferSemaphore({ capacity: rates.length, ...downloadProgress })
   const admitted: string[] = []
