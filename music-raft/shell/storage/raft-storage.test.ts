@@ -138,7 +138,9 @@ for (const kind of ['memory', 'file'] as const) {
       assert.deepEqual(positions(found.entries.slice(-62)), positions(run(141, 202, 1)))
     })
 
-    test('any sequence of saves is what is found', { skip: kind === 'memory' }, async () => {
+    test('any sequence of saves is what is found', {
+      skip: kind === 'memory' && 'the storage in memory is the model itself',
+    }, async () => {
       const step = fc.record({
         grow: fc.integer({ min: 0, max: 30 }),
         cut: fc.option(fc.double({ min: 0, max: 1, noNaN: true }), { nil: null }),
