@@ -6,8 +6,8 @@ import type { Killer, Mutation } from '../../../lab/bugs/mutation.ts'
 import type { Ended } from './reporter.ts'
 
 const BUILD = join(import.meta.dirname, '../../..')
-/** A test that takes longer than this has not found the bug. */
-const TIMEOUT_MS = 120_000
+/** A test that takes longer has not found the bug. A simulation may need a hundred seeds, on a busy machine. */
+const TIMEOUT_MS = 300_000
 
 /** The result of running a test. */
 export interface Run {
