@@ -4,6 +4,9 @@
  */
 export const isThorough = process.env['THOROUGH'] === '1'
 
+/** The `skip` of a test that takes minutes and has no smaller sample. */
+export const needsThorough = !isThorough && 'this takes minutes: THOROUGH=1 runs it'
+
 /** Every `nth` item, from the first on; all of them in a thorough run. */
 export function* sampleOf<T>(items: Iterable<T>, nth: number): Generator<T> {
   let count = 0

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Child } from '../../test/child.ts'
 import { needsShell } from '../../test/needs.ts'
+import { needsThorough } from '../../test/thorough.ts'
 import { NO_VOTE_TIMEOUT, PictureCluster } from './cluster.ts'
 
 const REQUESTS = Number(process.env['REQUESTS'] ?? 120_000)
@@ -18,7 +19,7 @@ async function memoryOf(child: Child): Promise<{ live: number; resident: number 
 }
 
 test('no node holds more after a collection, however long it has worked', {
-  skip: needsShell,
+  skip: needsShell || needsThorough,
 }, async (t) => {
   const preload = `--import=${new URL('../../test/report-heap.js', import.meta.url)}`
   await using cluster = await PictureCluster.start({

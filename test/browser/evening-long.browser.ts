@@ -1,6 +1,10 @@
 import { test } from 'node:test'
+import { needsThorough } from '../thorough.ts'
 import { playEvening } from './evening.ts'
 
 // A fault outlasts the keepalive, so that the nodes also give up their connections to a paused one.
-test('a long evening: what the pages call done is there once, and what they call failed is not', (t) =>
-  playEvening(t, { musicNodes: 5, faultMs: 20_000, curious: 1, nth: 3 }))
+test(
+  'a long evening: what the pages call done is there once, and what they call failed is not',
+  { skip: needsThorough },
+  (t) => playEvening(t, { musicNodes: 5, faultMs: 20_000, curious: 1 }),
+)

@@ -6,7 +6,6 @@ import { LONG_TIMEOUTS, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import type { QueueList__Output } from '../../protos/types/queue/QueueList.ts'
 import { type Child, eventually } from '../child.ts'
-import { sampleOf } from '../thorough.ts'
 import { CHANGE_TIMEOUT_MS, Guest, LIKED, type Told } from './evening-guest.ts'
 import { PARTICIPANTS } from './pictures-page.ts'
 import { plain } from './png.ts'
@@ -18,8 +17,6 @@ export interface Evening {
   readonly faultMs: number
   /** How many of the guests also look at the protocols. */
   readonly curious: number
-  /** Every `nth` node fails, from the first on. */
-  readonly nth: number
 }
 
 const FAULTS = [
@@ -29,7 +26,7 @@ const FAULTS = [
 
 export async function playEvening(
   t: TestContext,
-  { musicNodes, faultMs, curious, nth }: Evening,
+  { musicNodes, faultMs, curious }: Evening,
 ): Promise<void> {
   const env = { LOG_LEVEL: 'warn' }
   await using browser = await openBrowser()
@@ -48,8 +45,8 @@ export async function playEvening(
   const evening = new AbortController()
   const { signal } = evening
   const failing = [
-    failMusic(music, nth, guests, faultMs, signal),
-    failPictures(pictures, nth, guests, faultMs, signal),
+    failMusic(music, guests, faultMs, signal),
+    failPictures(pictures, guests, faultMs, signal),
   ]
   const using = guests.flatMap((guest) => [guest.useQueue(signal), guest.useGallery(signal)])
   try {
@@ -88,12 +85,11 @@ export async function allGoOn(
 /** The queue goes on while a node is away. */
 async function failMusic(
   music: RaftCluster,
-  nth: number,
   guests: readonly Guest[],
   faultMs: number,
   evening: AbortSignal,
 ): Promise<void> {
-  for (const { child } of sampleOf(music.nodes, nth)) {
+  for (const { child } of music.nodes) {
     for (const { begin, end } of FAULTS) {
       await begin(child)
       // Twice, because the answer to one change may have been on its way already.
@@ -110,12 +106,11 @@ async function failMusic(
 /** The gallery says why it waits while a node is away, and goes on when it is back. */
 async function failPictures(
   pictures: PictureCluster,
-  nth: number,
   guests: readonly Guest[],
   faultMs: number,
   evening: AbortSignal,
 ): Promise<void> {
-  for (const child of sampleOf(pictures.all, nth)) {
+  for (const child of pictures.all) {
     for (const { begin, end } of FAULTS) {
       await begin(child)
       await Promise.all([sleep(faultMs), ...guests.map((guest) => guest.hearsOf(child.name))])

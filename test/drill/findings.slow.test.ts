@@ -6,6 +6,7 @@ import { issue, readAuthority } from '../../cli/certificate-authority.ts'
 import { eventually } from '../child.ts'
 import { mountDisk, whyNoDisks } from '../disk-mount.ts'
 import { needsLinux } from '../needs.ts'
+import { sampleOf } from '../thorough.ts'
 import { ALL } from './disasters.ts'
 import { Installation } from './installation.ts'
 import { Operator } from './operator.ts'
@@ -71,11 +72,12 @@ test('with certificates, all four commands work, and one that expires is renewed
   assert.deepEqual([...operator.restored].sort(), CLUSTERS)
 })
 
-for (const early of [
+const EARLY = [
   ['grpc-node3', 'raft-node4'],
   ['http-node1', 'raft-node1', 'raft-node2'],
   ['grpc-node1', 'grpc-node2', 'grpc-node3'],
-]) {
+]
+for (const early of sampleOf(EARLY, 3)) {
   test(`if all disks are lost, doctor names the backup although ${early.join(', ')} run again`, async () => {
     await using at = await Installation.create()
     await at.start()

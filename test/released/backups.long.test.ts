@@ -6,6 +6,7 @@ import { clusters } from '../../cli/clusters.ts'
 import { Child, eventually } from '../child.ts'
 import { Installation } from '../drill/installation.ts'
 import { missing, write } from '../drill/users.ts'
+import { sampleOf } from '../thorough.ts'
 import { build, older } from './builds.ts'
 
 const HALVES = [
@@ -13,7 +14,7 @@ const HALVES = [
   ['raft', 'raft-node1'],
 ] as const
 
-for (const release of ['d9225b2', '83386c0', '970b523b']) {
+for (const release of sampleOf(['d9225b2', '83386c0', '970b523b'], 3)) {
   test(`doctor names the nodes of ${release} during an upgrade, and the backups of that release are restored`, {
     skip: build(release),
   }, async () => {

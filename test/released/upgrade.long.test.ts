@@ -9,11 +9,12 @@ import { Workload } from '../../music-raft/test/workload.ts'
 import { PictureCluster, SHIPPED } from '../../picture-2pc/test/cluster.ts'
 import { settled, TIMEOUTS } from '../../picture-2pc/test/crash-cluster.ts'
 import { type Child, eventually } from '../child.ts'
+import { sampleOf } from '../thorough.ts'
 import { build, older, ROOT } from './builds.ts'
 
 const MUSIC_MAIN = 'music-raft/server/main.js'
 /** The first release and the newest one. */
-const RELEASES = ['d9225b2', '970b523b']
+const RELEASES = [...sampleOf(['970b523b', 'd9225b2'], 2)]
 const skip = ['520a455', ...RELEASES].map(build).find(Boolean) ?? false
 
 /** Stops the one of the two builds that runs, and starts the other. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sampleOf } from '../../../test/thorough.ts'
 import { LARGE } from './bounds.ts'
 import { loadCores } from './cores.ts'
 import { explore } from './explore.ts'
@@ -19,7 +20,7 @@ const MEETS: Partial<Record<string, readonly string[]>> = {
   'a crash and a changed disk': ['Lost decision', 'Lost end', 'Lost vote'],
 }
 
-for (const [name, bounds] of Object.entries(LARGE)) {
+for (const [name, bounds] of sampleOf(Object.entries(LARGE), 5)) {
   test(`two-phase commit holds in every interleaving with ${name}`, (t) => {
     const { states, excused, violation } = explore(cores, bounds)
     t.diagnostic(`${states} states`)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { mutations } from '../../../lab/bugs/all.ts'
+import { sampleOf } from '../../../test/thorough.ts'
 import { LARGE, SMALL } from './bounds.ts'
 import { loadCores, PROTOCOL } from './cores.ts'
 import { explore } from './explore.ts'
@@ -27,8 +28,10 @@ const OUT_OF_REACH: Partial<Record<string, string>> = {
   'P20-empty-disk-erases-memory': 'it takes three changes of the disk',
 }
 
-for (const { id, edits } of mutations) {
-  if (!edits.every(({ module }) => module.startsWith(PROTOCOL))) continue
+const ofTheCores = mutations.filter(({ edits }) =>
+  edits.every(({ module }) => module.startsWith(PROTOCOL)),
+)
+for (const { id, edits } of sampleOf(ofTheCores, 5)) {
   const [needed, why] = [NEEDS[id], OUT_OF_REACH[id]]
   test(`the explorer ${why === undefined ? `finds ${id}` : `misses ${id}: ${why}`}`, async () => {
     const cores = await loadCores(edits)
