@@ -1,5 +1,5 @@
 /**
- * The longest tests try only a sample, so that `npm run verify` ends within an hour. With `THOROUGH=1` they try
+ * The longest tests try only a sample, to keep `npm run verify` short. With `THOROUGH=1` they try
  * everything.
  */
 export const isThorough = process.env['THOROUGH'] === '1'
