@@ -58,9 +58,11 @@ function writes(deps: QueueServiceDependencies) {
     } catch (error) {
       if (error instanceof SessionExpired) throw new SessionExpired('look at the queue')
       const coded = codedError(error, 'NO_LEADER')
+      const explained = namingTheSlow(deps, coded, since)
       const isLeaderless = coded.code === 'NO_LEADER' && !(coded instanceof NoMember)
-      if (isLeaderless && noLeader !== undefined) return noLeader
-      throw namingTheSlow(deps, coded, since)
+      // Clients compare the words of this reply, so the detail is no field of it. Only the HTTP API shows it.
+      if (isLeaderless && noLeader !== undefined) return { ...noLeader, detail: explained.detail }
+      throw explained
     } finally {
       deps.describe(call.trailer)
     }

@@ -212,8 +212,14 @@ async function checkVictim(cluster: RaftCluster, victim: Node, fault: Fault): Pr
   assert.match(JSON.stringify(body), /"ok"|no write for 30 seconds/)
   if (says === UNANSWERED) {
     // Rule 3: who was too slow, and which setting helps.
-    const late = victim.add('late', { sent: BRIEF, deadlineMs: 10_000 })
-    await assert.rejects(late, /no answer from its leader, .* REQUEST_TIMEOUT_MS allows 5000 ms/)
+    const why = /no answer from its leader, .* REQUEST_TIMEOUT_MS allows 5000 ms/
+    const write = fetch(`${victim.url}/api/queue/AddTrack`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ id: 'late', title: 'Late', artist: 'Me', duration: 100 }),
+    })
+    await assert.rejects(victim.call('queue', 'GetQueue', {}, { deadlineMs: 10_000 }), why)
+    assert.match(await (await write).text(), why)
   }
   const leader = await cluster.leader(cluster.nodes.filter((node) => node !== victim))
   const reported = new RegExp(`^raft_follower_trouble\\{.*follower="${victim.id}".*\\} 1$`, 'm')

@@ -156,7 +156,8 @@ export class JsonApi {
     const reply = await handler(message, context)
     const answer = (Buffer.isBuffer(reply) ? decode(reply) : reply) as Record<string, unknown>
     // Over gRPC, the reply says this in its `message`. Over HTTP it is an error, as for all other methods.
-    if (answer['code'] === 'NO_LEADER') throw new CodedError('NO_LEADER')
+    if (answer['code'] === 'NO_LEADER')
+      throw new CodedError('NO_LEADER', String(answer['detail'] ?? ''))
     return json.write(answer)
   }
 
