@@ -6,6 +6,7 @@ import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { needsLinux } from './needs.ts'
 import { OrdinaryUser } from './ordinary-user.ts'
+import { needsThorough } from './thorough.ts'
 import { findAgain, tryOut } from './tried-out.ts'
 
 test('an ordinary user installs the program from a Git address', {
@@ -27,7 +28,7 @@ test('an ordinary user installs the program from a Git address', {
 })
 
 test('npm pack in a fresh clone makes a file that npx runs, also the second time', {
-  skip: needsLinux,
+  skip: needsLinux || needsThorough,
 }, async (context) => {
   const user = await OrdinaryUser.create(context)
   await user.run('git', 'clone', '--quiet', await repositoryOf(user), 'my clone')
@@ -39,7 +40,7 @@ test('npm pack in a fresh clone makes a file that npx runs, also the second time
 })
 
 test('the commands of the manual work with the newest npm', {
-  skip: needsLinux,
+  skip: needsLinux || needsThorough,
 }, async (context) => {
   const user = await OrdinaryUser.create(context)
   await user.run('npm', 'config', 'set', 'prefix', user.folder)

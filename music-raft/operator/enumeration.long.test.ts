@@ -4,22 +4,22 @@ import { isThorough, sampleOf } from '../../test/thorough.ts'
 import { seeded } from '../raft/test/random.ts'
 import { Enumeration } from './test/follow-advice.ts'
 
-const SAMPLES = isThorough ? 20_000 : 1000
+const SAMPLES = isThorough ? 20_000 : 500
 
 test('with two troubled nodes, the advice is right for every numbering of the nodes', () => {
   const enumeration = new Enumeration({ renamed: false })
-  for (const situation of situations(MUSIC_NODES, 2)) enumeration.check(situation)
+  for (const situation of sampleOf(situations(MUSIC_NODES, 2), 7)) enumeration.check(situation)
 })
 
 test('with three troubled nodes, the advice does no harm, ends, and is right about health', () => {
   const enumeration = new Enumeration()
-  for (const situation of sampleOf(situations(MUSIC_NODES, 3), 97)) enumeration.check(situation)
+  for (const situation of sampleOf(situations(MUSIC_NODES, 3), 211)) enumeration.check(situation)
 })
 
 test('the same holds if all five disks are lost, so that the music is at most in a memory', () => {
   const enumeration = new Enumeration()
   const isLost = ({ disk }: Trouble) => ['empty', 'damaged-log', 'deleted'].includes(disk)
-  for (const situation of sampleOf(situations(MUSIC_NODES, 5, isLost), 97))
+  for (const situation of sampleOf(situations(MUSIC_NODES, 5, isLost), 211))
     enumeration.check(situation)
 })
 

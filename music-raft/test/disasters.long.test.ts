@@ -7,6 +7,7 @@ import { buffer } from 'node:stream/consumers'
 import { describe, test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
 import { eventually } from '../../test/child.ts'
+import { sampleOf } from '../../test/thorough.ts'
 import { maintenance } from '../operator/maintenance.ts'
 import { backupOf } from '../operator/test/disks.ts'
 import { readIdentity } from '../shell/storage/identity.ts'
@@ -116,7 +117,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     assert.equal(reply.votes, 1, 'the request is remembered')
   })
 
-  for (const inContainers of [false, true]) {
+  for (const inContainers of sampleOf([true, false], 2)) {
     test(`all disks are copies${inContainers ? ', in containers' : ''}`, async () => {
       await using cluster = await filled()
       const putBack = [await copyOf(cluster.node(1)), await copyOf(cluster.node(2))]

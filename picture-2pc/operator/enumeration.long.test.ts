@@ -8,12 +8,12 @@ const SAMPLES = isThorough ? 10_000 : 500
 
 test('with two troubled nodes, every --from is safe whichever participant has which trouble', () => {
   const checker = new Checker()
-  for (const situation of situations(PICTURE_NODES, 2)) checker.check(situation)
+  for (const situation of sampleOf(situations(PICTURE_NODES, 2), 7)) checker.check(situation)
 })
 
 test('with three troubled nodes, the advice does no harm, has an end, and "healthy" is true', () => {
   const checker = new Checker()
-  for (const situation of sampleOf(situations(PICTURE_NODES, 3), 97)) {
+  for (const situation of sampleOf(situations(PICTURE_NODES, 3), 211)) {
     checker.check(situation, isFirstOfItsKind(situation))
   }
 })

@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core'
 import { eventually } from '../child.ts'
 import { needsNamespaces } from '../room/machine.ts'
 import { GUESTS, Room, TEACHER } from '../room/room.ts'
-import { sampleOf } from '../thorough.ts'
+import { needsThorough } from '../thorough.ts'
 import { chromiumOrInstall } from './chromium.ts'
 import { allGoOn, assertMusic, assertPictures, done } from './evening.ts'
 import { CHANGE_TIMEOUT_MS, Guest, LIKED } from './evening-guest.ts'
@@ -17,9 +17,9 @@ import { openBrowser } from './tab.ts'
 
 const MAJORITY = ['1', '2', '3']
 const ALL = [...MAJORITY, '4', '5']
-const MUSIC_OUTAGES = [...[...sampleOf(ALL, 5)].map((node) => [node]), MAJORITY, ALL]
+const MUSIC_OUTAGES = [...ALL.map((node) => [node]), MAJORITY, ALL]
 const PICTURE_OUTAGES = [
-  ...[...sampleOf(['http-node1', ...PARTICIPANTS], 3)].map((node) => [node]),
+  ...['http-node1', ...PARTICIPANTS].map((node) => [node]),
   ['http-node1', 'grpc-node1', 'grpc-node2'],
 ]
 
@@ -40,7 +40,7 @@ async function press(page: Page, word: 'Kill' | 'Start', nodes: readonly string[
 }
 
 test('an evening in a room: nobody is stranded, and what the pages call done is there once', {
-  skip: needsNamespaces,
+  skip: needsNamespaces || needsThorough,
 }, async (t) => {
   await using room = await Room.open()
   await using laptop = await openBrowser(room.laptop.script(chromiumOrInstall()))

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import type { Browser, Locator, Page } from 'playwright-core'
+import { sampleOf } from '../thorough.ts'
 import { SIDEWAYS } from './in-page.ts'
 import { byId, choose, does, LAB, openLab, openLesson, PLAYS, playToGoal } from './lab-page.ts'
 import { openBrowser, Tab } from './tab.ts'
@@ -33,11 +34,11 @@ async function assertSeen(target: Locator, what: string): Promise<void> {
 const clock = async (page: Page) => Number.parseFloat(await page.locator('.clock').innerText())
 
 for (const view of ['the usual view', 'the lecture view']) {
-  test(`lab: in ${view}, every lesson fits a small projector from its beginning to its end`, async () => {
+  test(`lab: in ${view}, a lesson fits a small projector from its beginning to its end`, async () => {
     await using tab = await projector()
     const { page } = tab
     if (view === 'the lecture view') await page.locator(byId('lecture')).click()
-    for (const play of PLAYS) {
+    for (const play of sampleOf(PLAYS, 3)) {
       await choose(page, play.lesson)
       await assertSeen(page.locator(byId('play')), play.lesson)
       await playToGoal(page, play, 'mouse')

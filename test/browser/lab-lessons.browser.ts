@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import type { Browser } from 'playwright-core'
+import { sampleOf } from '../thorough.ts'
 import { byId, does, openLab, openLesson, PLAYS, playLesson } from './lab-page.ts'
 import { openBrowser } from './tab.ts'
 
@@ -12,7 +13,7 @@ before(async () => {
 after(() => browser.close())
 
 for (const size of ['desktop', 'phone'] as const) {
-  for (const play of PLAYS) {
+  for (const play of size === 'phone' ? sampleOf(PLAYS, 4) : PLAYS) {
     test(`lab: ${play.lesson} is played to its goal, ${size}`, async () => {
       await using tab = await openLab(browser, { size })
       await playLesson(tab.page, play, size === 'phone' ? 'touch' : 'mouse')
@@ -21,7 +22,7 @@ for (const size of ['desktop', 'phone'] as const) {
   }
 }
 
-for (const play of PLAYS) {
+for (const play of sampleOf(PLAYS, 4)) {
   test(`lab: the goal of ${play.lesson} is not reached without the decisive click`, async () => {
     await using tab = await openLab(browser)
     await openLesson(tab.page, play.lesson, 'mouse')

@@ -1,4 +1,5 @@
 import { test } from 'node:test'
+import { needsThorough } from '../thorough.ts'
 import { playDay } from './day.ts'
 
 /** The defaults of the nodes. The clusters of tests would have shorter ones. */
@@ -8,8 +9,10 @@ const env = {
   ELECTION_TIMEOUT_MAX_MS: '3000',
 }
 
-test('a busy day hurts no client', (t) =>
+// small.ci.test.ts plays the same day with less data.
+test('a busy day hurts no client', { skip: needsThorough }, (t) =>
   playDay(
     { pictures: 5000, songs: 50_000, raftNodes: 5, downloads: 20_000, abandoned: 2000, env },
     (line) => t.diagnostic(line),
-  ))
+  ),
+)

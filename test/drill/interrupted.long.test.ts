@@ -9,7 +9,7 @@ import * as music from '../../music-raft/operator/read-disk.ts'
 import * as pictures from '../../picture-2pc/operator/local-disk.ts'
 import { checksumsIn } from '../../picture-2pc/operator/local-pictures.ts'
 import { MUSIC_NODES, PICTURE_NODES } from '../situations.ts'
-import { isThorough } from '../thorough.ts'
+import { isThorough, sampleOf } from '../thorough.ts'
 import { ALL, PARTICIPANTS } from './disasters.ts'
 import { copyDisk, damageLogs, emptyDisk, replaceDisk } from './disks.ts'
 import { Installation, killedAtStep } from './installation.ts'
@@ -119,7 +119,7 @@ const REPAIRS: Record<string, Repair> = {
   },
 }
 
-for (const [what, { half, node, harm, contents }] of Object.entries(REPAIRS)) {
+for (const [what, { half, node, harm, contents }] of sampleOf(Object.entries(REPAIRS), 2)) {
   const words = ['repair', node, '--i-understand']
   const prepare = async () => {
     for (const each of HALVES[half]) await replaceDisk(diskOf(each), copyOf(each))

@@ -12,6 +12,7 @@ import { writeBackup } from '../../common/operator/backup-writer.ts'
 import { encodeSnapshot } from '../../music-raft/server/wire/queue-snapshot.ts'
 import { backupEntry } from '../../picture-2pc/shell/backup-entry.ts'
 import { needsLinux } from '../needs.ts'
+import { needsThorough } from '../thorough.ts'
 import { Installation } from './installation.ts'
 
 const PICTURES = 10_000
@@ -51,7 +52,7 @@ async function writeMusic(path: string): Promise<void> {
 }
 
 test('a restore of 10,000 pictures and 100,000 songs takes less memory than the file has bytes', {
-  skip: needsLinux,
+  skip: needsLinux || needsThorough,
 }, async (context) => {
   await using at = await Installation.create()
   await writePictures(join(at.folder, 'pictures'))

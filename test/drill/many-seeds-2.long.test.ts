@@ -1,8 +1,10 @@
-import { test } from 'node:test'
-import { isThorough } from '../thorough.ts'
+import { describe, test } from 'node:test'
+import { needsThorough } from '../thorough.ts'
 import { drill } from './drill.ts'
 
-// The seeds are in two files, which run at the same time.
-for (let seed = 2; seed <= (isThorough ? 50 : 3); seed += 2) {
-  test(`the disaster drill passes with seed ${seed}`, () => drill(seed))
-}
+// The seeds are in two files, which run at the same time. few-seeds.ci.test.ts is the sample.
+describe('the disaster drill', { skip: needsThorough }, () => {
+  for (let seed = 2; seed <= 50; seed += 2) {
+    test(`passes with seed ${seed}`, () => drill(seed))
+  }
+})

@@ -1,4 +1,5 @@
 // Nodes start before their disks are mounted, and begin empty. Then the disks come.
+
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdir, readdir, readFile, rename } from 'node:fs/promises'
@@ -15,6 +16,7 @@ import * as pictures from '../../picture-2pc/operator/survey.ts'
 import { eventually } from '../child.ts'
 import { needsLinux } from '../needs.ts'
 import { MUSIC_NODES, PICTURE_NODES } from '../situations.ts'
+import { needsThorough } from '../thorough.ts'
 import { ALL } from './disasters.ts'
 import { Installation } from './installation.ts'
 import { Operator } from './operator.ts'
@@ -79,7 +81,10 @@ test('doctor advises a restart, repair refuses, and nothing is lost', async () =
   await assertWhole(at)
 })
 
-test('with a survey that does not read these disks, the guard alone prevents the loss', async () => {
+// The enumerations check the same over their models.
+test('with a survey that does not read these disks, the guard alone prevents the loss', {
+  skip: needsThorough,
+}, async () => {
   await using at = await Installation.create()
   await (await startUnmounted(at))()
   const ofMusic = await inventoryOf(at, 'raft')

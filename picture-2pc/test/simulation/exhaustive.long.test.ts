@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { describe, test } from 'node:test'
-import { sampleOf } from '../../../test/thorough.ts'
+import { needsThorough, sampleOf } from '../../../test/thorough.ts'
 import type { InjectedFault } from './scripted-adversary.ts'
 import { type Conditions, duplicating, plain, runSingle, type Scenario } from './single.ts'
 
@@ -93,13 +93,17 @@ describe('one transaction, every place at which something can go wrong', () => {
         places,
       )
     })
-    test(`${operation}, ${votes}: one process fails`, async () => {
+  }
+  for (const [scenario, places] of sampleOf(expected, 3)) {
+    test(`${scenario.operation}, ${scenario.votes}: one process fails`, async () => {
       const all = places.reduce((sum, count) => sum + count, 0)
       assert.equal(await runSingles(scenario), all * undoubled.length)
     })
   }
-  for (const [scenario] of sampleOf(expected, 6)) {
-    test(`${scenario.operation}, ${scenario.votes}: the coordinator and a participant fail`, async () => {
+  for (const [scenario] of expected) {
+    test(`${scenario.operation}, ${scenario.votes}: the coordinator and a participant fail`, {
+      skip: needsThorough,
+    }, async () => {
       assert.ok((await runPairs(scenario)) > MIN_PAIRS)
     })
   }
