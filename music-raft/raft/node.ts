@@ -77,6 +77,11 @@ export class RaftNode {
     return statusOf(this.#state)
   }
 
+  /** The ticks that the core has counted so far. */
+  get tick(): number {
+    return this.#state.tick
+  }
+
   /** This many ticks would change nothing here, if nothing else happens. */
   get idleTicks(): number {
     const { role, reads, electionDeadline, tick: now } = this.#state

@@ -139,6 +139,12 @@ export class ReadyLoop<Outcome> {
     return this.#core.status()
   }
 
+  /** The same as `status.tick`, but cheap enough for every request. */
+  get tick(): number {
+    if (!this.#isStopped) this.#skipIdleTicks()
+    return this.#core.tick
+  }
+
   /** How long the current write to the disk has taken, in milliseconds. 0: there is none. */
   get savingForMs(): number {
     return this.#saving === null ? 0 : this.#clock.now() - this.#saving.since

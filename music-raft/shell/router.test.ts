@@ -43,8 +43,7 @@ function router(situation: Situation): Router {
       id: 1,
       isOutside: false,
       isEnded: false,
-      loop: { lastApplied: 41 },
-      raft: { tick: 0 },
+      loop: { lastApplied: 41, tick: 0 },
       leadership: {
         get leaderId() {
           return leader()

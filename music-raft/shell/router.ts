@@ -23,8 +23,7 @@ export interface Write extends Proposal {
 export interface RouterDependencies {
   readonly member: Pick<ClusterMember, 'id' | 'isOutside' | 'isEnded'> & {
     readonly leadership: Pick<Leadership, 'leaderId' | 'waitForNewLeader'>
-    readonly loop: Pick<Status, 'lastApplied'> | null
-    readonly raft: Pick<Status, 'tick'>
+    readonly loop: Pick<Status, 'lastApplied' | 'tick'> | null
   }
   readonly proposer: Pick<Proposer<unknown>, 'propose'>
   readonly transport: Pick<Transport, 'forward'>
@@ -100,7 +99,7 @@ export class Router {
   get forwardedTicks(): number {
     const { member } = this.#deps
     for (const { leader, tick } of this.#forwarded) {
-      if (leader === member.leadership.leaderId) return member.raft.tick - tick
+      if (leader === member.leadership.leaderId) return (member.loop?.tick ?? 0) - tick
     }
     return 0
   }
@@ -109,7 +108,7 @@ export class Router {
     const { member, transport, settings } = this.#deps
     if (leader === null) throw new Refused('notLeader', null)
     if (this.#forwarded.size >= settings.maxRequests) throw new CodedError('OVERLOADED')
-    const waiting = { leader, tick: member.raft.tick }
+    const waiting = { leader, tick: member.loop?.tick ?? 0 }
     this.#forwarded.add(waiting)
     try {
       const { code, detail, response } = await transport.forward(leader, write, timeoutMs)
