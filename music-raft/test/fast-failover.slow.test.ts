@@ -45,8 +45,9 @@ test('without the setting, the followers of a killed leader wait for their timer
   await using cluster = await start({})
   const leader = await cluster.leader()
   await leader.child.end('SIGKILL')
-  // A write that is sent before the follower has seen its connection close would have an unknown outcome.
-  await assert.rejects(cluster.node(2).ids(), /No Leader Elected Yet/)
+  // First a read: a write that is sent before the follower has seen its connection close has an unknown outcome.
+  const read = cluster.node(2).call('queue', 'GetQueue', {}, { deadlineMs: 20_000 })
+  await assert.rejects(read, /No Leader Elected Yet/)
   // The write is refused when it has waited for the leader, which takes longer than a probe.
   assert.equal((await cluster.node(2).add('refused')).code, 'NO_LEADER')
   assert.deepEqual(linesOf(cluster, SUSPECTS), [])

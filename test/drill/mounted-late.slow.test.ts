@@ -1,5 +1,4 @@
 // Nodes start before their disks are mounted, and begin empty. Then the disks come.
-
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdir, readdir, readFile, rename } from 'node:fs/promises'
