@@ -43,6 +43,18 @@ export const halfFailuresRaft: readonly Mutation[] = [
     killer: killedBy(CORE, 'hands over after the stall time'),
   },
   {
+    id: 'L12-slow-leader-elected-again',
+    story:
+      'A node with slow links wins an election with its long log. Nobody is served until it has sent all of that log.',
+    rule: 'A new leader hands over too, if the followers that hold up its first commit are a majority.',
+    edits: [edit(stepDown, 'lagging.length >= needed', 'false')],
+    killer: killedBy(
+      'music-raft/raft/test/slow-leader.test.ts',
+      'is elected with a backlog',
+      /no write is committed/,
+    ),
+  },
+  {
     id: 'L12-ready-by-heartbeats',
     story:
       'A follower that cannot reach its leader says that it is ready, because it gets heartbeats.',

@@ -9,8 +9,13 @@ import { bestSuccessor, sendTimeoutNow, successors } from './transfer.ts'
 // While a leader sends heartbeats, the others elect no new one. So a leader that cannot do its work must step down by
 // itself.
 
-/** A leader that has handed over because of its links does not campaign for so many election timeouts. */
-const ABSTAIN_ELECTIONS = 2
+/**
+ * A leader that has handed over because of its links does not campaign for so many election timeouts. If its TimeoutNow
+ * is lost, the entries that are still in flight keep the followers from campaigning for up to two of them.
+ */
+const ABSTAIN_ELECTIONS = 3
+
+type LinkTrouble = 'unreachable' | 'commitStalled'
 
 /** Runs at each tick. True: this node leads no more. */
 export function stepDownIfUnfit(state: State, leader: LeaderRole): boolean {
@@ -24,10 +29,10 @@ export function stepDownIfUnfit(state: State, leader: LeaderRole): boolean {
     return true
   }
   const reason = checkQuorum ? linkTrouble(state, leader) : null
-  if (reason === null || !othersCouldLead(state, leader)) return false
-  // A node that reaches this leader may be behind the same firewall.
-  const ranked = successors(state, leader)
-  handOver(state, ranked.find((id) => isCutOff(state, leader, id)) ?? ranked[0] ?? null, reason)
+  if (reason === null) return false
+  const successor = betterLeader(state, leader, reason)
+  if (successor === null) return false
+  handOver(state, successor, reason)
   // It has the longest log, so it would often win again.
   state.abstainUntilTick = state.tick + ABSTAIN_ELECTIONS * electionTimeoutMaxTicks
   return true
@@ -36,7 +41,7 @@ export function stepDownIfUnfit(state: State, leader: LeaderRole): boolean {
 function handOver(
   state: State,
   successor: NodeId | null,
-  reason: 'diskStalled' | 'unreachable' | 'commitStalled',
+  reason: 'diskStalled' | LinkTrouble,
 ): void {
   if (successor !== null) sendTimeoutNow(state, successor)
   becomeFollower(state, state.currentTerm, null, reason)
@@ -63,12 +68,8 @@ function diskStalled(state: State): boolean {
   return since !== null && state.tick - since >= state.options.electionTimeoutMaxTicks
 }
 
-/**
- * Why this leader serves no majority, although a majority answers it. Until it has committed an entry, it may still be
- * bringing the followers up to date. Then the next leader would only have to begin again.
- */
-function linkTrouble(state: State, leader: LeaderRole): 'unreachable' | 'commitStalled' | null {
-  if (!hasCommittedInTerm(state)) return null
+/** Why this leader serves no majority, although a majority answers it. */
+function linkTrouble(state: State, leader: LeaderRole): LinkTrouble | null {
   const served = activeVoters(state, leader).filter((id) => !isCutOff(state, leader, id))
   if (served.length < quorum(voterIds(state.configurations.current).length)) return 'unreachable'
   const waited = leader.uncommitted.age(state.commitIndex, state.tick)
@@ -83,6 +84,27 @@ export function isCutOff(state: State, leader: LeaderRole, id: NodeId): boolean 
   const progress = leader.progress.get(id)
   if (progress === undefined || progress.cutOffSince === null) return false
   return progress.lastContactTick - progress.cutOffSince >= state.options.electionTimeoutMinTicks
+}
+
+/** The follower to hand over to. null: no other leader would do better. */
+function betterLeader(state: State, leader: LeaderRole, reason: LinkTrouble): NodeId | null {
+  const ranked = successors(state, leader)
+  // If the followers that hold up the commit are a majority, they can elect one of themselves and go on without the
+  // backlog. A follower that has the backlog would have to send it too, perhaps over the same slow link.
+  const lagging = ranked.filter((id) => holdsUpCommit(state, leader, id))
+  const needed = quorum(voterIds(state.configurations.current).length)
+  if (reason === 'commitStalled' && lagging.length >= needed) return lagging[0] ?? null
+  // Otherwise a new leader may be sending committed entries, which the next leader would have to send as well.
+  if (!hasCommittedInTerm(state) || !othersCouldLead(state, leader)) return null
+  // A node that reaches this leader may be behind the same firewall.
+  return ranked.find((id) => isCutOff(state, leader, id)) ?? ranked[0] ?? null
+}
+
+/** Whether this follower answers and takes entries, but lacks the next one that this leader could commit (§3.6.2). */
+function holdsUpCommit(state: State, leader: LeaderRole, id: NodeId): boolean {
+  const progress = leader.progress.get(id)
+  if (progress?.mode.kind !== 'replicate' || !activeVoters(state, leader).includes(id)) return false
+  return progress.matchIndex < Math.max(state.commitIndex + 1, leader.termStart)
 }
 
 /**
