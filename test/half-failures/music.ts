@@ -24,6 +24,8 @@ const OTHER_BUILD = process.env['CHECKOUT']
 const BRIEF = { 'x-answer': 'brief' }
 /** What a track of a bulk load takes in the log. */
 const TRACK_BYTES = 430
+/** The log lines that are printed when a cell fails. */
+const NOTABLE = /WARN|ERROR|FOLLOWER|CANDIDATE|LEADER|ready again/
 
 /** What can be broken at one node. */
 interface Parts {
@@ -147,6 +149,24 @@ export async function checkCell(
   const disks = new Map(cluster.nodes.map((node) => [node, new SlowDisk(node.dataDir)]))
   for (const [node, disk] of disks) node.child.start(disk.environment)
   await allReady(cluster)
+  try {
+    await checkRules(cluster, disks, fault, role)
+  } catch (error) {
+    // A cell depends on timing, so a failure may not come again.
+    const lines = cluster.nodes.flatMap(({ child }) => child.lines)
+    console.error(
+      [`${role}: ${name}`, ...lines.filter((line) => NOTABLE.test(line)).sort()].join('\n'),
+    )
+    throw error
+  }
+}
+
+async function checkRules(
+  cluster: RaftCluster,
+  disks: ReadonlyMap<Node, SlowDisk>,
+  fault: Fault,
+  role: (typeof ROLES)[number],
+): Promise<void> {
   const leader = await cluster.leader()
   const { term } = await leader.status()
   const victim = role === 'leader' ? leader : (cluster.followers(leader)[0] ?? assert.fail())
