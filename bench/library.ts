@@ -31,7 +31,7 @@ const TASKS: readonly Task[] = [WRITES, READS].flatMap((task): Task[] => [
 ])
 
 /** Measures `write` and `read` of examples/key-value in five programs. `versus`: beside `etcd` or `hashicorp`. */
-export async function benchLibrary({ versus, effort }: Options): Promise<Measured> {
+export async function benchLibrary({ versus, before, effort }: Options): Promise<Measured> {
   const systems: (Library | Etcd)[] = []
   const peer = versus === 'hashicorp' ? hashicorpProgram() : null
   const facts = peer === null ? [] : [await timeToStart([ourProgram(), peer])]
@@ -44,6 +44,8 @@ export async function benchLibrary({ versus, effort }: Options): Promise<Measure
     // The other system first, because it may not be installed.
     if (versus === 'etcd') systems.push(await Etcd.start())
     if (peer !== null) systems.push(await Library.start(peer))
+    if (before !== undefined)
+      systems.push(await Library.start({ ...ourProgram('plain', before), name: 'before' }))
     systems.unshift(await Library.start(ourProgram()))
     const comparison = new Comparison(systems, nodesFor)
     // The reads need what these calls write.

@@ -38,7 +38,7 @@ npm run bench -- 2pc [--vs postgres|record] [--before DIR] [--quick] [--out FILE
   raft --writes N           more writes before the memory is measured
   raft --load-processes N   that make the load
   2pc --concurrency N,...   deletes under way at a time (1,8,32,128)
-npm run bench -- library [--vs hashicorp|etcd] [--quick] [--seconds N] [--rounds N] [--out FILE.json]
+npm run bench -- library [--vs hashicorp|etcd] [--before DIR] [--quick] [--seconds N] [--rounds N] [--out FILE.json]
   measures write and read of examples/key-value, inside five programs
 npm run bench -- snapshots [--nodes N] [--out FILE.json]
   measures the cost of a write and the longest stall of its programs, with 100,000 keys and with 3 million

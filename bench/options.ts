@@ -121,8 +121,7 @@ export function photosOptions(words: readonly string[]): PhotosOptions {
 }
 
 export function libraryOptions(words: readonly string[]): Options {
-  const { before: _, ...options } = SHARED
-  const { values } = parseArgs({ args: [...words], options })
+  const { values } = parseArgs({ args: [...words], options: SHARED })
   const { vs = 'etcd' } = values
   if (vs !== 'etcd' && vs !== 'hashicorp')
     throw new Error(`--vs takes hashicorp or etcd, not ${vs}`)

@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import type * as Library from '../../music-raft/library/index.ts'
 import type { KeyValue } from '../../music-raft/library/test/example.ts'
 import { READ_NAME } from '../load/client.ts'
@@ -7,13 +9,15 @@ import { serveOrders } from '../load/orders.ts'
 // A program with a node of examples/key-value in it, which calls that node itself. It uses the build that is shipped.
 
 const VALUE = 'v'.repeat(100)
-const SHIPPED: readonly string[] = ['votelab/raft', 'votelab/examples/key-value/machine.mjs']
-const [{ openRaft }, { machine }] = (await Promise.all(SHIPPED.map((name) => import(name)))) as [
+const SHIPPED = ['dist/music-raft/library/index.js', 'examples/key-value/machine.mjs']
+
+const [, , checkout = '', mode, id, dataDir = '', ...addresses] = process.argv
+const load = (path: string) => import(pathToFileURL(join(checkout, path)).href)
+const [{ openRaft }, { machine }] = (await Promise.all(SHIPPED.map(load))) as [
   typeof Library,
   { machine: KeyValue },
 ]
 
-const [, , mode, id, dataDir = '', ...addresses] = process.argv
 const peers = Object.fromEntries(addresses.map((address, at) => [at + 1, address]))
 
 /** What has happened since the last `stalls?`. */

@@ -18,12 +18,12 @@ export interface Program {
 }
 
 /** examples/key-value, without any flag of Node.js. `watched`: it answers `stalls?` (library-node.ts). */
-export function ourProgram(mode: 'plain' | 'watched' = 'plain'): Program {
+export function ourProgram(mode: 'plain' | 'watched' = 'plain', checkout = ROOT): Program {
   const main = join(import.meta.dirname, 'library-node.js')
   return {
     name: 'votelab/raft',
-    version: commit('.'),
-    command: [process.execPath, ...nodeArguments, main, mode],
+    version: commit(checkout),
+    command: [process.execPath, ...nodeArguments, main, checkout, mode],
   }
 }
 
