@@ -1,5 +1,6 @@
 import type { Http2Server, Http2Session } from 'node:http2'
 import type * as grpc from '@grpc/grpc-js'
+import { bytesUnread, tcpHandleOf } from '../socket-queues.ts'
 
 // Keepalive, in place of that of grpc-js, which closes a connection when a ping is not answered in time. On a slow link
 // a ping waits behind the data, so that would end every large transfer. Here a connection is lost only if no byte moves
@@ -36,7 +37,7 @@ export function keepAlive(session: Http2Session, options: Keepalive, onLost: () 
       const now = trafficOf(session)
       const hasRead = now.read > before.read
       if (hasRead) acknowledge(session)
-      if (hasRead || now.unsent < before.unsent) checkLater(now, 0)
+      if (hasRead || now.unread > before.unread || now.unsent < before.unsent) checkLater(now, 0)
       else if (silentChecks + 1 < CHECKS) checkLater(now, silentChecks + 1)
       else onLost()
     }
@@ -48,14 +49,15 @@ export function keepAlive(session: Http2Session, options: Keepalive, onLost: () 
 
 interface Traffic {
   readonly read: number
-  /** What the kernel has not taken yet. Node.js reads nothing while there is any, so then only this shows progress. */
+  /** What the kernel has not taken yet. It takes more only in large steps, which can be a minute apart on a slow link. */
   readonly unsent: number
+  /** Node.js reads nothing while bytes are unsent. So the signs of life of the other end wait in the kernel. */
+  readonly unread: number
 }
 
-/** This uses a private field of Node.js, because the public ones count a write only as a whole. */
 function trafficOf({ socket }: Http2Session): Traffic {
-  const { _handle: handle } = socket as { _handle?: { writeQueueSize: number } | null }
-  return { read: socket.bytesRead, unsent: handle?.writeQueueSize ?? 0 }
+  const { writeQueueSize: unsent = 0 } = tcpHandleOf(socket)
+  return { read: socket.bytesRead, unsent, unread: unsent > 0 ? bytesUnread(socket) : 0 }
 }
 
 /** Sends a sign of life that needs no answer, and that every HTTP/2 peer accepts: a window that is one byte larger. */

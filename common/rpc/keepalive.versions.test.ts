@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, type TestContext, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import * as grpc from '@grpc/grpc-js'
 import type { DecisionServiceDefinition } from '../../protos/types/coordinator/DecisionService.ts'
 import { eventually } from '../../test/child.ts'
+import { needsLinux } from '../../test/needs.ts'
 import { freePort } from '../../test/ports.ts'
 import { Relay } from '../../test/proof/relay.ts'
 import { createLogger } from '../process/logger.ts'
@@ -16,12 +18,12 @@ const service = loadService<DecisionServiceDefinition>(
   'coordinator.DecisionService',
 )
 const { log } = createLogger({ node: 'a', level: 'silent', format: 'json' })
-const keepalive = { timeMs: 100, timeoutMs: 1200 }
-const common = { log, node: 'a', formatter: defaultFormatter, keepalive }
 const options = { deadlineMs: 60_000 }
 
 /** A client and a server with a relay between them. The server answers with as many bytes as `number` says. */
-async function link(context: TestContext) {
+async function link(context: TestContext, timeoutMs = 1200) {
+  const keepalive = { timeMs: 100, timeoutMs }
+  const common = { log, node: 'a', formatter: defaultFormatter, keepalive }
   const calls = { open: 0 }
   const served = bindService(service, {
     unary: {
@@ -38,7 +40,11 @@ async function link(context: TestContext) {
   })
   const server = await startServer({ ...common, host: '127.0.0.1', port: 0, services: [served] })
   const relay = await Relay.start(await freePort(), server.port)
-  const client = createClient(service, `127.0.0.1:${relay.port}`, { ...common, peer: 'a' })
+  const client = createClient(service, `127.0.0.1:${relay.port}`, {
+    ...common,
+    peer: 'a',
+    channel: { 'grpc-node.flow_control_window': 2 ** 25 },
+  })
   context.after(async () => {
     client.close()
     await relay.close()
@@ -65,6 +71,24 @@ describe('keepalive', { concurrency: true }, () => {
     const reply = await client.unary('DecisionRequest', { number: BYTES }, options)
     assert.equal(reply.log.length, BYTES)
     assert.equal(relay.carried, 1)
+  })
+
+  test('more bytes than the kernel buffers keep their connection, until the link dies', {
+    skip: needsLinux,
+  }, async (context) => {
+    const { client, relay, calls } = await link(context, 3000)
+    const unanswered = client.unary('DecisionRequest', { run: 'never' }, options)
+    await eventually('the call has arrived', () => calls.open === 1)
+    relay.throttle(128_000)
+    const large = Array.from({ length: 12 }, () =>
+      client.unary('DecisionRequest', { number: 1_000_000 }, options),
+    )
+    void Promise.allSettled([unanswered, ...large])
+    await sleep(6000)
+    assert(calls.open > 0, 'the server has closed the connection')
+    relay.cut('there')
+    relay.cut('back')
+    await eventually('the server has ended the calls', () => calls.open === 0, 20_000)
   })
 
   for (const direction of ['there', 'back'] as const) {

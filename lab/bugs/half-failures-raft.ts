@@ -95,7 +95,13 @@ export const halfFailuresRaft: readonly Mutation[] = [
     story:
       'On a slow link the keepalive ping waits behind the entries, and the connection is closed again and again.',
     rule: 'A connection lives while its bytes move.',
-    edits: [edit('common/rpc/keepalive.ts', 'hasRead || now.unsent < before.unsent', 'false')],
+    edits: [
+      edit(
+        'common/rpc/keepalive.ts',
+        'hasRead || now.unread > before.unread || now.unsent < before.unsent',
+        'false',
+      ),
+    ],
     killer: killedBy(
       'common/rpc/keepalive.versions.test.ts',
       'a request on a link of 128 kbit/s',
