@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import type { IncomingMessage as Request } from 'node:http'
+import type { IncomingMessage as Request, ServerResponse } from 'node:http'
 import type { RequestHandler } from 'express'
 import { AdmissionQueue } from '../admission-queue.ts'
 import { CodedError } from '../errors.ts'
@@ -113,6 +113,16 @@ export const downloadProgress: Progress = {
   maxCreditMs: 30_000,
 }
 
+/**
+ * Node.js closes a connection that is idle for too long. After this call, it does so only if the transfer waits for the
+ * client. If it waits for a slow node, the deadline of that call counts.
+ */
+export function timeOutOnlyTheClient(response: ServerResponse, { waitsForClient }: Progress): void {
+  response.on('timeout', () => {
+    if (response.writableEnded || waitsForClient(response.req)) response.destroy()
+  })
+}
+
 /** Answers requests only with a permit. Each keeps its permit until the client has read the response. */
 export function limitConcurrency(
   semaphore: TransferSemaphore,
@@ -121,6 +131,7 @@ export function limitConcurrency(
   return (request, response, next) =>
     semaphore.withPermit(request, async ({ revoked }) => {
       if (response.destroyed) return // the client has gone
+      timeOutOnlyTheClient(response, downloadProgress)
       const read = once(response, 'close')
       await Promise.race([revoked, Promise.all([handler(request, response, next), read])])
     })

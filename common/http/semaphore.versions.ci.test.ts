@@ -28,6 +28,23 @@ function stalled(t: TestContext, port: number) {
   return socket
 }
 
+test('the idle timeout ends a download whose client does not read, but not one that waits for a node', async (t) => {
+  const finished: boolean[] = []
+  const semaphore = new TransferSemaphore({ capacity: 2, ...downloadProgress })
+  const slowly = limitConcurrency(semaphore, async (request, response) => {
+    request.socket.setTimeout(1000)
+    response.once('close', () => finished.push(response.writableEnded))
+    await sleep(2000)
+    if (request.path === '/small') response.end('late')
+    else response.write(LARGE)
+  })
+  const port = await serving(t, express().use(slowly))
+  stalled(t, port)
+  assert.equal(await (await fetch(`http://127.0.0.1:${port}/small`)).text(), 'late')
+  await eventually('both have ended', () => finished.length === 2)
+  assert.deepEqual(finished, [true, false])
+})
+
 test('clients that do not read their answers keep nobody out, however many there are', async (t) => {
   let arrived = 0
   const app = express()

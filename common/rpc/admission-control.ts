@@ -15,6 +15,8 @@ export interface InboundLimits {
   readonly bytes: number
   /** A message must arrive within this time, not counting the time for which it had to wait. */
   readonly receiveTimeoutMs: number
+  /** The same for a small message of a stream, such as a chunk of an upload. If it is missing: `receiveTimeoutMs`. */
+  readonly chunkTimeoutMs?: number
   /** While others wait, a large message may not be idle for longer than this. */
   readonly idleTimeoutMs: number
   /** A call ends if its response is ready, and its connection reads nothing for this long. */
@@ -73,7 +75,7 @@ export class AdmissionControl {
   /** A request of one message is finished when the client ends it, and stays in memory until it is answered. */
   watch(stream: ServerHttp2Stream, method: Method, isCompressed: boolean): void {
     const { requestStream, responseStream } = method
-    const request = new InboundRequest(stream)
+    const request = new InboundRequest(stream, requestStream)
     const small = requestStream ? SMALL_STREAMED_BYTES : SMALL_BYTES
     if (!requestStream) {
       this.#begin(request)
@@ -168,11 +170,13 @@ export class AdmissionControl {
 
   #sweep(): void {
     const now = performance.now()
+    const { receiveTimeoutMs, chunkTimeoutMs = receiveTimeoutMs } = this.#limits
     for (const request of this.#unfinished) {
+      const isChunk = request.isStreamed && request.ticket === null
       if (request.ticket?.state === 'waiting') {
         this.#countUnread(request, request.stream.readableLength)
         request.since = now
-      } else if (now - request.since > this.#limits.receiveTimeoutMs) {
+      } else if (now - request.since > (isChunk ? chunkTimeoutMs : receiveTimeoutMs)) {
         this.#refuse(request, 'REQUEST_TIMEOUT')
       }
     }
@@ -226,6 +230,7 @@ function endWith(stream: ServerHttp2Stream, code: ErrorCode): void {
 class InboundRequest {
   readonly stream: ServerHttp2Stream
   readonly session: Http2Session | undefined
+  readonly isStreamed: boolean
   /** Only a large message has one. */
   ticket: Ticket | null = null
   bytes = 0
@@ -236,7 +241,8 @@ class InboundRequest {
   /** What its connection had read at its last activity. */
   readBytes = 0
 
-  constructor(stream: ServerHttp2Stream) {
+  constructor(stream: ServerHttp2Stream, isStreamed: boolean) {
+    this.isStreamed = isStreamed
     this.stream = stream
     this.session = stream.session
   }

@@ -82,11 +82,11 @@ async function start(t: TestContext, limits: Partial<InboundLimits>) {
 }
 
 /** Begins a call and sends only this much of its message. `code` is null until the server ends the call. */
-function begin(session: ClientHttp2Session, bytes: number) {
+function begin(session: ClientHttp2Session, bytes: number, { path } = definition.Take) {
   const call = { code: null as string | null }
   const stream = session.request({
     ':method': 'POST',
-    ':path': definition.Take.path,
+    ':path': path,
     'content-type': 'application/grpc',
     te: 'trailers',
   })
@@ -125,6 +125,15 @@ test('a request that does not arrive in time ends', async (t) => {
   await eventually('all have ended', () => calls.every(({ code }) => code !== null))
   assert.deepEqual(new Set(calls.map(({ code }) => code)), new Set(['REQUEST_TIMEOUT']))
   assert.equal(await take(10), 10)
+})
+
+test('a chunk of a stream may take longer than a large message, but not for ever', async (t) => {
+  const { session } = await start(t, { receiveTimeoutMs: 300, chunkTimeoutMs: 4000 })
+  const chunk = begin(session, 1000, definition.TakeAll)
+  const others = [begin(session, 1000), begin(session, 500_000, definition.TakeAll)]
+  await eventually('the others have ended', () => others.every(({ code }) => code !== null))
+  assert.equal(chunk.code, null)
+  await eventually('the chunk has ended', () => chunk.code === 'REQUEST_TIMEOUT')
 })
 
 test('if too much has arrived of unfinished requests, the oldest end, and new ones are served', async (t) => {

@@ -138,6 +138,8 @@ export async function openParticipant(
     log,
     formatter,
     senders: protocolSenders(others.map(({ name }) => name)),
+    // All uploads share one link. If it is slow, each of their chunks takes minutes.
+    limits: { chunkTimeoutMs: STREAM_IDLE_MS },
     services: [
       ...(faults === null ? [] : [faults.service]),
       bindRecordingService(recorder),

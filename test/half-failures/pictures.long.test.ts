@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { describe, test } from 'node:test'
 import { assertUntouched } from '../../picture-2pc/test/traces.ts'
-import { sampleOf } from '../thorough.ts'
+import { needsThorough, sampleOf } from '../thorough.ts'
 import { checkCell, FAULTS, ROLES, startWith } from './pictures.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 
@@ -12,6 +12,21 @@ describe('the pictures under a lasting fault', { skip: needsSlowDisk, concurrenc
   const cells = faults.flatMap((fault) => ROLES.map((node) => [fault, node] as const))
   for (const [fault, node] of sampleOf(cells, 4))
     test(`${node}: ${fault}`, () => checkCell(fault, node))
+
+  // They fill the kernel's buffers, a chunk takes over a minute, and the clients hear nothing for over two minutes.
+  test('24 uploads at once all commit over a link of 600 kbit/s', {
+    skip: needsThorough,
+  }, async () => {
+    const { cluster: started, parts } = await startWith('grpc-node2')
+    await using cluster = started
+    await cluster.ready()
+    for (const relay of parts.inward) relay.throttle(600_000)
+    const uploads = Array.from({ length: 24 }, (_, at) =>
+      cluster.upload(`${at}.gif`, randomBytes(500_000)),
+    )
+    for (const { status, body } of await Promise.all(uploads))
+      assert.equal(status, 200, JSON.stringify(body))
+  })
 
   test('past the deadline of an upload, the answer says who was too slow, and nothing is left', async () => {
     const {

@@ -1,7 +1,11 @@
 import type { Request, Response } from 'express'
 import multer from 'multer'
 import { CodedError, messageOf } from '../../../common/errors.ts'
-import type { Permit } from '../../../common/http/semaphore.ts'
+import {
+  type Permit,
+  timeOutOnlyTheClient,
+  uploadProgress,
+} from '../../../common/http/semaphore.ts'
 import { pictureName } from '../../shell/picture-name.ts'
 import type { FanOut } from './fan-out.ts'
 import { HEAD_BYTES, imageType } from './image-type.ts'
@@ -58,6 +62,7 @@ export async function receiveFile<C>(
       received.push({ filename, size, sha256, canBeShown, fan })
     }
   }
+  timeOutOnlyTheClient(response, uploadProgress)
   const head = headOf(request)
   try {
     await Promise.race([parse(request, response, maxBytes, store), permit.revoked])
