@@ -121,7 +121,8 @@ export const halfFailuresRaft: readonly Mutation[] = [
       ),
       edit(replication, 'state.options.minInflightBytes + inflight.recentBytes', 'Infinity'),
     ],
-    killer: killedBy(TABLE, 'links of 128 kbit/s', /has caught up/),
+    // If the first copies get through in time, it is a read that waits behind the later ones.
+    killer: killedBy(TABLE, 'links of 128 kbit/s', /has caught up|a link to it, was too slow/),
     also: seenBySimulation(/has not caught up/),
   },
 ]
