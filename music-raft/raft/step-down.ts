@@ -10,12 +10,12 @@ import { bestSuccessor, sendTimeoutNow, successors } from './transfer.ts'
 // itself.
 
 /**
- * A leader that has handed over because of its links does not campaign for so many election timeouts. If its TimeoutNow
- * is lost, the entries that are still in flight keep the followers from campaigning for up to two of them.
+ * A leader that has handed over because of its links does not campaign for so many election timeouts. A slow one waits
+ * longer: if its TimeoutNow is lost, the entries that are still in flight keep the followers from campaigning.
  */
-const ABSTAIN_ELECTIONS = 3
+const ABSTAIN_ELECTIONS = { unreachable: 2, commitStalled: 3 }
 
-type LinkTrouble = 'unreachable' | 'commitStalled'
+type LinkTrouble = keyof typeof ABSTAIN_ELECTIONS
 
 /** Runs at each tick. True: this node leads no more. */
 export function stepDownIfUnfit(state: State, leader: LeaderRole): boolean {
@@ -34,7 +34,7 @@ export function stepDownIfUnfit(state: State, leader: LeaderRole): boolean {
   if (successor === null) return false
   handOver(state, successor, reason)
   // It has the longest log, so it would often win again.
-  state.abstainUntilTick = state.tick + ABSTAIN_ELECTIONS * electionTimeoutMaxTicks
+  state.abstainUntilTick = state.tick + ABSTAIN_ELECTIONS[reason] * electionTimeoutMaxTicks
   return true
 }
 
