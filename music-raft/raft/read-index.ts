@@ -17,6 +17,8 @@ import {
 const READ_TIMEOUT_ELECTIONS = 2
 /** A read may wait for two requests to the leader. If each takes this share of the stall time, the node is not ready. */
 const LATE_SHARE = 2 / 5
+/** A request takes up to so many round trips: its own, that of the leader's batch in flight, and that of the next batch. */
+const ROUND_TRIPS = 3
 /** A request that begins within so many ticks of the last answer follows it at once. */
 const FOLLOWS_TICKS = 3
 
@@ -56,9 +58,9 @@ export function handleReadIndexResponse(state: State, message: ReadIndexResponse
     if (attempt.locals.length === 0) state.reads.restart()
     return
   }
-  // After a longer wait, the leader has had time to notice. Such an answer ends an outage.
+  // A leader notices by itself if one round trip takes the stall time. So an even later answer ends an outage.
   const share = unansweredTicks(state) / state.options.stallTicks
-  const isLate = share >= LATE_SHARE && share < 1
+  const isLate = share >= LATE_SHARE && share < ROUND_TRIPS
   state.reads.lateAnswerTick = isLate ? state.tick : null
   state.reads.confirm(message.readIndex)
   state.leaderCommit = Math.max(state.leaderCommit, message.readIndex)

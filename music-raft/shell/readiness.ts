@@ -90,7 +90,8 @@ export class Readiness implements Observer {
     }
     const reason = this.#reasonWith(stall)
     const isReady = reason === ''
-    if (!isReady && stall === '') this.#probe()
+    // Only reads tell a leader that it serves this node too late (raft/read-index.ts). Forwarded writes do not.
+    if (!isReady && (stall === '' || this.#deps.router.forwardedTicks > 0)) this.#probe()
     this.#logChange(reason, stall !== '')
     if (isReady === this.#wasReady) return
     this.#wasReady = isReady

@@ -63,6 +63,26 @@ describe('a leader that cannot be reached', () => {
   })
 })
 
+test('a follower still complains after a late answer, for every round trip that its leader does not notice', () => {
+  const { stallTicks } = DEFAULTS
+  for (let waited = 0; waited < 3 * stallTicks; waited += 1) {
+    const server = new SingleNode()
+    const fromLeader = { from: 2, term: 1 }
+    const heartbeat = () =>
+      server.receive('AppendEntries', fromLeader).sent('AppendEntriesResponse')
+    heartbeat()
+    const { sequence } =
+      server.step({ kind: 'read', requestId: 1 }).sent('ReadIndex')[0] ?? assert.fail()
+    for (let tick = 0; tick < waited; tick += 1) {
+      server.tick()
+      heartbeat()
+    }
+    server.receive('ReadIndexResponse', { ...fromLeader, sequence, success: true, readIndex: 0 })
+    server.step({ kind: 'read', requestId: 2 }).drainReady()
+    assert.equal(heartbeat()[0]?.cutOff === true, waited >= 0.4 * stallTicks, `${waited} ticks`)
+  }
+})
+
 describe('a leader whose entries reach nobody', () => {
   const withoutEntries = (message: Message) =>
     message.type !== 'AppendEntries' || message.from !== 1 || message.entries.length === 0

@@ -43,7 +43,9 @@ test('the queue under lasting faults: who is ready serves, and a sound majority 
 })
 
 test('a leader whose links answer every read late hands over', async () => {
-  assert.equal((await runHalfFailures(1878320965)).failure, null)
+  for (const seed of [1878320965, 1851670346]) {
+    assert.equal((await runHalfFailures(seed)).failure, null)
+  }
 })
 
 test('a follower is not ready while its leader has a backlog that only forwarded writes show', async () => {
