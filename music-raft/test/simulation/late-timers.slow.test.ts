@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { NodeProcess } from './node-process.ts'
 import { planOf } from './plan.ts'
+import { runSeed } from './run-seed.ts'
 import { World } from './world.ts'
 
 const LATE = 1
@@ -44,4 +45,8 @@ test('an idle leader keeps leading although its timers come late', async () => {
   assert(elections > 0)
   assert.equal(world.counts.get('elections'), elections, 'nobody was elected after that')
   assert.equal(leader()?.id, LATE)
+})
+
+test('a repaired cluster settles although every commit needs the node with late timers', async () => {
+  assert.equal((await runSeed(1801143955)).failure, null)
 })
