@@ -18,7 +18,7 @@ const FIRST = 'data-1'
 const FOLDER = /^data-([1-9]\d{0,8})$/
 
 /**
- * The folder with the node's data, made if it is missing. Rejects with ConfigError, CorruptLog, DiskFull or StorageFailure.
+ * The folder with the node's data, made if there is none yet. Rejects with ConfigError, CorruptLog, DiskFull or StorageFailure.
  */
 export async function dataFolder(
   directory: string,
@@ -35,6 +35,13 @@ export async function dataFolder(
   const isUsed = (await namesIn(folder, fs)).length > 0
   if (isUsed && bytes !== null) return folder
   if (isUsed) throw new CorruptLog(path, null, `it is missing, though there are data in ${folder}`)
+  // `current` has no checksum, and one flipped bit makes another valid name.
+  const names = await namesIn(directory, fs)
+  const other = names.find((each) => FOLDER.test(each))
+  if (other !== undefined && !names.includes(name)) {
+    const what = bytes === null ? 'it is missing' : `it names the missing folder ${name}`
+    throw new CorruptLog(path, null, `${what}, though there is ${join(directory, other)}`)
+  }
   // The folder first, because a start can be killed between the two.
   await make(folder, fs)
   if (bytes === null) await switchDataFolder(folder, fs)

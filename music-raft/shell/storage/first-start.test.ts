@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { MemoryDisk } from '../../../common/record-log/test/memory-disk.ts'
 import { ListMachine } from '../test/list-machine.ts'
-import { dataFolder } from './data-folder.ts'
+import { dataFolder, nextDataFolder, switchDataFolder } from './data-folder.ts'
 import { openDisk } from './disk.ts'
 
 /** What a node does with its disk before it talks to anybody. */
@@ -43,4 +43,32 @@ test('the disk of a process of the pictures is not taken for an empty one', asyn
   disk.put('/node1/identity.json', Buffer.from('{"name":"grpc-node1"}'))
   await assert.rejects(open(disk), { name: 'ConfigError', message: /a process of the pictures/ })
   assert.deepEqual(disk.paths, ['/node1/identity.json'])
+})
+
+test('no changed byte of `current` makes a used disk look empty', async () => {
+  const disk = new MemoryDisk()
+  await (await open(disk)).storage.close()
+  const sound = Buffer.from(disk.bytes('/node1/current'))
+  for (const at of sound.keys()) {
+    for (let byte = 0; byte < 256; byte += 1) {
+      disk.put('/node1/current', Buffer.from(sound).fill(byte, at, at + 1))
+      const found = await dataFolder('/node1', disk).catch(({ name }: Error) => name)
+      assert.match(found, /^CorruptLog$|data-1$/, `byte ${at} is ${byte}`)
+    }
+  }
+})
+
+test('a repaired disk that has lost `current` is not taken for an empty one', async () => {
+  const disk = new MemoryDisk()
+  await disk.makeDirectory('/node1/data-2')
+  disk.put('/node1/data-2/identity.json', Buffer.from('{}'))
+  await assert.rejects(open(disk), { name: 'CorruptLog', message: /is missing.*data-2/ })
+})
+
+test('an empty folder that a repair has put in use opens beside the old one', async () => {
+  const disk = new MemoryDisk()
+  await (await open(disk)).storage.close()
+  const folder = await nextDataFolder('/node1', disk)
+  await switchDataFolder(folder, disk)
+  assert.equal(await dataFolder('/node1', disk), folder)
 })
