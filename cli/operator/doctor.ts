@@ -179,12 +179,14 @@ async function keptContent(all: readonly InventoryNode[]): Promise<Finding[]> {
   for (const { name, env } of all.filter(isLocal)) {
     const directory = env['DATA_DIR'] ?? ''
     const kept: string[] = []
+    const entries: string[] = await readdir(directory).catch(() => [])
     // A music node uses one of its data folders. The others are left by a save, a recovery or a killed repair.
-    const inUse = (await readFile(join(directory, 'current'), 'utf8').catch(() => null))?.trim()
+    // If `current` names none of them, it is damaged, and any of them may hold the node's data.
+    const inUse = (await readFile(join(directory, 'current'), 'utf8').catch(() => '')).trim()
     const isKept = (entry: string) =>
       entry.startsWith('before-') ||
-      (inUse !== undefined && /^data-\d+$/.test(entry) && entry !== inUse)
-    for (const entry of await readdir(directory).catch(() => [])) {
+      (entries.includes(inUse) && /^data-\d+$/.test(entry) && entry !== inUse)
+    for (const entry of entries) {
       const path = join(directory, entry)
       if (isKept(entry)) kept.push(`${path} (${megabytes(await bytesBelow(path))})`)
     }

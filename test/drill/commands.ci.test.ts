@@ -55,7 +55,12 @@ test('a node that is down is a fault with its command, and no half is saved as t
 
 test('repair changes nothing without consent, and then starts the node', async () => {
   await at.order('kill', ['raft-node2'])
-  await writeFile(join(at.data, 'raft-node2/current'), 'garbage')
+  for (const damaged of ['data-11\n', 'garbage']) {
+    await writeFile(join(at.data, 'raft-node2/current'), damaged)
+    const { text } = await at.run(['doctor', '--cluster', 'raft'])
+    assert.match(text, /repair -- raft-node2/)
+    assert.doesNotMatch(text, /before a repair/, 'data-1 holds the data of the node')
+  }
   const before = await readdir(join(at.data, 'raft-node2'))
   await refused(['repair', '2'], /Nothing was changed.*raft-node2 --yes/s)
   await at.run(['repair', '2', '--yes'], { env: { npm_config_dry_run: 'true' } })
