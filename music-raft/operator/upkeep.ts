@@ -22,16 +22,20 @@ export function diskFindings(node: NodeDescription): Finding[] {
     return [fault('unusable-disk', [node], text, [makeWritableStep(node)])]
   }
   const next = [manual(`Free space on the disk of ${name}.`)]
-  const isFull = status?.freeRatio === 0 || freeBytes === 0
-  if (isFull || status?.hasDiskTrouble === true) {
-    const text = `The disk of ${name} is ${isFull ? 'full' : 'full or stuck'}.`
-    const stuck = {
-      when: 'If it has room',
-      steps: [manual(`Find out why the disk of ${name} finishes no write, or replace it.`)],
-    }
-    return [fault('disk-full', [node], text, next, isFull ? [] : [stuck])]
+  if (status?.freeRatio === 0 || freeBytes === 0) {
+    return [fault('disk-full', [node], `The disk of ${name} is full.`, next)]
   }
-  if (status === null || status.freeRatio > LOW_FREE_RATIO) return []
+  if (status === null) return []
+  const hasRoom = status.freeRatio > LOW_FREE_RATIO
+  if (status.hasDiskTrouble) {
+    // A node reports both troubles in one field, so the free space decides which advice comes first.
+    const stuck = [manual(`Find out why the disk of ${name} finishes no write, or replace it.`)]
+    const text = `The disk of ${name} is ${hasRoom ? 'stuck, or a quota is used up' : 'full or stuck'}.`
+    return hasRoom
+      ? [fault('disk-full', [node], text, stuck, [{ when: 'If it has a quota', steps: next }])]
+      : [fault('disk-full', [node], text, next, [{ when: 'If it has room', steps: stuck }])]
+  }
+  if (hasRoom) return []
   const text = `Less than ${LOW_FREE_RATIO * 100}% of the disk of ${name} is free.`
   return [note('disk-nearly-full', [node], text, next)]
 }
