@@ -58,7 +58,8 @@ export function handleReadIndexResponse(state: State, message: ReadIndexResponse
     if (attempt.locals.length === 0) state.reads.restart()
     return
   }
-  // A leader notices by itself if one round trip takes the stall time. So an even later answer ends an outage.
+  // An answer after more than three stall times does not count as late. Its request has waited through an outage: on a
+  // link that is only this slow, one round trip would take the stall time, and the leader would notice that by itself.
   const share = unansweredTicks(state) / state.options.stallTicks
   const isLate = share >= LATE_SHARE && share < ROUND_TRIPS
   state.reads.lateAnswerTick = isLate ? state.tick : null
