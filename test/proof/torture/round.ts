@@ -7,8 +7,8 @@ export type Outcome = 'acknowledged' | 'refused' | 'unknown'
 /** One round of torture. */
 export interface Torture {
   readonly seed: number
-  /** Whether it is time to repair everything and to check. */
-  readonly over: () => boolean
+  /** Whether it is time to repair everything and to check, after this many kinds of faults. */
+  readonly over: (kindsOfFaults: number) => boolean
   /** Is called for each request of a client. */
   readonly answered: (outcome: Outcome) => void
 }
@@ -28,13 +28,13 @@ export interface Round {
  */
 export async function whileTortured(
   faults: Faults,
-  over: () => boolean,
+  over: Torture['over'],
   work: (signal: AbortSignal) => Promise<readonly number[]>,
 ): Promise<number> {
   const stop = new AbortController()
   const began = performance.now()
   const both = Promise.all([work(stop.signal), faults.strikeUntil(stop.signal)])
-  while (!over()) await Promise.race([sleep(100), both])
+  while (!over(faults.counts.size)) await Promise.race([sleep(100), both])
   stop.abort()
   const [times] = await both
   const marks = [began, ...times.toSorted((a, b) => a - b), performance.now()]

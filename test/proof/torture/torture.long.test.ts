@@ -8,6 +8,7 @@ const MIN_MS = 14_000
 /** On a busy machine it takes longer until enough has happened. */
 const MAX_MS = 60_000
 const ENOUGH = 20
+const KINDS_OF_FAULTS = 3
 
 for (const torture of [tortureRaft, tortureTwoPhaseCommit]) {
   test(`${torture.name}: processes, network and disks fail at random while clients work`, async (t) => {
@@ -15,9 +16,10 @@ for (const torture of [tortureRaft, tortureTwoPhaseCommit]) {
     t.diagnostic(`again: SEED=${seed} npm test -- torture`)
     const began = performance.now()
     let acknowledged = 0
-    const over = () => {
+    const over = (kinds: number) => {
       const spent = performance.now() - began
-      return spent >= MAX_MS || (spent >= MIN_MS && acknowledged >= ENOUGH)
+      const isEnough = acknowledged >= ENOUGH && kinds >= KINDS_OF_FAULTS
+      return spent >= MAX_MS || (spent >= MIN_MS && isEnough)
     }
     const round = await torture({
       seed,
@@ -27,6 +29,6 @@ for (const torture of [tortureRaft, tortureTwoPhaseCommit]) {
       },
     })
     assert(acknowledged >= ENOUGH, `only ${acknowledged} requests were acknowledged`)
-    assert(round.faults.size >= 3, `only ${[...round.faults.keys()]} happened`)
+    assert(round.faults.size >= KINDS_OF_FAULTS, `only ${[...round.faults.keys()]} happened`)
   })
 }
