@@ -94,6 +94,12 @@ function write(fd: number, bytes: Uint8Array, position: number): Promise<number>
   })
 }
 
+async function writeAndForce(fd: number, bytes: Uint8Array, position: number): Promise<number> {
+  const written = await write(fd, bytes, position)
+  if (modes.get(fd) === 'forced') await fsync(fd)
+  return written
+}
+
 /** If too many files are open, a call to open another one waits at most this long. */
 const OPEN_RETRY_TIMEOUT_MS = 10_000
 const OPEN_RETRY_MS = 100
@@ -131,11 +137,7 @@ export const nodeFileSystem: FileSystem = {
         else resolve(count)
       })
     }),
-  write: async (fd, bytes, position) => {
-    const written = await write(fd, bytes, position)
-    if (modes.get(fd) === 'forced' && !isForcedByFlag) await fsync(fd)
-    return written
-  },
+  write: isForcedByFlag ? write : writeAndForce,
   writeBlocking: (fd, bytes, position) => {
     const written = fs.writeSync(fd, bytes, 0, bytes.byteLength, position)
     if (modes.get(fd) === 'forced' && !isForcedByFlag) fs.fsyncSync(fd)

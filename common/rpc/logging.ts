@@ -67,6 +67,7 @@ export function logSent(
     const level = levelOf(path)
     const logRpc = (seen: RpcInfo) => {
       countRpc()
+      if (!log.isLevelEnabled(level)) return
       const { text, fields } = formatter.sends(seen)
       log[level]({ peer, rpc: seen.rpc, direction: 'out', ...fields }, text)
     }
@@ -196,6 +197,7 @@ class LoggedCall implements RpcInfo {
 
   #receive(seen: RpcInfo): void {
     countRpc()
+    if (!this.#log.isLevelEnabled(this.#level)) return
     const others = this.others()
     if (others === null) return
     const { text, fields } = this.#formatter.receives(seen)

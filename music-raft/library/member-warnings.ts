@@ -1,13 +1,14 @@
 import type { Clock } from '../../common/clock.ts'
 import type { Logger } from '../../common/process/logger.ts'
-import type { NodeId } from '../raft/messages.ts'
-import type { ClusterMember } from '../shell/member.ts'
+import type { Configuration, NodeId } from '../raft/messages.ts'
+import type { ReplicatedNode } from '../shell/assembly.ts'
 import type { Observer } from '../shell/observer.ts'
 import { NO_MEMBER } from '../shell/removal.ts'
 
 /** A node that is being added is no member for a moment. */
 const JOINING_MS = 1000
 
+type Node = Pick<ReplicatedNode, 'member' | 'status'>
 type Nodes = readonly { readonly id: NodeId }[]
 
 /**
@@ -15,28 +16,35 @@ type Nodes = readonly { readonly id: NodeId }[]
  * nodes for its cluster.
  */
 export class MemberWarnings implements Observer {
-  readonly #member: ClusterMember
+  readonly #node: Node
   readonly #peers: readonly NodeId[]
   readonly #log: Pick<Logger, 'warn'>
   readonly #clock: Clock
   /** When a node outside the cluster says so. */
   #outsideAt = Number.NEGATIVE_INFINITY
   #toldMembers = ''
+  /** The last configuration that was compared with `peers` while the node was ready. */
+  #checked: Configuration | null = null
 
-  constructor(member: ClusterMember, peers: Nodes, log: Pick<Logger, 'warn'>, clock: Clock) {
-    this.#member = member
+  constructor(node: Node, peers: Nodes, log: Pick<Logger, 'warn'>, clock: Clock) {
+    this.#node = node
     this.#peers = idsOf(peers)
     this.#log = log
     this.#clock = clock
   }
 
   started(): void {
-    if (this.#member.isOutside) this.#outsideAt = this.#clock.now() + JOINING_MS
-    else this.checkPeers(true)
+    if (this.#node.member.isOutside) this.#outsideAt = this.#clock.now() + JOINING_MS
+    else this.#checkPeers(true)
   }
 
   ticked(): void {
-    const { id, isOutside } = this.#member
+    const { id, isOutside, membership } = this.#node.member
+    // A node that catches up passes through configurations that are long over.
+    if (membership.configuration !== this.#checked && this.#node.status().ready) {
+      this.#checked = membership.configuration
+      this.#checkPeers(false)
+    }
     if (!isOutside) this.#outsideAt = Number.NEGATIVE_INFINITY
     else if (this.#clock.now() >= this.#outsideAt) {
       this.#outsideAt = Number.POSITIVE_INFINITY
@@ -45,8 +53,8 @@ export class MemberWarnings implements Observer {
   }
 
   /** While the cluster runs, `peers` may also name nodes that are about to be added. */
-  checkPeers(isStart = false): void {
-    const { id, membership } = this.#member
+  #checkPeers(isStart: boolean): void {
+    const { id, membership } = this.#node.member
     const { voters, learners } = membership.configuration
     const [peers, members] = [this.#peers, idsOf([...voters, ...learners])]
     const isWrong =

@@ -45,13 +45,11 @@ export async function openRaft<State, C extends Commands<State>, Row>(
     const replica = new Replica(machine, warnings)
     const node = await openNode({ machine: replica, platform, settings, log })
     const stopWatching = certificates?.watch(log)
-    const memberWarnings = new MemberWarnings(node.member, members, log, platform.clock)
-    node.observe(memberWarnings)
+    node.observe(new MemberWarnings(node, members, log, platform.clock))
     const running = new RunningNode(node, replica, { ...platform, log }, async () => {
       stopWatching?.()
       await data?.close()
     })
-    running.onStatus(({ ready }) => ready && memberWarnings.checkPeers())
     running.stopped.catch((error: unknown) => log.error(explain(error)))
     return running as RaftNode<State, C>
   } catch (cause) {

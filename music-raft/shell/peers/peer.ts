@@ -4,9 +4,8 @@ import type { Logger } from '../../../common/process/logger.ts'
 import { createClient, type RpcClient, type RpcClientOptions } from '../../../common/rpc/client.ts'
 import type { LogFormatter } from '../../../common/rpc/logging.ts'
 import type { Certificates } from '../../../common/tls/certificates.ts'
-import type { Envelope__Output } from '../../../protos/types/raft/Envelope.ts'
 import type { ForwardedWrite } from '../../../protos/types/raft/ForwardedWrite.ts'
-import type { NodeId, Request, Response } from '../../raft/messages.ts'
+import type { NodeId, Request } from '../../raft/messages.ts'
 import type { Endpoint, ForwardResult, PositionInfo } from '../network.ts'
 import { Refused } from '../pending-requests.ts'
 import { UNNAMED_MACHINE } from '../state-machine.ts'
@@ -20,7 +19,9 @@ import {
   checkEnvelope,
   type RaftDefinition,
   raftService,
+  readReply,
   type StreamedKind,
+  type WireReply,
   wireEnvelope,
   writeRequest,
 } from './wire.ts'
@@ -46,14 +47,6 @@ const CONNECT_TIMEOUT_MS = 1000
 /** A stream may stay open for ever. It ends when its keepalive times out. */
 const NO_DEADLINE = { deadlineMs: Number.POSITIVE_INFINITY }
 
-/** The kind of response that comes back on each stream. */
-const RESPONSE_TYPE = {
-  RequestVote: 'RequestVoteResponse',
-  AppendEntries: 'AppendEntriesResponse',
-  ReadIndex: 'ReadIndexResponse',
-  InstallSnapshot: 'InstallSnapshotResponse',
-} as const
-
 export type ConnectionKind = 'elections' | 'entries'
 
 /**
@@ -64,7 +57,7 @@ export function connectionFor(kind: Request['type']): ConnectionKind {
   return kind === 'RequestVote' || kind === 'TimeoutNow' ? 'elections' : 'entries'
 }
 
-type Stream = ClientDuplexStream<object, { readonly envelope?: Envelope__Output | null }>
+type Stream = ClientDuplexStream<object, WireReply>
 
 /**
  * Sends messages to one peer. Each kind of RPC has its own stream, which opens with the first message and
@@ -222,19 +215,17 @@ export class Peer {
   }
 
   /** Gives a response to the core. Responses of another node or cluster are dropped. */
-  #receive(kind: Request['type'], reply: { readonly envelope?: Envelope__Output | null }): void {
+  #receive(kind: Request['type'], reply: WireReply): void {
     if (kind === 'TimeoutNow') return
     const { id, membership, listener } = this.#options
-    const { envelope = null, ...answer } = reply
+    const { envelope = null } = reply
     if (envelope === null) return
-    const { from, to, sequence, clusterId, logVersion, machine } = envelope
+    const { from, to, clusterId, logVersion, machine } = envelope
     if (from !== id || to !== membership.id) return
     if ((machine || UNNAMED_MACHINE) !== membership.machine) return
     const own = membership.clusterId()
     if (clusterId !== '' && own !== '' && clusterId !== own) return
     membership.noteLogVersion(from, logVersion)
-    // A reply in raft.proto has the same fields as the message of the core.
-    const message = { type: RESPONSE_TYPE[kind], from, to, sequence, ...answer } as Response
-    listener.submit({ kind: 'receive', message })
+    listener.submit({ kind: 'receive', message: readReply(kind, reply, envelope) })
   }
 }

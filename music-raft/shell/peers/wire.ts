@@ -14,6 +14,7 @@ import type { VoteArgs__Output } from '../../../protos/types/raft/VoteArgs.ts'
 import { configurationOf, decodeConfiguration } from '../../raft/configuration.ts'
 import type {
   AppendEntries,
+  AppendEntriesResponse,
   Entry,
   InstallSnapshot,
   Message,
@@ -40,6 +41,10 @@ export type RaftDefinition = {
 
 const service = loadService<RaftServiceDefinition>('raft.proto', 'raft.RaftService')
 const append = loadFastMessage<AppendBytes, AppendBytes__Output>('raft.proto', 'raft.AppendBytes')
+const appendReply = loadFastMessage<AppendReply, AppendReply__Output>(
+  'raft.proto',
+  'raft.AppendReply',
+)
 
 export const raftService = {
   packageDefinition: service.packageDefinition,
@@ -49,6 +54,8 @@ export const raftService = {
       ...service.definition.AppendEntries,
       requestSerialize: append.serialize,
       requestDeserialize: deserializeAppend,
+      responseSerialize: appendReply.serialize,
+      responseDeserialize: appendReply.deserialize,
     },
   } as unknown as ServiceDefinition & RaftDefinition,
 }
@@ -101,6 +108,19 @@ export const KIND_OF: { readonly [T in Response['type']]: Request['type'] } = {
   ReadIndexResponse: 'ReadIndex',
 }
 
+/** The kind of response that comes back on each stream. */
+const RESPONSE_TYPE = {
+  RequestVote: 'RequestVoteResponse',
+  AppendEntries: 'AppendEntriesResponse',
+  ReadIndex: 'ReadIndexResponse',
+  InstallSnapshot: 'InstallSnapshotResponse',
+} as const
+
+/** Any reply of raft.proto. */
+export interface WireReply {
+  readonly envelope?: Envelope__Output | null
+}
+
 export function isResponse(message: Message): message is Response {
   return Object.hasOwn(KIND_OF, message.type)
 }
@@ -151,12 +171,36 @@ export function writeRequest(message: StreamedRequest, sender: Sender): object {
   }
 }
 
-/** A reply has the same fields in the core and in raft.proto. */
-export function writeReply(
-  { type: _type, from: _from, to, sequence, ...reply }: Response,
-  sender: Sender,
-): object {
-  return { ...reply, envelope: wireEnvelope({ to, sequence }, sender) }
+/** A reply has the same fields in the core and in raft.proto. The encoder leaves out those of the core's envelope. */
+export function writeReply(response: Response, sender: Sender): object {
+  return { envelope: wireEnvelope(response, sender), ...response }
+}
+
+export function readReply(
+  kind: keyof typeof RESPONSE_TYPE,
+  reply: WireReply,
+  { from, to, sequence }: Envelope__Output,
+): Response {
+  if (kind !== 'AppendEntries') {
+    const { envelope: _, ...fields } = reply
+    return { type: RESPONSE_TYPE[kind], from, to, sequence, ...fields } as Response
+  }
+  // The fields are named, because a spread would lose the defaults of `loadFastMessage`.
+  const fields = reply as AppendReply__Output
+  return {
+    type: 'AppendEntriesResponse',
+    from,
+    to,
+    sequence,
+    term: fields.term,
+    success: fields.success,
+    matchIndex: fields.matchIndex,
+    conflictIndex: fields.conflictIndex,
+    conflictTerm: fields.conflictTerm,
+    recovering: fields.recovering,
+    cutOff: fields.cutOff,
+    hearsCandidate: fields.hearsCandidate,
+  } satisfies Required<AppendEntriesResponse>
 }
 
 /** Throws CodedError INVALID_ARGUMENT. */

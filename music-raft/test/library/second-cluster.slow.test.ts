@@ -28,6 +28,7 @@ async function grown(context: TestContext, founders: number, size: number) {
 describe('a node with an empty disk and old peers', { concurrency: true }, () => {
   test('joins the cluster that it has founded alone, and is told to correct its peers', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
+    await cluster.logs(/^1 warn Node 1 has the members 1, 2, 3, but its peers are 1\./)
     await cluster.node(1).close()
     cluster.lines.length = 0
     await cluster.open(1, first)
