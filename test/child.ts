@@ -67,7 +67,7 @@ export class Child {
     this.name = name
     const isTest = typeof main === 'string'
     this.#command = isTest
-      ? [process.execPath, '--enable-source-maps', ...nodeFlagsFor(main), join(BUILD, main)]
+      ? [process.execPath, ...nodeFlagsFor(main), join(BUILD, main)]
       : main.command
     this.#log = isTest ? null : main.log
     this.#env = { ...env }

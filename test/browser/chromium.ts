@@ -2,8 +2,18 @@ import { spawnSync } from 'node:child_process'
 import { accessSync, constants } from 'node:fs'
 import { delimiter, isAbsolute, join } from 'node:path'
 
-/** The names under which Chromium and related browsers are installed. */
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable', 'chrome']
+/**
+ * The names under which Chromium and related browsers are installed. The headless shell comes first: a whole browser
+ * builds a window for each test, which takes a second of CPU time.
+ */
+const NAMES = [
+  'chromium-headless-shell',
+  'chromium',
+  'chromium-browser',
+  'google-chrome',
+  'google-chrome-stable',
+  'chrome',
+]
 const MAC = '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome'
 
 /** The path of a Chromium on this machine: the one in `CHROMIUM`, or the first that is found. Null if there is none. */
@@ -36,14 +46,21 @@ export function chromiumOrInstall(): string {
   const isRoot = process.getuid?.() === 0
   if (!isRoot || onPath('apt-get') === null) {
     throw new Error(
-      'No Chromium found. Install one (Debian: apt-get install chromium) or set CHROMIUM to its path.',
+      'No Chromium found. Install one (Debian: apt-get install chromium-headless-shell) or set CHROMIUM to its path.',
     )
   }
   console.log('no Chromium found: installing it')
   apt('update', '-qq')
-  apt('install', '-y', '-qq', '--no-install-recommends', 'chromium', 'fonts-noto-color-emoji')
+  apt(
+    'install',
+    '-y',
+    '-qq',
+    '--no-install-recommends',
+    'chromium-headless-shell',
+    'fonts-noto-color-emoji',
+  )
   const installed = findChromium()
-  if (installed === null) throw new Error('apt-get installed chromium, but it is not found')
+  if (installed === null) throw new Error('apt-get installed Chromium, but it is not found')
   return installed
 }
 
