@@ -49,7 +49,7 @@ for (const [platform, expected, directories] of [
       await writeFile(path, '')
       const fd = await files.open(path, 'forced')
       assert.equal(await files.write(fd, Buffer.from('one'), 0), 3)
-      assert.equal(files.writeBlocking(fd, Buffer.from('two'), 3), 3)
+      assert.equal(await files.write(fd, Buffer.from('two'), 3), 3)
       await files.close(fd)
       assert.deepEqual(forced, Array(expected).fill(fd))
       const plain = await files.open(path, 'update')

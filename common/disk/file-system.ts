@@ -33,8 +33,6 @@ export interface FileSystem {
   readAt(fd: number, bytes: Uint8Array, position: number): Promise<number>
   /** Writes some of `bytes`, and resolves with how many. */
   write(fd: number, bytes: Uint8Array, position: number): Promise<number>
-  /** The same, but it blocks the process meanwhile. */
-  writeBlocking(fd: number, bytes: Uint8Array, position: number): number
   sync(fd: number): Promise<void>
   close(fd: number): Promise<void>
   rename(from: string, to: string): Promise<void>
@@ -138,11 +136,6 @@ export const nodeFileSystem: FileSystem = {
       })
     }),
   write: isForcedByFlag ? write : writeAndForce,
-  writeBlocking: (fd, bytes, position) => {
-    const written = fs.writeSync(fd, bytes, 0, bytes.byteLength, position)
-    if (modes.get(fd) === 'forced' && !isForcedByFlag) fs.fsyncSync(fd)
-    return written
-  },
   sync: async (fd) => {
     if (modes.get(fd) !== 'directory' || forcesDirectories) await fsync(fd)
   },

@@ -196,18 +196,16 @@ test('after one EIO while a batch is written, the log writes nothing any more', 
   assert.deepEqual(records, new Map([[1, record(1, 20)]]))
 })
 
-for (const writeMode of ['blocking', 'threaded'] as const) {
-  test(`the rest of a short write is written too (${writeMode})`, async () => {
-    const disk = new MemoryDisk()
-    const { log } = await openLog(disk, { writeMode })
-    let faults = 0
-    disk.fault = (operation) => (isAppend(operation) && faults++ < 3 ? 'short' : undefined)
-    await log.append([record(1, 900)])
-    assert(faults > 3)
-    const { records } = await openLog(disk.crash())
-    assert.deepEqual(records, new Map([[1, record(1, 900)]]))
-  })
-}
+test('the rest of a short write is written too', async () => {
+  const disk = new MemoryDisk()
+  const { log } = await openLog(disk)
+  let faults = 0
+  disk.fault = (operation) => (isAppend(operation) && faults++ < 3 ? 'short' : undefined)
+  await log.append([record(1, 900)])
+  assert(faults > 3)
+  const { records } = await openLog(disk.crash())
+  assert.deepEqual(records, new Map([[1, record(1, 900)]]))
+})
 
 /** Every write needs new space. The first part of a batch still finds some, the second does not. */
 function fullForAppends(): (operation: Operation) => Fault {

@@ -160,7 +160,7 @@ test('one batch is one forced write', async () => {
 })
 
 test('a second append while one is in flight, or after close, is a bug of the caller', async () => {
-  const { log } = await openLog(new MemoryDisk(), { writeMode: 'threaded' })
+  const { log } = await openLog(new MemoryDisk())
   const first = log.append([record(1, 10)])
   await assert.rejects(log.append([record(2, 10)]), { code: 'ERR_ASSERTION' })
   await first
@@ -169,16 +169,16 @@ test('a second append while one is in flight, or after close, is a bug of the ca
   await assert.rejects(log.append([record(2, 10)]), { code: 'ERR_ASSERTION' })
 })
 
-test('on the real file system, in every mode of writing', async () => {
+test('on the real file system, over three starts', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'record-log-'))
   try {
-    for (const [run, writeMode] of (['blocking', 'threaded', 'adaptive'] as const).entries()) {
+    for (let run = 0; run < 3; run++) {
       let replayed = 0
       const onRecord = (sequence: number, bytes: Uint8Array): void => {
         assert.deepEqual(Buffer.from(bytes), record(sequence, 300))
         replayed++
       }
-      await using log = await RecordLog.open({ directory, segmentBytes: 8192, onRecord, writeMode })
+      await using log = await RecordLog.open({ directory, segmentBytes: 8192, onRecord })
       assert.equal(replayed, run * 60)
       for (let i = 0; i < 60; i++) await log.append([record(log.nextSequence, 300)])
     }

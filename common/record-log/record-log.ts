@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { type FileSystem, nodeFileSystem } from '../disk/file-system.ts'
+import { type FileSystem, nodeFileSystem, writeAll } from '../disk/file-system.ts'
 import {
   BatchTooLarge,
   DiskFull,
@@ -7,7 +7,6 @@ import {
   StorageFailure,
   toStorageError,
 } from '../disk/storage-errors.ts'
-import { ForcedWriter, type ForcedWriterOptions } from './forced-writer.ts'
 import { batchBytes, encodeFrame, FRAME_OVERHEAD_BYTES, type FrameKind } from './frame.ts'
 import {
   type ActiveSegment,
@@ -30,7 +29,7 @@ import {
 
 const DEFAULT_SEGMENT_BYTES = 16 << 20
 
-export interface RecordLogOptions extends Omit<ForcedWriterOptions, 'now'> {
+export interface RecordLogOptions {
   /** An existing directory that only this log uses. */
   readonly directory: string
   /** Size of a segment file; rounded up to a multiple of 512. Default 16 MiB, at most 64 MiB. */
@@ -54,6 +53,7 @@ interface Spare {
  * - A batch of records takes one forced write. This is a synchronous write (O_DSYNC): it returns when the bytes are
  *   durable, and not only in the page cache. A batch is atomic: after a crash, the log has all of it or none. If
  *   `append` has resolved, it has the batch. Records are numbered from 1, and no number is used twice.
+ * - All writes run in the thread pool. So a process whose disk hangs still answers, and can report that.
  * - After a failed write or fsync, that call and all later ones reject. A later fsync may succeed although earlier
  *   bytes are lost, so the log must not be used any more.
  * - The next segment is preallocated in the background. It is also the reserve for a full disk: while `hasReserve` is
@@ -64,7 +64,6 @@ export class RecordLog implements AsyncDisposable {
   readonly #fs: FileSystem
   readonly #directory: { readonly path: string; readonly fd: number }
   readonly #capacity: number
-  readonly #writer: ForcedWriter
   readonly #sealed: Segment[]
   #active: ActiveSegment
   #nextSequence: number
@@ -80,13 +79,9 @@ export class RecordLog implements AsyncDisposable {
   #forcedWrites = 0
   #buffer: Buffer = Buffer.alloc(0)
 
-  private constructor(
-    context: { fs: FileSystem; capacity: number; writer: ForcedWriter },
-    opened: OpenedLog,
-  ) {
-    this.#fs = context.fs
-    this.#capacity = context.capacity
-    this.#writer = context.writer
+  private constructor(fs: FileSystem, capacity: number, opened: OpenedLog) {
+    this.#fs = fs
+    this.#capacity = capacity
     this.#directory = opened.directory
     this.#sealed = opened.sealed
     this.#active = opened.active
@@ -106,8 +101,7 @@ export class RecordLog implements AsyncDisposable {
     assert(capacity <= MAX_SEGMENT_BYTES, `segments of ${capacity} bytes are too large`)
     try {
       const opened = await openSegments(fs, { directory, capacity, firstSequence, onRecord })
-      const writer = new ForcedWriter(fs, options)
-      const log = new RecordLog({ fs, capacity, writer }, opened)
+      const log = new RecordLog(fs, capacity, opened)
       log.#reserveInBackground()
       return log
     } catch (error) {
@@ -259,7 +253,7 @@ export class RecordLog implements AsyncDisposable {
     const active = this.#active
     active.dirtyEnd = Math.max(active.dirtyEnd, active.end + bytes.byteLength)
     try {
-      await this.#writer.write(active.fd, bytes, active.end)
+      await writeAll(this.#fs, active.fd, bytes, active.end)
     } catch (error) {
       if (isOutOfSpace(error)) throw toStorageError(error, `writing to ${active.path}`)
       throw this.#fail(error, 'writing to the log')

@@ -119,8 +119,8 @@ export const storage: readonly Mutation[] = [
     id: 'S7-short-write-accepted',
     story: 'The system writes half of a batch, and all of it is acknowledged.',
     rule: 'If the system writes only a part, the rest is written next, or the call fails.',
-    edits: [edit(`${log}/forced-writer.ts`, 'done += written;', 'done = bytes.byteLength;')],
-    killer: killedBy(crash, 'the rest of a short write is written too (blocking)'),
+    edits: [edit('common/disk/file-system.ts', 'done += written;', 'done = bytes.byteLength;')],
+    killer: killedBy(crash, 'the rest of a short write is written too'),
   },
   {
     id: 'S16-two-histories',

@@ -38,9 +38,10 @@ export async function openRaft<State, C extends Commands<State>, Row>(
         ? null
         : new Certificates({ TLS_CERT: tls.certFile, TLS_KEY: tls.keyFile, TLS_CA: tls.caFile })
     data = await openDataDirectory(dataDir, `node ${id}`, { warn: (text) => log.warn(text) })
-    // A write on the event loop would be quicker, but a spike of the disk would block the user's program.
-    const disk = { directory: data.path, writeMode: 'threaded' } as const
-    const platform = systemPlatform(disk, grpcNetwork({ ...address, certificates }))
+    const platform = systemPlatform(
+      { directory: data.path },
+      grpcNetwork({ ...address, certificates }),
+    )
     const settings = settingsOf(id, members, join === true)
     const replica = new Replica(machine, warnings)
     const node = await openNode({ machine: replica, platform, settings, log })

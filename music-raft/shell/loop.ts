@@ -366,7 +366,7 @@ export class ReadyLoop<Outcome> {
   }
 
   /**
-   * A short write blocks the event loop, and with it the sockets. So the leader first lets the sockets send
+   * Encoding a batch holds up the event loop, and with it the sockets. So the leader first lets the sockets send
    * the entries: then the followers write at the same time as the leader (dissertation §10.2.1).
    */
   #flushSaves(hasSent: boolean): void {

@@ -33,6 +33,8 @@ interface Parts {
   /** They carry the connections that the others open to it, and those that it opens. */
   readonly inbound: readonly Relay[]
   readonly outbound: readonly Relay[]
+  /** For this long, clients write without a pause. */
+  stream(ms: number): void
 }
 
 interface Fault {
@@ -73,10 +75,10 @@ export const FAULTS = {
     says: STUCK,
     deposes: true,
   },
-  'the disk slows down, then all of it hangs': {
-    inject: async ({ disk }) => {
-      disk.crawl({ latencyMs: 50 })
-      await sleep(1500)
+  'reads and writes of the disk hang in a steady stream of writes': {
+    inject: async ({ disk, stream }) => {
+      stream(4000)
+      await sleep(3000)
       disk.hang('reads and writes')
     },
     says: STUCK,
@@ -173,13 +175,14 @@ async function checkRules(
   const others = cluster.nodes.filter((node) => node !== victim)
   const relay = (from: Node, to: Node) =>
     cluster.mesh?.relay(from.child.name, to.child.name) ?? assert.fail()
+  await using load = new Load(role === 'leader' ? cluster.nodes : others, fault.isIdle === true)
   const parts: Parts = {
     disk: disks.get(victim) ?? assert.fail(),
     inbound: others.map((other) => relay(other, victim)),
     outbound: others.map((other) => relay(victim, other)),
+    stream: (ms) => load.stream(leader, ms),
   }
 
-  await using load = new Load(role === 'leader' ? cluster.nodes : others, fault.isIdle === true)
   await fault.inject(parts)
   const since = performance.now()
   load.bulk(leader, fault.bulkBytes ?? 0)
@@ -321,6 +324,17 @@ class Load implements AsyncDisposable {
       this.#calls.push(Promise.allSettled([done]))
     }
     this.#timer = isIdle ? undefined : setInterval(add, 200)
+  }
+
+  stream(node: Node, ms: number): void {
+    const until = performance.now() + ms
+    const writers = ['a', 'b', 'c', 'd'].map(async (writer) => {
+      for (let count = 0; performance.now() < until; count += 1) {
+        const id = `stream-${writer}-${count}`
+        if ((await node.add(id, { sent: BRIEF })).code === 'APPLIED') this.acknowledged.push(id)
+      }
+    })
+    this.#calls.push(Promise.allSettled(writers))
   }
 
   bulk(node: Node, bytes: number): void {

@@ -262,10 +262,6 @@ export class MemoryDisk implements FileSystem {
   }
 
   async write(fd: number, bytes: Uint8Array, position: number): Promise<number> {
-    return this.writeBlocking(fd, bytes, position)
-  }
-
-  writeBlocking(fd: number, bytes: Uint8Array, position: number): number {
     const { path, mode, file } = this.#handle(fd)
     const fault = this.#step('write', path)
     this.#assertWritable()

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { type Clock, sleep, systemClock } from '../../../common/clock.ts'
 import { type FileSystem, nodeFileSystem } from '../../../common/disk/file-system.ts'
 import { CorruptLog, DiskFull } from '../../../common/disk/storage-errors.ts'
-import type { WriteMode } from '../../../common/record-log/forced-writer.ts'
 import { RecordLog } from '../../../common/record-log/record-log.ts'
 import type { SnapshotPoint } from '../../raft/compaction.ts'
 import type {
@@ -36,7 +35,6 @@ export interface StorageOptions {
   readonly directory: string
   readonly segmentBytes?: number
   readonly fileSystem?: FileSystem
-  readonly writeMode?: WriteMode
   readonly clock?: Clock
   /** If it is given, a log with another kind of entry is refused. */
   readonly kinds?: EntryKinds
@@ -91,7 +89,7 @@ export class RaftStorage {
     options: StorageOptions,
   ): Promise<{ storage: RaftStorage; found: RecoveredState }> {
     const { directory, segmentBytes = SEGMENT_BYTES, clock = systemClock } = options
-    const { fileSystem = nodeFileSystem, writeMode } = options
+    const { fileSystem = nodeFileSystem } = options
     const snapshot = await SnapshotFile.open(directory, fileSystem)
     const image = new LogImage(`the Raft log in ${directory}`, options.kinds)
     const log = await RecordLog.open({
@@ -99,7 +97,6 @@ export class RaftStorage {
       segmentBytes,
       onRecord: (sequence, record) => image.replay(sequence, record),
       fileSystem,
-      ...(writeMode === undefined ? {} : { writeMode }),
     })
     const hasRoom = async () => (await fileSystem.freeBytes(directory)) >= segmentBytes
     const storage = new RaftStorage({ log, image, snapshot, clock }, hasRoom)

@@ -26,7 +26,6 @@ export function readOnlyFileSystem(fs: FileSystem): FileSystem {
     },
     readAt: (fd, bytes, position) => fs.readAt(fd, bytes, position),
     write: async (_fd, bytes) => bytes.byteLength,
-    writeBlocking: (_fd, bytes) => bytes.byteLength,
     sync: async () => undefined,
     close: async (fd) => (fd < 0 ? undefined : fs.close(fd)),
     rename: async () => undefined,

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { nodeFileSystem } from '../../../common/disk/file-system.ts'
 import { Random } from '../../../lab/world/random.ts'
 import { Child, eventually } from '../../../test/child.ts'
 import { temporaryFolder } from '../../../test/leftovers.ts'
@@ -90,8 +89,7 @@ test('large results all reach their callers, and fill no heap', async () => {
   assert.deepEqual(await child.exit, { code: 0, signal: null }, child.lines.join('\n'))
 })
 
-test('the cluster serves while a snapshot or a backup pauses its leader, and no write waits for the disk on the event loop', async (context) => {
-  const blocking = context.mock.method(nodeFileSystem, 'writeBlocking')
+test('the cluster serves while a snapshot or a backup pauses its leader', async (context) => {
   /** The `save` of this node goes on until that is changed. */
   let slow = 0
   let isSaving = false
@@ -140,7 +138,6 @@ test('the cluster serves while a snapshot or a backup pauses its leader, and no 
     await begun
   }
   assert.deepEqual(cluster.linesWith(/Election Timeout/), [])
-  assert.equal(blocking.mock.callCount(), 0)
   await restoreBackup(file, {
     ...(await Cluster.plan(context, list, 1)).options(1),
     machine: machineOf(1),

@@ -20,9 +20,6 @@ export interface DiskOwner {
 /** A dead process never gets an answer. */
 const never = new Promise<never>(() => undefined)
 
-/** Ends a blocking call of a process that has died. What the process does after that has no effect. */
-class Died extends Error {}
-
 /**
  * The disk as one process sees it: a disk in memory. Each operation takes time and may fail, and the
  * process may die during it.
@@ -85,25 +82,6 @@ export class SimulatedDisk implements FileSystem {
 
   remove(path: string): Promise<void> {
     return this.#change('name', () => this.#disk.remove(path))
-  }
-
-  writeBlocking(fd: number, bytes: Uint8Array, position: number): number {
-    if (this.#life.isOver) throw new Died()
-    const dies = this.#owner.dies('write')
-    if (dies !== null)
-      return this.#dieWriting(dies, () => this.#disk.writeBlocking(fd, bytes, position))
-    return this.#failingIfDue('write', () => this.#disk.writeBlocking(fd, bytes, position))
-  }
-
-  #dieWriting(when: 'before' | 'within' | 'after', write: () => number): never {
-    if (when === 'within') this.#disk.fault = () => 'crash'
-    try {
-      if (when !== 'before') write()
-    } catch {
-      // The process is dead, so nobody hears of the error.
-    }
-    this.#owner.dieAtStep(when === 'within')
-    throw new Died()
   }
 
   /** What changes nothing takes no time. */

@@ -44,7 +44,7 @@ export class NodeIncarnation {
 
   async #begin(): Promise<void> {
     const { node, world, life, machine } = this
-    const { segmentBytes, writeMode } = world.plan.disk
+    const { segmentBytes } = world.plan.disk
     const hex = () =>
       node.random
         .below(2 ** 24)
@@ -54,7 +54,7 @@ export class NodeIncarnation {
       clock: life,
       random: node.random.next,
       uuid: () => `00000000-0000-4000-8000-${hex()}${hex()}`,
-      disk: { directory: node.directory, fileSystem: this.disk, segmentBytes, writeMode },
+      disk: { directory: node.directory, fileSystem: this.disk, segmentBytes },
       network: this.network,
     }
     this.#watchMachine()

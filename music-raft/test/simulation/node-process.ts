@@ -321,10 +321,10 @@ export class NodeProcess extends Machine implements DiskOwner {
 
   latency(): number {
     if (this.#crawlMs > 0) return this.#crawlMs
-    const { latency, writeMode } = this.world.plan.disk
+    const { latency, healedLatency } = this.world.plan.disk
     // A write waits on a timer. So where timers stay late, a repaired disk would stay too slow for the clients' retries.
     if (this.world.isHealed && this.world.plan.late.ids.includes(this.id)) return 0
-    if (this.world.isHealed) return writeMode === 'blocking' ? 0.1 : 0.5
+    if (this.world.isHealed) return healedLatency
     return Math.min(this.random.between(...latency) * this.slowness, LONGEST_STALL_MS)
   }
 

@@ -1,4 +1,3 @@
-import type { WriteMode } from '../../../common/record-log/forced-writer.ts'
 import { type FaultModel, noFaults } from '../../../lab/world/network.ts'
 import { Random } from '../../../lab/world/random.ts'
 import type { NodeId } from '../../raft/messages.ts'
@@ -14,7 +13,7 @@ const DISK_FAULTS = ['oldDisk', 'foreignDisk'] as const
 export const FAULTS = [...COMMON_FAULTS, ...DISK_FAULTS]
 export type FaultKind = (typeof FAULTS)[number]
 
-/** Faults that leave a process alive, and last. `frozen` is what a hung disk does to a write that blocks. */
+/** Faults that leave a process alive, and last. `frozen`: the whole process hangs, as it may when it swaps. */
 const OF_DISKS = ['hungDisk', 'crawlingDisk', 'frozen'] as const
 const OF_CONNECTIONS = ['noWayIn', 'noWayOut', 'oneWayLink', 'cutLink'] as const
 const OF_SPEED = ['slowLinks', 'slowLink', 'lateLinks'] as const
@@ -38,9 +37,10 @@ export interface FarNodes {
 }
 
 export interface DiskModel {
-  readonly writeMode: WriteMode
   /** Of one write or fsync, in milliseconds. */
   readonly latency: readonly [least: number, most: number]
+  /** The same, once all faults are healed. */
+  readonly healedLatency: number
   readonly segmentBytes: number
   /** Probability that the process dies at one step that changes the disk. */
   readonly crashAtStep: number
@@ -159,7 +159,7 @@ export function halfFailurePlanOf(seed: number): Plan {
       drift: 0.02,
     },
     clients: { count: 6, pause: random.pick([50, 150, 500]), tracks: 20, reads: 0.3, plain: 0 },
-    disk: { ...plan.disk, writeMode: 'threaded', segmentBytes: 1 << 18 },
+    disk: { ...plan.disk, healedLatency: 0.5, segmentBytes: 1 << 18 },
     staggerTicks: null,
     changeEvery: null,
     transferEvery: null,
@@ -325,7 +325,7 @@ function networkOf(random: Random): FaultModel {
 
 function diskOf(random: Random, faultless: boolean): DiskModel {
   return {
-    writeMode: random.pick(['blocking', 'threaded', 'threaded']),
+    healedLatency: random.pick([0.1, 0.5, 0.5]),
     latency: random.pick([
       [0.1, 0.5],
       [1, 8],

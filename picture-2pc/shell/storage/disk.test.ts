@@ -7,7 +7,7 @@ import { WriteAheadLog } from './write-ahead-log.ts'
 type Note = { readonly type: 'start' | 'note' }
 
 function open(disk: MemoryDisk, node = 'a') {
-  const options = { fileSystem: disk, segmentBytes: 4096, writeMode: 'blocking' } as const
+  const options = { fileSystem: disk, segmentBytes: 4096 }
   const kinds = { start: true, note: true } as const
   const wal = () => WriteAheadLog.open<Note, null>('/data', options)
   return openDisk<Note, null>('/data', node, kinds, wal, disk)

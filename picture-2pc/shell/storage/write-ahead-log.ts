@@ -22,7 +22,7 @@ const DECISION_RESERVE_BYTES = 256 * 1024
 const CHECKPOINT_BYTES = 4 * 1024 * 1024
 
 /** What a simulation can replace. */
-export type WalOptions = Pick<RecordLogOptions, 'fileSystem' | 'segmentBytes' | 'writeMode'>
+export type WalOptions = Pick<RecordLogOptions, 'fileSystem' | 'segmentBytes'>
 
 export interface OpenedWal<R, S> extends WalContent<R, S> {
   readonly wal: WriteAheadLog<R, S>
@@ -77,8 +77,6 @@ export class WriteAheadLog<R, S> {
     const log = await RecordLog.open({
       directory,
       segmentBytes: SEGMENT_BYTES,
-      // A write that blocks the process would be a little faster. But if the disk hung, the process could not say so.
-      writeMode: 'threaded',
       ...options,
       onRecord: collect(directory, after, records),
     })

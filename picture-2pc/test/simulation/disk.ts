@@ -84,7 +84,7 @@ export class Disk<Record extends { readonly type: string }, Base> {
   }
 
   #openAs(node: string, fileSystem: MemoryDisk) {
-    const options = { fileSystem, segmentBytes: SEGMENT_BYTES, writeMode: 'blocking' } as const
+    const options = { fileSystem, segmentBytes: SEGMENT_BYTES }
     const wal = () => WriteAheadLog.open<Record, Base>(FOLDER, options)
     return openDisk<Record, Base>(FOLDER, node, KINDS as never, wal, fileSystem)
   }
