@@ -39,9 +39,9 @@ if (tests.length === 0) {
   process.exit(1)
 }
 const isLong = containers === 'swarm' || tests.some((path) => tierOf(path) === 'long')
-// Most tests wait for processes and timers, so more files run at a time than there are cores. Tests with containers
-// use the same ports, so they run one after the other.
-const filesAtOnce = tests.every((path) => tierOf(path) === 'quick') ? 4 : 3
+// Most tests wait for processes and timers, so more files run at a time than there are cores. The slow tier has those
+// that need the most CPU time at once. Tests with containers use the same ports, so they run one after the other.
+const filesAtOnce = tests.some((path) => tierOf(path) === 'slow') ? 3 : 4
 process.exitCode = await runNode(
   '--enable-source-maps',
   '--test',
