@@ -34,7 +34,9 @@ test('the buttons of the page break the nodes of npm start and start them again'
     const answer = await fetch(`${url}/like/a.png`, { method: 'POST' }).catch(() => null)
     return answer?.status
   }
-  await eventually('it serves', async () => (await like()) !== undefined)
+  // The coordinator answers before it has reached a participant, and cannot list the pictures until then.
+  const isReady = async () => (await fetch(`${url}/readyz`).catch(() => null))?.ok === true
+  await eventually('it is ready', isReady)
   await using pictures = await PicturesPage.open(browser, `${url}`)
   pictures.tab.expect(OFFLINE)
   pictures.tab.expect(/status of 4\d\d/)
