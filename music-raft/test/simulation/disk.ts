@@ -9,6 +9,7 @@ export type Step = 'write' | 'sync' | 'name'
 export interface DiskOwner {
   /** Milliseconds that the next operation takes. */
   latency(): number
+  readonly appendsAtOnce: boolean
   /** While the disk hangs: resolves when that ends. */
   readonly hang: Promise<void> | null
   /** Whether, and when, the process dies at this step. */
@@ -28,6 +29,8 @@ export class SimulatedDisk implements FileSystem {
   readonly #disk: MemoryDisk
   readonly #owner: DiskOwner
   readonly #life: ProcessIncarnation
+  /** The open segments of the log. */
+  readonly #segments = new Set<number>()
   /** The next operation of this kind fails, with EIO. */
   failNext: 'write' | 'sync' | null = null
   onFailure: () => void = () => undefined
@@ -59,17 +62,24 @@ export class SimulatedDisk implements FileSystem {
   }
 
   open(path: string, mode: OpenMode): Promise<number> {
-    const open = () => this.#disk.open(path, mode)
+    const open = async () => {
+      const fd = await this.#disk.open(path, mode)
+      if (mode === 'forced') this.#segments.add(fd)
+      return fd
+    }
     return mode === 'create' || mode === 'createNew' ? this.#change('name', open) : this.#look(open)
   }
 
   close(fd: number): Promise<void> {
+    this.#segments.delete(fd)
     return this.#look(() => this.#disk.close(fd))
   }
 
   write(fd: number, bytes: Uint8Array, position: number): Promise<number> {
+    const isAppend = this.#segments.has(fd) && position > 0
+    const isInstant = isAppend && this.#owner.appendsAtOnce
     // The caller may use its buffer again once it has given up.
-    return this.#change('write', () => this.#disk.write(fd, bytes, position))
+    return this.#change('write', () => this.#disk.write(fd, bytes, position), isInstant)
   }
 
   sync(fd: number): Promise<void> {
@@ -89,13 +99,13 @@ export class SimulatedDisk implements FileSystem {
     return this.#life.isOver ? never : look().catch(unlessCrashed)
   }
 
-  async #change<T>(step: Step, change: () => Promise<T>): Promise<T> {
+  async #change<T>(step: Step, change: () => Promise<T>, isInstant = step === 'name'): Promise<T> {
     if (this.#life.isOver) return never
     if (this.#owner.hang !== null) {
       await this.#owner.hang
       if (this.#life.isOver) return never
     }
-    const delay = step === 'name' ? 0 : this.#owner.latency()
+    const delay = isInstant ? 0 : this.#owner.latency()
     if (delay > 0) {
       await new Promise<void>((resolve) => this.#life.after(delay, resolve))
       if (this.#life.isOver) return never

@@ -319,12 +319,16 @@ export class NodeProcess extends Machine implements DiskOwner {
     this.#endHang()
   }
 
+  get appendsAtOnce(): boolean {
+    return this.world.plan.disk.appendsAtOnce
+  }
+
   latency(): number {
     if (this.#crawlMs > 0) return this.#crawlMs
-    const { latency, healedLatency } = this.world.plan.disk
+    const { latency, appendsAtOnce } = this.world.plan.disk
     // A write waits on a timer. So where timers stay late, a repaired disk would stay too slow for the clients' retries.
     if (this.world.isHealed && this.world.plan.late.ids.includes(this.id)) return 0
-    if (this.world.isHealed) return healedLatency
+    if (this.world.isHealed) return appendsAtOnce ? 0.1 : 0.5
     return Math.min(this.random.between(...latency) * this.slowness, LONGEST_STALL_MS)
   }
 

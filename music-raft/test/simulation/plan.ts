@@ -39,8 +39,8 @@ export interface FarNodes {
 export interface DiskModel {
   /** Of one write or fsync, in milliseconds. */
   readonly latency: readonly [least: number, most: number]
-  /** The same, once all faults are healed. */
-  readonly healedLatency: number
+  /** An append to the log takes no time, as on a disk that is much faster than the network. */
+  readonly appendsAtOnce: boolean
   readonly segmentBytes: number
   /** Probability that the process dies at one step that changes the disk. */
   readonly crashAtStep: number
@@ -159,7 +159,7 @@ export function halfFailurePlanOf(seed: number): Plan {
       drift: 0.02,
     },
     clients: { count: 6, pause: random.pick([50, 150, 500]), tracks: 20, reads: 0.3, plain: 0 },
-    disk: { ...plan.disk, healedLatency: 0.5, segmentBytes: 1 << 18 },
+    disk: { ...plan.disk, appendsAtOnce: false, segmentBytes: 1 << 18 },
     staggerTicks: null,
     changeEvery: null,
     transferEvery: null,
@@ -325,7 +325,7 @@ function networkOf(random: Random): FaultModel {
 
 function diskOf(random: Random, faultless: boolean): DiskModel {
   return {
-    healedLatency: random.pick([0.1, 0.5, 0.5]),
+    appendsAtOnce: random.pick([true, false, false]),
     latency: random.pick([
       [0.1, 0.5],
       [1, 8],
