@@ -58,7 +58,7 @@ test('repair changes nothing without consent, and then starts the node', async (
   for (const damaged of ['data-11\n', 'garbage']) {
     await writeFile(join(at.data, 'raft-node2/current'), damaged)
     const { text } = await at.run(['doctor', '--cluster', 'raft'])
-    assert.match(text, /repair -- raft-node2/)
+    assert.match(text, /npm run repair -- .* raft-node2/)
     assert.doesNotMatch(text, /before a repair/, 'data-1 holds the data of the node')
   }
   const before = await readdir(join(at.data, 'raft-node2'))
