@@ -2,7 +2,7 @@ import { FIRST, nodeAt, type Operation } from './load/client.ts'
 import type { Length } from './load/closed-loop.ts'
 import { Load, type Run } from './load/load.ts'
 import { MIN_ROUNDS, type Row, rowOf } from './rows.ts'
-import type { Embedded, System } from './systems/system.ts'
+import type { Cluster, Embedded, System } from './systems/system.ts'
 
 /** The same work for every system. */
 export interface Task {
@@ -61,8 +61,9 @@ export class Comparison<S extends System | Embedded> {
   }
 
   /** To be called before anything else. */
-  async cold(task: Task, name: string): Promise<Row> {
-    const round = await inTurn(await this.#ready(task, () => ({ calls: FIRST_CALLS }), FIRST))
+  async cold(task: Task, name: string, reversed = false): Promise<Row> {
+    const runs = await this.#ready(task, () => ({ calls: FIRST_CALLS }), FIRST)
+    const round = await inTurn(runs, reversed)
     const what = `the first ${FIRST_CALLS} ${name} after a start, 1 at a time`
     return rowOf(what, this.#systems, [round])
   }
@@ -131,6 +132,24 @@ export class Comparison<S extends System | Embedded> {
 }
 
 type Ready = () => Promise<Run>
+
+/**
+ * Starts the systems one by one, and stops them after the work. Unless `reversed`, the last one starts first, because it
+ * may not be installed.
+ */
+export async function withSystems<S extends Cluster, T>(
+  starts: readonly (() => Promise<S>)[],
+  reversed: boolean,
+  work: (systems: readonly S[]) => Promise<T>,
+): Promise<T> {
+  const started: S[] = []
+  try {
+    for (const start of reversed ? starts : starts.toReversed()) started.push(await start())
+    return await work(reversed ? started : started.toReversed())
+  } finally {
+    await Promise.all(started.map((system) => system.stop()))
+  }
+}
 
 /** Whether another round begins, when so many are `done` and so many seconds have `passed`. */
 export function wantsMore({ rounds, until }: Effort, done: number, passed: number): boolean {

@@ -1,4 +1,4 @@
-import { Comparison, type Task } from './compare.ts'
+import { Comparison, type Task, withSystems } from './compare.ts'
 import type { Options } from './options.ts'
 import type { Fact, Measured } from './raft.ts'
 import { spreadOf } from './rows.ts'
@@ -31,8 +31,10 @@ const TASKS: readonly Task[] = [WRITES, READS].flatMap((task): Task[] => [
 ])
 
 /** Measures `write` and `read` of examples/key-value in five programs. `versus`: beside `etcd` or `hashicorp`. */
-export async function benchLibrary({ versus, before, effort }: Options): Promise<Measured> {
-  const systems: (Library | Etcd)[] = []
+export async function benchLibrary(
+  { versus, before, effort }: Options,
+  reversed: boolean,
+): Promise<Measured> {
   const peer = versus === 'hashicorp' ? hashicorpProgram() : null
   const facts = peer === null ? [] : [await timeToStart([ourProgram(), peer])]
   // hashicorp/raft takes calls at its leader only.
@@ -40,24 +42,21 @@ export async function benchLibrary({ versus, before, effort }: Options): Promise
     peer === null
       ? TASKS
       : TASKS.filter((task) => !task.everywhere && !AT_A_FOLLOWER.includes(task))
-  try {
-    // The other system first, because it may not be installed.
-    if (versus === 'etcd') systems.push(await Etcd.start())
-    if (peer !== null) systems.push(await Library.start(peer))
-    if (before !== undefined)
-      systems.push(await Library.start({ ...ourProgram('plain', before), name: 'before' }))
-    systems.unshift(await Library.start(ourProgram()))
+  const starts: (() => Promise<Library | Etcd>)[] = [() => Library.start(ourProgram())]
+  if (versus === 'etcd') starts.push(() => Etcd.start())
+  if (peer !== null) starts.push(() => Library.start(peer))
+  if (before !== undefined)
+    starts.push(() => Library.start({ ...ourProgram('plain', before), name: 'before' }))
+  return withSystems(starts, reversed, async (systems) => {
     const comparison = new Comparison(systems, nodesFor)
     // The reads need what these calls write.
-    const cold = await comparison.cold(WRITES, 'writes')
+    const cold = await comparison.cold(WRITES, 'writes', reversed)
     await comparison.warm(tasks)
     const { rows, rounds } = await comparison.measure(tasks, effort)
     await comparison.stop()
     const versions = Object.fromEntries(systems.map(({ name, version }) => [name, version]))
     return { rounds, versions, rows: [cold, ...rows], facts }
-  } finally {
-    await Promise.all(systems.map((system) => system.stop()))
-  }
+  })
 }
 
 async function timeToStart(programs: readonly Program[]): Promise<Fact> {

@@ -18,6 +18,7 @@ import { benchPhotos } from './photos.ts'
 import { benchQueue } from './queue.ts'
 import { benchRaft, type Measured } from './raft.ts'
 import { fileOf, isShown, type Result, report, reportCommand, textOf } from './report.ts'
+import { repeat } from './runs.ts'
 import { benchSnapshots } from './snapshots.ts'
 import { benchTimeline } from './timeline.ts'
 import { benchTricks } from './tricks.ts'
@@ -31,6 +32,7 @@ npm run bench -- 2pc [--vs postgres|record] [--before DIR] [--quick] [--out FILE
   --quick       takes two minutes in place of twelve, and leaves out the failover and the bulk load
   --seconds N   of each measurement, or longer if a caller needs that for three calls
   --rounds N    how often each is repeated, even if that takes more than two minutes
+  --runs N      repeats all of it N times on new clusters, and gives the error between these runs. Also for library and photos
   --out FILE    writes the result. docs/PERFORMANCE.md shows the files in docs/results, and is made anew with them
   raft --only PART,...      some of writes, reads, failover, bulk, memory
   raft --failovers N        how often a leader is killed
@@ -84,11 +86,11 @@ function read<O>(parse: (words: readonly string[]) => O): O {
 async function measure<O extends Options>(
   bench: Result['bench'],
   options: O,
-  run: (options: O) => Promise<Measured>,
+  run: (options: O, reversed: boolean) => Promise<Measured>,
 ): Promise<void> {
   const { effort, out } = options
   build()
-  const measured = await run(options)
+  const measured = await repeat(options.runs, (reversed) => run(options, reversed))
   const result: Result = { bench, machine: machine(), seconds: effort.seconds, ...measured }
   console.log(`${textOf(result)}\n`)
   if (out !== undefined) {

@@ -37,6 +37,12 @@ test('parts and numbers are read, and wrong ones are named', () => {
   assert.throws(() => twoPhaseCommitOptions(['--concurrency', '1,0']), /--concurrency takes/)
 })
 
+test('every one of several runs gets all its rounds', () => {
+  const { runs, effort } = raft('--quick --runs 6')
+  assert.deepEqual([runs, effort.until, raft('--quick').runs], [6, Number.POSITIVE_INFINITY, 1])
+  assert.throws(() => raft('--runs 0'), /--runs takes/)
+})
+
 test('photos that are measured again after an idle time get all their rounds', () => {
   const { idle, effort } = photosOptions(['--idle', '300'])
   assert.deepEqual([idle, effort.until], [300, Number.POSITIVE_INFINITY])

@@ -17,6 +17,8 @@ export interface Options {
   readonly before: string | undefined
   readonly out: string | undefined
   readonly effort: Effort
+  /** How often the whole bench is run, each time on new clusters. */
+  readonly runs: number
 }
 
 export interface RaftOptions extends Options {
@@ -58,6 +60,7 @@ const SHARED = {
   before: TEXT,
   seconds: TEXT,
   rounds: TEXT,
+  runs: TEXT,
   out: TEXT,
   quick: { type: 'boolean' },
 } as const
@@ -152,11 +155,14 @@ function sharedOptions(values: Values, peer: string, effort?: Effort): Options {
     values.rounds === undefined
       ? {}
       : { rounds: wholeIn('rounds', values.rounds), until: LONG.until }
+  const runs = wholeIn('runs', values.runs ?? '1')
   return {
     versus: vs,
     before: before ? resolve(before) : undefined,
     out: out || undefined,
-    effort: { ...usual, seconds, ...rounds },
+    // All runs must have the same number of rounds, so no time limit ends them.
+    effort: { ...usual, seconds, ...rounds, ...(runs > 1 && { until: LONG.until }) },
+    runs,
   }
 }
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Comparison, progress, type Task } from './compare.ts'
+import { Comparison, progress, type Task, withSystems } from './compare.ts'
 import { PHOTO_BYTES } from './load/photos.ts'
 import type { PhotosOptions } from './options.ts'
 import type { Measured } from './raft.ts'
@@ -17,19 +17,15 @@ const TASKS: readonly Task[] = [
  * Measures uploads and downloads of photos with three copies. `versus`: beside `seaweedfs`, or nodes that `record` what
  * happens.
  */
-export async function benchPhotos({
-  versus,
-  before,
-  effort,
-  idle,
-}: PhotosOptions): Promise<Measured> {
-  const systems: System[] = []
-  try {
-    // First, because it may not be installed.
-    if (versus === 'seaweedfs') systems.push(await SeaweedFs.start())
-    if (versus === 'record') systems.push(forPhotos(await Pictures.start('recorded')))
-    if (before !== undefined) systems.push(forPhotos(await Pictures.start('before', before)))
-    systems.unshift(forPhotos(await Pictures.start()))
+export async function benchPhotos(
+  { versus, before, effort, idle }: PhotosOptions,
+  reversed: boolean,
+): Promise<Measured> {
+  const starts = [() => Pictures.start().then(forPhotos)]
+  if (versus === 'seaweedfs') starts.push(() => SeaweedFs.start())
+  if (versus === 'record') starts.push(() => Pictures.start('recorded').then(forPhotos))
+  if (before !== undefined) starts.push(() => Pictures.start('before', before).then(forPhotos))
+  return withSystems(starts, reversed, async (systems) => {
     const versions = Object.fromEntries(systems.map(({ name, version }) => [name, version]))
     const comparison = new Comparison(systems, async () => [0])
     try {
@@ -47,9 +43,7 @@ export async function benchPhotos({
     } finally {
       await comparison.stop()
     }
-  } finally {
-    await Promise.all(systems.map((system) => system.stop()))
-  }
+  })
 }
 
 /** The same cluster with another client. Nothing is deleted, so no work is left after a response. */

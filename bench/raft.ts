@@ -1,6 +1,6 @@
 import { residentBytesOf } from '../test/child.ts'
 import { bulkLoad, SONGS } from './bulk.ts'
-import { Comparison, inTurn, progress, type Task } from './compare.ts'
+import { Comparison, inTurn, progress, type Task, withSystems } from './compare.ts'
 import { failover } from './failover.ts'
 import type { Run } from './load/load.ts'
 import type { RaftOptions } from './options.ts'
@@ -38,13 +38,15 @@ export interface Fact {
 /** How many rounds were made, the versions of what was measured, and the lines of the table and below it. */
 export interface Measured {
   readonly rounds: number
+  /** How often all rounds were made, if more than once. */
+  readonly runs?: number
   readonly versions: Readonly<Record<string, string>>
   readonly rows: readonly Row[]
   readonly facts: readonly Fact[]
 }
 
 /** Measures five nodes of the music queue. `versus`: beside five of `etcd`, or five that `record` what happens. */
-export async function benchRaft(options: RaftOptions): Promise<Measured> {
+export async function benchRaft(options: RaftOptions, reversed: boolean): Promise<Measured> {
   const { versus, before, effort, bulkLoads } = options
   const starts: Start[] = [(timers) => MusicRaft.start(timers)]
   if (versus === 'etcd') starts.push((timers) => Etcd.start(timers))
@@ -52,15 +54,19 @@ export async function benchRaft(options: RaftOptions): Promise<Measured> {
   if (before !== undefined) starts.push((timers) => MusicRaft.start(timers, 'before', before))
   const versions: Record<string, string> = {}
   const run: WithSystems = (chosen, timers, work) =>
-    withSystems(chosen, timers, (systems) => {
-      for (const { name, version } of systems) if (name !== FAST) versions[name] = version
-      return work(systems)
-    })
+    withSystems(
+      chosen.map((start) => () => start(timers)),
+      reversed,
+      (systems) => {
+        for (const { name, version } of systems) if (name !== FAST) versions[name] = version
+        return work(systems)
+      },
+    )
   const hasLoad = options.parts.some((part) => part !== 'failover' && part !== 'bulk')
   const { rounds, rows, facts } = hasLoad
-    ? await run(starts, undefined, (systems) => underLoad(systems, options))
+    ? await run(starts, undefined, (systems) => underLoad(systems, options, reversed))
     : { rounds: 0, rows: [], facts: [] }
-  const bulk = bulkLoads > 0 ? [await bulkRow(run, starts, bulkLoads)] : []
+  const bulk = bulkLoads > 0 ? [await bulkRow(run, starts, bulkLoads, reversed)] : []
   const withFast = starts.toSpliced(1, 0, (timers) => MusicRaft.start(timers, FAST))
   const failover =
     effort.failovers > 0
@@ -72,28 +78,22 @@ export async function benchRaft(options: RaftOptions): Promise<Measured> {
 /** This variant is in the failover only, so it has no columns in the table. */
 const FAST = 'with FAST_FAILOVER'
 
-type WithSystems = typeof withSystems
-
 /** Starts a new cluster. Without timers, it has its own defaults. */
 type Start = (timers?: Timers) => Promise<RaftSystem>
 
-async function withSystems<T>(
+type WithSystems = <T>(
   starts: readonly Start[],
   timers: Timers | undefined,
   work: (systems: readonly RaftSystem[]) => Promise<T>,
-): Promise<T> {
-  const systems: RaftSystem[] = []
-  try {
-    // The other system first, because it may not be installed.
-    for (const start of starts.toReversed()) systems.unshift(await start(timers))
-    return await work(systems)
-  } finally {
-    await Promise.all(systems.map((system) => system.stop()))
-  }
-}
+) => Promise<T>
 
 /** Every round has new clusters, because a long list is usually the first thing that a cluster gets. */
-async function bulkRow(run: WithSystems, starts: readonly Start[], loads: number): Promise<Row> {
+async function bulkRow(
+  run: WithSystems,
+  starts: readonly Start[],
+  loads: number,
+  reversed: boolean,
+): Promise<Row> {
   const rounds: Run[][] = []
   let measured: readonly RaftSystem[] = []
   for (let round = 1; round <= loads; round += 1) {
@@ -101,7 +101,7 @@ async function bulkRow(run: WithSystems, starts: readonly Start[], loads: number
     await run(starts, undefined, async (systems) => {
       measured = systems
       const runs = systems.map((system) => () => bulkLoad(system))
-      rounds.push(await inTurn(runs, round % 2 === 0))
+      rounds.push(await inTurn(runs, (round % 2 === 0) !== reversed))
     })
   }
   progress('')
@@ -120,6 +120,7 @@ export async function nodesFor(
 async function underLoad(
   systems: readonly RaftSystem[],
   { parts, effort, writes, loadProcesses }: RaftOptions,
+  reversed: boolean,
 ): Promise<Omit<Measured, 'versions'>> {
   const tasks = TASKS.filter(({ operation }) =>
     parts.includes(operation === 'read' ? 'reads' : 'writes'),
@@ -127,7 +128,7 @@ async function underLoad(
   const wantsMemory = parts.includes('memory')
   const comparison = new Comparison(systems, nodesFor, loadProcesses)
   // The reads need what these calls write.
-  const cold = await comparison.cold(ONE_WRITE, 'writes')
+  const cold = await comparison.cold(ONE_WRITE, 'writes', reversed)
   await comparison.warm(wantsMemory ? TASKS : tasks)
   if (wantsMemory && writes > 0) await comparison.work({ ...ONE_WRITE, atATime: 256 }, writes)
   const facts = wantsMemory

@@ -27,7 +27,7 @@ export function fileOf({ rows, facts, ...rest }: Result): string {
 
 /** The table and what stands below it, as a terminal and the document show them. */
 export function textOf(result: Result): string {
-  const { bench, machine, versions, rows, facts, seconds, rounds } = result
+  const { bench, machine, versions, rows, facts, seconds, rounds, runs } = result
   const names = Object.keys(versions)
   const titles = [
     bench === 'raft' || bench === 'library' ? 'five nodes' : 'three nodes',
@@ -58,7 +58,7 @@ export function textOf(result: Result): string {
   return [
     ...(rows.length === 0 ? [] : [`${table([titles, ...cells])}\n`]),
     ...(factLines.length === 0 ? [] : [factLines.join('')]),
-    `Measured on ${date.slice(0, 10)}: ${measured.join(', ')}; Node ${node}; ${cores} cores (${cpu}), ${memoryGiB} GiB${rounds === 0 ? '' : `; ${rounds} rounds of ${seconds} s`}.`,
+    `Measured on ${date.slice(0, 10)}: ${measured.join(', ')}; Node ${node}; ${cores} cores (${cpu}), ${memoryGiB} GiB${rounds === 0 ? '' : `; ${rounds} rounds of ${seconds} s`}${runs === undefined ? '' : `; ${runs} runs`}.`,
   ].join('\n')
 }
 

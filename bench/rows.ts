@@ -5,7 +5,7 @@ import type { Run } from './load/load.ts'
 export const MIN_ROUNDS = 5
 
 /** What one system did in all rounds of a task. */
-interface Figures extends Omit<Run, 'latencies'> {
+export interface Figures extends Omit<Run, 'latencies'> {
   readonly p50Ms: number
   readonly p99Ms: number
 }

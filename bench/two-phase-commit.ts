@@ -1,4 +1,4 @@
-import { Comparison, type Preparation, type Task } from './compare.ts'
+import { Comparison, type Preparation, type Task, withSystems } from './compare.ts'
 import type { TwoPhaseCommitOptions } from './options.ts'
 import type { Measured } from './raft.ts'
 import { Pictures } from './systems/pictures.ts'
@@ -24,28 +24,22 @@ export const storePictures: Preparation<PictureSystem> = async (system, _, label
  * Measures deletes by two-phase commit on three nodes. `versus`: beside three of `postgres`, or three that `record`
  * what happens.
  */
-export async function benchTwoPhaseCommit({
-  versus,
-  before,
-  effort,
-  concurrencies,
-}: TwoPhaseCommitOptions): Promise<Measured> {
+export async function benchTwoPhaseCommit(
+  { versus, before, effort, concurrencies }: TwoPhaseCommitOptions,
+  reversed: boolean,
+): Promise<Measured> {
   const tasks = concurrencies.map(taskOf)
-  const systems: PictureSystem[] = []
-  try {
-    // First, because it may not be installed.
-    if (versus === 'postgres') systems.push(await Postgres.start())
-    if (versus === 'record') systems.push(await Pictures.start('recorded'))
-    if (before !== undefined) systems.push(await Pictures.start('before', before))
-    systems.unshift(await Pictures.start())
+  const starts: (() => Promise<PictureSystem>)[] = [() => Pictures.start()]
+  if (versus === 'postgres') starts.push(() => Postgres.start())
+  if (versus === 'record') starts.push(() => Pictures.start('recorded'))
+  if (before !== undefined) starts.push(() => Pictures.start('before', before))
+  return withSystems(starts, reversed, async (systems) => {
     const versions = Object.fromEntries(systems.map(({ name, version }) => [name, version]))
     const comparison = new Comparison(systems, storePictures)
-    const cold = await comparison.cold(ONE_DELETE, 'deletes')
+    const cold = await comparison.cold(ONE_DELETE, 'deletes', reversed)
     await comparison.warm(tasks)
     const { rows, rounds } = await comparison.measure(tasks, effort)
     await comparison.stop()
     return { rounds, versions, rows: [cold, ...rows], facts: [] }
-  } finally {
-    await Promise.all(systems.map((system) => system.stop()))
-  }
+  })
 }
