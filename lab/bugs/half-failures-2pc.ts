@@ -30,6 +30,15 @@ export const halfFailures2pc: readonly Mutation[] = [
     killer: seenBySimulation(/says that it is ready/),
   },
   {
+    id: 'P21-ack-given-less-time-than-vote',
+    story:
+      'The votes come in time, but every Ack misses a shorter deadline. The coordinator is ready, and confirms no commit.',
+    rule: 'An acknowledgement may take as long as a vote.',
+    edits: [edit(driver, 'attemptTimeout(this.#deps.delivery)', 'this.#deps.delivery.ackTimeout')],
+    killer: killedBy('picture-2pc/test/late-acks.slow.test.ts', 'vote in time', /504/),
+    also: seenBySimulation(/says that it is ready/),
+  },
+  {
     id: 'P21-slow-participant-given-up',
     story: 'An upload aborts because one participant takes longer for the bytes than the others.',
     rule: 'While bytes move, a transfer goes on, up to its deadline.',

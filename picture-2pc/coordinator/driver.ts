@@ -5,7 +5,7 @@ import type { StallDetector } from '../../common/disk/stall-detector.ts'
 import { CodedError } from '../../common/errors.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import { hasStatus } from '../../common/rpc/client.ts'
-import { type Coordinator, FIRST_ACK_TIMEOUT_FACTOR } from '../protocol/coordinator.ts'
+import type { Coordinator } from '../protocol/coordinator.ts'
 import type {
   CoordinatorEvent,
   CoordinatorInput,
@@ -16,6 +16,7 @@ import type {
   IdempotencyKey,
   Outcome,
 } from '../protocol/coordinator-io.ts'
+import { attemptTimeout, type DeliveryTiming, firstAckTimeout } from '../protocol/delivery.ts'
 import type { Incarnation } from '../protocol/lineage.ts'
 import type {
   DecisionMessage,
@@ -64,7 +65,7 @@ export interface DriverDependencies extends DriverTiming {
   readonly log: Logger
   /** Milliseconds. */
   readonly voteTimeout: number
-  readonly ackTimeout: number
+  readonly delivery: DeliveryTiming
   requests(): readonly CoordinatorRecord[]
   observe(event: CoordinatorEvent): void
   /** Called when a participant's reply arrives. The core's own event may come later, after a log write. */
@@ -219,7 +220,7 @@ export class Driver {
    */
   async confirmed(transactionId: TransactionId): Promise<Outcome | null> {
     const { clock = systemClock } = this.#deps
-    const until = clock.now() + FIRST_ACK_TIMEOUT_FACTOR * this.#deps.ackTimeout
+    const until = clock.now() + firstAckTimeout(this.#deps.delivery)
     do {
       const outcome = await this.#loop.read(() => this.#deps.core.outcome(transactionId))
       if (outcome === null || outcome.details.includes('ACK')) return outcome
@@ -343,7 +344,7 @@ export class Driver {
       this.#loop.submit({ kind: 'deliveryFailed', transactionId, from: to, reason })
     const link = this.#deps.participants.link(to)
     if (link === undefined) return failed('not configured')
-    link.decide(message, this.#deps.ackTimeout).then(
+    link.decide(message, attemptTimeout(this.#deps.delivery)).then(
       ({ callId, reply: { success, position } }) => {
         this.#deps.answered({ type: 'Ack', from: to, transactionId, number: callId })
         if (success) this.#loop.submit({ kind: 'ack', transactionId, from: to, position })

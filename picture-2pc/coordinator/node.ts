@@ -17,6 +17,7 @@ import {
   type CoordinatorEvent,
   type CoordinatorRecord,
 } from '../protocol/coordinator-io.ts'
+import type { DeliveryTiming } from '../protocol/delivery.ts'
 import { messageTap } from '../shell/event-stream/events.ts'
 import { coordinatorLogFormatter } from '../shell/log-formatter.ts'
 import { coordinatorCore } from '../shell/recorded-core.ts'
@@ -122,7 +123,7 @@ export async function openCoordinator(
     log,
     fatal,
     voteTimeout: config.VOTE_TIMEOUT_MS,
-    ackTimeout: config.ACK_TIMEOUT_MS,
+    delivery: deliveryTiming(config),
     requests: () => keys.records(),
     observe: (event: CoordinatorEvent) => {
       history.observe(event, Date.now())
@@ -228,20 +229,23 @@ export async function openCoordinator(
   }
 }
 
+function deliveryTiming(config: CoordinatorEnvironment): DeliveryTiming {
+  return { ackTimeout: config.ACK_TIMEOUT_MS, maxRoundTrip: config.VOTE_TIMEOUT_MS, ...REDELIVERY }
+}
+
 function recover(
   config: CoordinatorEnvironment,
   { snapshot, records }: DecisionLog,
   recorder: Recorder | null,
 ) {
   const names = config.PARTICIPANTS.map(({ name }) => name)
-  const delivery = { ackTimeout: config.ACK_TIMEOUT_MS, ...REDELIVERY }
   const core = coordinatorCore(
     recorder,
     {
       id: config.NODE_NAME,
       participants: names,
       voteTimeout: config.VOTE_TIMEOUT_MS,
-      delivery,
+      delivery: deliveryTiming(config),
       maxOpen: MAX_OPEN,
       forgetEvery: FORGET_EVERY,
     },

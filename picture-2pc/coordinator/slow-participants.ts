@@ -99,7 +99,7 @@ export class SlowParticipants {
 
 /** Who was too slow, and which setting helps. */
 export function tooSlowToVote(names: readonly NodeName[], voteTimeout: number): string {
-  return `${names.join(' and ')} did not vote within ${voteTimeout} ms. Check the disk and the network there, or raise VOTE_TIMEOUT_MS and ACK_TIMEOUT_MS.`
+  return `${names.join(' and ')} did not vote within ${voteTimeout} ms. Check the disk and the network there, or raise VOTE_TIMEOUT_MS.`
 }
 
 /** The participants that are connected and in time, then the suspected ones, then the others. */

@@ -9,7 +9,7 @@ import type {
   IdempotencyKey,
   Outcome,
 } from './coordinator-io.ts'
-import { Delivery, type DeliveryTiming } from './delivery.ts'
+import { Delivery, type DeliveryTiming, firstAckTimeout } from './delivery.ts'
 import { Fencing, type HelloAbout } from './fencing.ts'
 import type { Incarnation } from './lineage.ts'
 import type {
@@ -76,9 +76,6 @@ const ABORT_ATTEMPTS = 6
 
 /** After a refusal for one of these reasons, a participant needs a new handshake (see Fencing) before it can vote. */
 const NEEDS_HANDSHAKE: ReadonlySet<string> = new Set(['COORDINATOR_FENCED', 'NODE_RESTARTED'])
-
-/** A client waits for the first acknowledgement of a commit for this many ack timeouts. */
-export const FIRST_ACK_TIMEOUT_FACTOR = 10
 
 /** Decisions resent in one tick. A participant that was down for long must not get all of them at once. */
 const REDELIVERIES_PER_TICK = 256
@@ -498,8 +495,10 @@ export class Coordinator {
    * this disk alone knows of it, and another copy of the coordinator could still decide to abort.
    */
   #onAckTimeout(transaction: Decided, until: number, now: number): void {
+    const { delivery } = this.#config
+    const decidedAt = until - delivery.ackTimeout
     if (transaction.state === 'aborting' || hasAnyAck(transaction)) this.#reply(transaction)
-    else if (until + (FIRST_ACK_TIMEOUT_FACTOR - 1) * this.#config.delivery.ackTimeout <= now) {
+    else if (decidedAt + firstAckTimeout(delivery) <= now) {
       this.#reply(transaction, 'OUTCOME_UNKNOWN')
     }
   }

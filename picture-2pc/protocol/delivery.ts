@@ -2,11 +2,26 @@ import type { NodeName } from './messages.ts'
 
 /** Milliseconds. */
 export interface DeliveryTiming {
-  /** How long an acknowledgement may take before the decision is resent. */
+  /** How long a client waits for all acknowledgements. */
   readonly ackTimeout: number
+  /**
+   * How long a working participant may take for a round trip with a forced write: the vote timeout. An Ack takes the
+   * same work as a vote. With less time, a participant could vote for every commit and acknowledge none.
+   */
+  readonly maxRoundTrip?: number
   /** The initial backoff; it doubles up to `most`, the maximum. */
   readonly first: number
   readonly most: number
+}
+
+/** The deadline of one call that sends a decision. */
+export function attemptTimeout({ ackTimeout, maxRoundTrip = 0 }: DeliveryTiming): number {
+  return Math.max(ackTimeout, maxRoundTrip)
+}
+
+/** How long a client waits for the first acknowledgement of a commit. That includes the write of the commit record. */
+export function firstAckTimeout({ ackTimeout, maxRoundTrip = 0 }: DeliveryTiming): number {
+  return Math.max(10 * ackTimeout, 2 * maxRoundTrip)
 }
 
 interface Attempt {
@@ -65,7 +80,7 @@ export class Delivery {
     for (const [node, attempt] of this.#open) {
       if (attempt.nextAt > now) continue
       // Normally `acknowledge` or `fail` is called before this time.
-      attempt.nextAt = now + this.#timing.ackTimeout * 1.5
+      attempt.nextAt = now + attemptTimeout(this.#timing) * 1.5
       nodes.push(node)
     }
     return nodes

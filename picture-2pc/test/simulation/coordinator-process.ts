@@ -99,7 +99,7 @@ export class CoordinatorProcess extends Process {
       id: this.name,
       participants,
       voteTimeout: plan.voteTimeout,
-      delivery: plan.delivery,
+      delivery: { ...plan.delivery, maxRoundTrip: plan.voteTimeout },
       maxOpen: 1_000,
       forgetEvery: plan.forgetEvery,
     }
@@ -114,7 +114,7 @@ export class CoordinatorProcess extends Process {
       core,
       participants: links,
       voteTimeout: plan.voteTimeout,
-      ackTimeout: plan.delivery.ackTimeout,
+      delivery: config.delivery,
       requests: () => [],
       observe: () => undefined,
       answered: () => undefined,

@@ -25,8 +25,8 @@ export async function runHalfFailures(seed: number, tracing = false): Promise<Re
   const voteTimeout = random.between(500, 2000)
   const plan = { ...planOf(seed), clients: 0, network: noFaults, faults: calm.faults, voteTimeout }
   const rest = { saveTime: calm.saveTime, maxPrepared: calm.maxPrepared, clockRate: calm.clockRate }
-  // Readiness watches only the votes. So it needs an ack timeout that is as long as theirs, which is the default.
-  const delivery = { ...plan.delivery, ackTimeout: voteTimeout }
+  // The ack timeout may be shorter than a round trip that is quick enough for a vote.
+  const delivery = { ...plan.delivery, ackTimeout: random.pick([50, voteTimeout]) }
   const world = new World({ ...plan, ...rest, delivery }, tracing)
   try {
     return { world, found: await new HalfFailures(world, random).run() }
