@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { RaftCluster } from '../../music-raft/test/cluster.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import { type Child, eventually } from '../child.ts'
+import { watchHealth } from './health.ts'
 import { MusicUsers } from './music-users.ts'
 import { checkBackup, checkNoAbort, checkParticipant } from './picture-checks.ts'
 import { PictureUsers } from './picture-users.ts'
@@ -23,7 +24,8 @@ export interface Day {
 /**
  * Plays a busy day on two healthy clusters. In the rush, 50 clients use the pictures while others vote for songs.
  * Backups and the load of a list begin with the rush; if they outlast it, the clients go on more slowly. No request
- * may fail, no transaction may abort, no client may starve, and nothing that was acknowledged may be missing.
+ * may fail, no transaction may abort, no client may starve, and nothing that was acknowledged may be missing. Load is
+ * no fault, so there may be no election, and no node may be unready.
  */
 export async function playDay(day: Day, report: (line: string) => void): Promise<void> {
   const began = performance.now()
@@ -42,6 +44,7 @@ export async function playDay(day: Day, report: (line: string) => void): Promise
   await music.stock()
   note(`${day.pictures} pictures are stored`)
 
+  await using health = await watchHealth(store, queue)
   const tally = new Tally()
   for (const group of [...pictures.groups(), ...music.groups()]) tally.start(group)
   const chore = <T>(what: string, action: () => Promise<T>) =>
@@ -59,6 +62,7 @@ export async function playDay(day: Day, report: (line: string) => void): Promise
   for (const line of tally.endRush()) report(line)
   const [checkRestored] = await chores
   await tally.stop()
+  await tally.attempt('the health', async () => note(await health.check()))
 
   await tally.attempt('the transactions', async () => {
     await eventually('no transaction is in doubt', async () => (await store.inDoubt()) === 0)
