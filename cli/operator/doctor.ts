@@ -181,7 +181,7 @@ async function keptContent(all: readonly InventoryNode[]): Promise<Finding[]> {
     const kept: string[] = []
     const entries: string[] = await readdir(directory).catch(() => [])
     // A music node uses one of its data folders. The others are left by a save, a recovery or a killed repair.
-    // If `current` names none of them, it is damaged, and any of them may hold the node's data.
+    // If `current` is missing or names none of them, any of them may hold the node's data.
     const inUse = (await readFile(join(directory, 'current'), 'utf8').catch(() => '')).trim()
     const isKept = (entry: string) =>
       entry.startsWith('before-') ||

@@ -35,7 +35,10 @@ test('the buttons of the page break the nodes of npm start and start them again'
     return answer?.status
   }
   // The coordinator answers before it has reached a participant, and cannot list the pictures until then.
-  const isReady = async () => (await fetch(`${url}/readyz`).catch(() => null))?.ok === true
+  const isReady = async () => {
+    const signal = AbortSignal.timeout(5000)
+    return (await fetch(`${url}/readyz`, { signal }).catch(() => null))?.ok === true
+  }
   await eventually('it is ready', isReady)
   await using pictures = await PicturesPage.open(browser, `${url}`)
   pictures.tab.expect(OFFLINE)

@@ -135,6 +135,15 @@ export const FAULTS = {
     bulkBytes: 430_000,
     deposes: false,
   },
+  'the disk slows down, then all of it hangs': {
+    inject: async ({ disk }) => {
+      disk.crawl({ latencyMs: 50 })
+      await sleep(1500)
+      disk.hang('reads and writes')
+    },
+    says: STUCK,
+    deposes: true,
+  },
 } satisfies Record<string, Fault>
 
 export const ROLES = ['leader', 'follower'] as const

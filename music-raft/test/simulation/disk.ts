@@ -76,7 +76,7 @@ export class SimulatedDisk implements FileSystem {
   }
 
   write(fd: number, bytes: Uint8Array, position: number): Promise<number> {
-    const isAppend = this.#segments.has(fd) && position > 0
+    const isAppend = this.#segments.has(fd) && position > 0 // the header of a segment is at 0
     const isInstant = isAppend && this.#owner.appendsAtOnce
     // The caller may use its buffer again once it has given up.
     return this.#change('write', () => this.#disk.write(fd, bytes, position), isInstant)
