@@ -32,16 +32,15 @@ const TASKS: readonly Task[] = [WRITES, READS].flatMap((task): Task[] => [
 
 /** Measures `write` and `read` of examples/key-value in five programs. `versus`: beside `etcd` or `hashicorp`. */
 export async function benchLibrary(
-  { versus, before, effort }: Options,
+  { versus, before, effort, onlyCold }: Options,
   reversed: boolean,
 ): Promise<Measured> {
   const peer = versus === 'hashicorp' ? hashicorpProgram() : null
   const facts = peer === null ? [] : [await timeToStart([ourProgram(), peer])]
   // hashicorp/raft takes calls at its leader only.
-  const tasks =
-    peer === null
-      ? TASKS
-      : TASKS.filter((task) => !task.everywhere && !AT_A_FOLLOWER.includes(task))
+  const isPossible = (task: Task) =>
+    peer === null || (!task.everywhere && !AT_A_FOLLOWER.includes(task))
+  const tasks = onlyCold ? [] : TASKS.filter(isPossible)
   const starts: (() => Promise<Library | Etcd>)[] = [() => Library.start(ourProgram())]
   if (versus === 'etcd') starts.push(() => Etcd.start())
   if (peer !== null) starts.push(() => Library.start(peer))

@@ -33,6 +33,7 @@ npm run bench -- 2pc [--vs postgres|record] [--before DIR] [--quick] [--out FILE
   --seconds N   of each measurement, or longer if a caller needs that for three calls
   --rounds N    how often each is repeated, even if that takes more than two minutes
   --runs N      repeats all of it N times on new clusters, and gives the error between these runs. Also for library and photos
+  --cold        measures only the first calls after a start, which need many runs. Also for library
   --out FILE    writes the result. docs/PERFORMANCE.md shows the files in docs/results, and is made anew with them
   raft --only PART,...      some of writes, reads, failover, bulk, memory
   raft --failovers N        how often a leader is killed

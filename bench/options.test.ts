@@ -43,6 +43,12 @@ test('every one of several runs gets all its rounds', () => {
   assert.throws(() => raft('--runs 0'), /--runs takes/)
 })
 
+test('--cold leaves out the failover and the bulk load, and is refused where no first calls are measured', () => {
+  const { onlyCold, effort, bulkLoads } = raft('--cold')
+  assert.deepEqual([onlyCold, effort.failovers, bulkLoads], [true, 0, 0])
+  assert.throws(() => photosOptions(['--cold']), /--cold is for/)
+})
+
 test('photos that are measured again after an idle time get all their rounds', () => {
   const { idle, effort } = photosOptions(['--idle', '300'])
   assert.deepEqual([idle, effort.until], [300, Number.POSITIVE_INFINITY])

@@ -19,6 +19,8 @@ export interface Options {
   readonly effort: Effort
   /** How often the whole bench is run, each time on new clusters. */
   readonly runs: number
+  /** Only the first calls after a start are measured. */
+  readonly onlyCold: boolean
 }
 
 export interface RaftOptions extends Options {
@@ -63,6 +65,7 @@ const SHARED = {
   runs: TEXT,
   out: TEXT,
   quick: { type: 'boolean' },
+  cold: { type: 'boolean' },
 } as const
 type Values = ReturnType<typeof parseArgs<{ options: typeof SHARED }>>['values']
 
@@ -80,7 +83,7 @@ export function raftOptions(words: readonly string[]): RaftOptions {
   })
   const { effort, ...shared } = sharedOptions(values, 'etcd')
   const named = values.only?.split(',').map(partIn)
-  const parts = named ?? PARTS
+  const parts: readonly Part[] = shared.onlyCold ? ['writes'] : (named ?? PARTS)
   const usual = effort.failovers || (named === undefined ? 0 : FEW_FAILOVERS)
   const whole = (name: 'failovers' | 'bulk-loads' | 'writes' | 'load-processes') => {
     const word = values[name]
@@ -118,6 +121,7 @@ export function twoPhaseCommitOptions(words: readonly string[]): TwoPhaseCommitO
 export function photosOptions(words: readonly string[]): PhotosOptions {
   const { values } = parseArgs({ args: [...words], options: { ...SHARED, idle: TEXT } })
   const options = sharedOptions(values, 'seaweedfs', PHOTOS)
+  if (options.onlyCold) throw new Error('--cold is for raft, library and 2pc')
   if (values.idle === undefined) return { ...options, idle: 0 }
   const effort = { ...options.effort, until: LONG.until }
   return { ...options, effort, idle: wholeIn('idle', values.idle) }
@@ -163,6 +167,7 @@ function sharedOptions(values: Values, peer: string, effort?: Effort): Options {
     // All runs must have the same number of rounds, so no time limit ends them.
     effort: { ...usual, seconds, ...rounds, ...(runs > 1 && { until: LONG.until }) },
     runs,
+    onlyCold: values.cold === true,
   }
 }
 

@@ -119,11 +119,11 @@ export async function nodesFor(
 /** The parts `writes`, `reads` and `memory`. */
 async function underLoad(
   systems: readonly RaftSystem[],
-  { parts, effort, writes, loadProcesses }: RaftOptions,
+  { parts, effort, writes, loadProcesses, onlyCold }: RaftOptions,
   reversed: boolean,
 ): Promise<Omit<Measured, 'versions'>> {
-  const tasks = TASKS.filter(({ operation }) =>
-    parts.includes(operation === 'read' ? 'reads' : 'writes'),
+  const tasks = TASKS.filter(
+    ({ operation }) => !onlyCold && parts.includes(operation === 'read' ? 'reads' : 'writes'),
   )
   const wantsMemory = parts.includes('memory')
   const comparison = new Comparison(systems, nodesFor, loadProcesses)

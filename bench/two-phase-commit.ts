@@ -25,10 +25,10 @@ export const storePictures: Preparation<PictureSystem> = async (system, _, label
  * what happens.
  */
 export async function benchTwoPhaseCommit(
-  { versus, before, effort, concurrencies }: TwoPhaseCommitOptions,
+  { versus, before, effort, concurrencies, onlyCold }: TwoPhaseCommitOptions,
   reversed: boolean,
 ): Promise<Measured> {
-  const tasks = concurrencies.map(taskOf)
+  const tasks = onlyCold ? [] : concurrencies.map(taskOf)
   const starts: (() => Promise<PictureSystem>)[] = [() => Pictures.start()]
   if (versus === 'postgres') starts.push(() => Postgres.start())
   if (versus === 'record') starts.push(() => Pictures.start('recorded'))
