@@ -18,8 +18,13 @@ const MAGIC = Buffer.from('RECLOG\r\n')
 const VERSION = 1
 /** No log has larger segments. A header that says so is not valid, even if its checksum is right. */
 export const MAX_SEGMENT_BYTES = 64 << 20
-/** Zeros are written and fsynced in chunks of this size, so that an append never waits for a whole segment. */
+/** Zeros are fsynced in chunks of this size, so that an append never waits for a whole segment. */
 export const WRITE_STEP_BYTES = 1 << 20
+/**
+ * Zeros are written in pieces of this size. Linux may cache a write as one large folio, and ext4 then visits all blocks
+ * of that folio for each small append into it.
+ */
+const ZEROS_BYTES = 64 << 10
 
 export interface SegmentHeader {
   readonly key: SegmentKey
@@ -92,10 +97,11 @@ async function writeZeros(
   capacity: number,
   isWanted: () => boolean,
 ): Promise<void> {
-  const zeros = Buffer.alloc(Math.min(WRITE_STEP_BYTES, capacity))
+  const zeros = Buffer.alloc(Math.min(ZEROS_BYTES, capacity))
   for (let at = 0; at < capacity && isWanted(); at += zeros.byteLength) {
     await writeAll(fs, fd, zeros.subarray(0, capacity - at), at)
-    await fs.sync(fd)
+    const end = at + zeros.byteLength
+    if (end % WRITE_STEP_BYTES === 0 || end >= capacity) await fs.sync(fd)
   }
 }
 
