@@ -12,6 +12,11 @@ export class MessageReader extends protobuf.BufferReader {
 
   /** A number, although the declarations of protobufjs have no such case. Our messages have no other 64-bit type. */
   override int64(): protobuf.Long {
+    // Nearly all values fit into four bytes of seven bits each. They are read without the objects of a 64-bit value.
+    const start = this.pos
+    const small = this.uint32()
+    if (this.pos - start <= 4) return small as unknown as protobuf.Long
+    this.pos = start
     const value: protobuf.Long | number = super.int64()
     const number = typeof value === 'number' ? value : value.high * 2 ** 32 + (value.low >>> 0)
     return number as unknown as protobuf.Long

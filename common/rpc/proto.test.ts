@@ -11,8 +11,12 @@ for (const load of [loadMessage<Entry, Entry>, loadFastMessage<Entry, Entry>]) {
   const codec = load('raft.proto', 'raft.LogEntry')
 
   test(`${load.name}: a 64-bit integer is decoded as a number`, () => {
-    for (const term of [0, 1, -1, 2 ** 31, 2 ** 32, -(2 ** 40), Number.MAX_SAFE_INTEGER]) {
+    const powers = Array.from({ length: 53 }, (_, bits) => 2 ** bits)
+    const edges = powers.flatMap((power) => [power - 1, power, -power, 2 * power - 1])
+    for (const term of edges) {
       assert.equal(codec.deserialize(codec.serialize({ term })).term, term)
+      const followed = codec.deserialize(codec.serialize({ term, command: 'NOOP' }))
+      assert.deepEqual([followed.term, followed.command], [term, 'NOOP'])
     }
     assert.equal(codec.deserialize(Buffer.alloc(0)).term, 0)
   })
