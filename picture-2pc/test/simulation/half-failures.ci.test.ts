@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { runHalfFailures } from './half-failures.ts'
 
-const { SEED, SEEDS = '20' } = process.env
+const { SEED, SEEDS = '100' } = process.env
 
 test('under lasting faults, ready means that a transaction commits, and pictures are read', async () => {
   const seen = new Set<string>()
