@@ -34,7 +34,7 @@ export const halfFailures2pc: readonly Mutation[] = [
     story:
       'The votes come in time, but every Ack misses a shorter deadline. The coordinator is ready, and confirms no commit.',
     rule: 'An acknowledgement may take as long as a vote.',
-    edits: [edit(driver, 'attemptTimeout(this.#deps.delivery)', 'this.#deps.delivery.ackTimeout')],
+    edits: [edit(driver, 'attemptTimeout(delivery)', 'delivery.ackTimeout')],
     killer: killedBy('picture-2pc/test/late-acks.slow.test.ts', 'vote in time', /504/),
     also: seenBySimulation(/says that it is ready/),
   },

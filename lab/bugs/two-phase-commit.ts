@@ -200,7 +200,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     edits: [
       edit(
         'picture-2pc/protocol/delivery.ts',
-        'attempt.nextAt = now + attemptTimeout(this.#timing) * 1.5;',
+        'attempt.nextAt = now + this.#timing.ackTimeout * 1.5;',
         'attempt.nextAt = Number.POSITIVE_INFINITY;',
       ),
       edit(

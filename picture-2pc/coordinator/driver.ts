@@ -340,17 +340,28 @@ export class Driver {
 
   #deliver(to: NodeName, message: DecisionMessage): void {
     const { transactionId } = message
-    const failed = (reason: string) =>
-      this.#loop.submit({ kind: 'deliveryFailed', transactionId, from: to, reason })
+    const { delivery, clock = systemClock } = this.#deps
+    let hasFailed = false
+    const failed = (reason: string) => {
+      if (!hasFailed) this.#loop.submit({ kind: 'deliveryFailed', transactionId, from: to, reason })
+      hasFailed = true
+    }
     const link = this.#deps.participants.link(to)
     if (link === undefined) return failed('not configured')
-    link.decide(message, attemptTimeout(this.#deps.delivery)).then(
+    // The attempt counts as failed after the ack timeout, but the call may stay open for a late Ack.
+    const deadlineMs = attemptTimeout(delivery)
+    const late = () => failed(`no answer within ${delivery.ackTimeout} ms`)
+    const cancelLate =
+      deadlineMs > delivery.ackTimeout ? clock.after(delivery.ackTimeout, late) : null
+    link.decide(message, deadlineMs).then(
       ({ callId, reply: { success, position } }) => {
+        cancelLate?.()
         this.#deps.answered({ type: 'Ack', from: to, transactionId, number: callId })
         if (success) this.#loop.submit({ kind: 'ack', transactionId, from: to, position })
         else failed('the Ack says no success')
       },
       (error: unknown) => {
+        cancelLate?.()
         failed(reasonOf(error))
         // The participant has not accepted this incarnation, so the handshake must be repeated.
         if (error instanceof Refused && error.code === 'COORDINATOR_FENCED') {

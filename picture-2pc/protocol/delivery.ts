@@ -2,7 +2,7 @@ import type { NodeName } from './messages.ts'
 
 /** Milliseconds. */
 export interface DeliveryTiming {
-  /** How long a client waits for all acknowledgements. */
+  /** How long an acknowledgement may take before the decision is resent. */
   readonly ackTimeout: number
   /**
    * How long a working participant may take for a round trip with a forced write: the vote timeout. An Ack takes the
@@ -14,7 +14,7 @@ export interface DeliveryTiming {
   readonly most: number
 }
 
-/** The deadline of one call that sends a decision. */
+/** The deadline of one call that sends a decision. Until then its Ack counts, also if the decision was resent. */
 export function attemptTimeout({ ackTimeout, maxRoundTrip = 0 }: DeliveryTiming): number {
   return Math.max(ackTimeout, maxRoundTrip)
 }
@@ -80,7 +80,7 @@ export class Delivery {
     for (const [node, attempt] of this.#open) {
       if (attempt.nextAt > now) continue
       // Normally `acknowledge` or `fail` is called before this time.
-      attempt.nextAt = now + attemptTimeout(this.#timing) * 1.5
+      attempt.nextAt = now + this.#timing.ackTimeout * 1.5
       nodes.push(node)
     }
     return nodes

@@ -5,7 +5,7 @@ import { runSeed } from './run-seed.ts'
 import { storyOf } from './story.ts'
 
 /** The same in every run; what they must reach is below. */
-const FIXED = 80
+const FIXED = 100
 /** Others in every run: over time they see more. `npm run simulate` runs them for as long as it is told to. */
 const FRESH = 5
 
