@@ -8,7 +8,12 @@ export const FEATURES = {
   logGrowsWithState: true,
   appliesAtStart: true,
   guardsFounding: true,
-  core: { thriftyReads: true, dataOf: (encoded) => decodeEntry(encoded)?.data },
+  core: {
+    thriftyReads: true,
+    // Its leaders transfer leadership by themselves, when they pause for a snapshot.
+    announcesTransfers: true,
+    dataOf: (encoded) => decodeEntry(encoded)?.data,
+  },
 } satisfies Partial<NodeSettings>
 
 const QUARTER_HOUR_MS = 900_000

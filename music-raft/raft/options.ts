@@ -58,6 +58,8 @@ export interface Options {
   readonly maxPendingReads: number
   /** For a read, the leader asks only the followers that confirmed the last one, and the others at the next tick. */
   readonly thriftyReads: boolean
+  /** After a leadership transfer, the old leader tells the followers the new term (role.ts). */
+  readonly announcesTransfers: boolean
   /** This many entries stay before a snapshot, if there is room, for followers that are only a little behind. */
   readonly trailingEntries: number
   /** A learner may be at most this many entries behind when it becomes a voter. */
@@ -91,6 +93,7 @@ export const DEFAULTS: Omit<Options, RequiredOptions> = {
   maxApplyEntries: 32,
   maxPendingReads: 10_000,
   thriftyReads: false,
+  announcesTransfers: false,
   trailingEntries: 1000,
   promotionLagEntries: 1000,
 }

@@ -1,6 +1,7 @@
 import type { LogIndex, NodeId, Term } from './messages.ts'
+import { sendAfterSave } from './outbox.ts'
 import type { RoleReason, TransferOutcome } from './ready.ts'
-import { leaderHint, type State } from './state.ts'
+import { type LeaderRole, leaderHint, nextSequence, type State } from './state.ts'
 
 /** The election timeout is randomized each time, so that split votes are rare (§3.4). */
 export function resetElectionTimer(state: State): void {
@@ -33,6 +34,7 @@ export function becomeFollower(
     state.leaderContactTick = null
   }
   if (was.kind === 'leader' && was.transfer !== null) {
+    if (newTerm && state.options.announcesTransfers) announceTerm(state, was)
     endTransfer(state, newTerm ? 'transferred' : 'leadershipLost')
   }
   const sameLeader = !newTerm && was.kind === 'follower' && was.leaderId === leaderId
@@ -48,6 +50,18 @@ export function becomeFollower(
     emitRoleChanged(state, reason)
   } else {
     state.output.events.push({ kind: 'leaderChanged', leaderId, term })
+  }
+}
+
+/**
+ * A follower that the new leader cannot reach would follow the old one until its election timeout, and report that it is
+ * ready. Any request tells it the new term (§3.3). ReadIndex is one that changes nothing else, and its answer is ignored.
+ */
+function announceTerm(state: State, { progress, transfer }: LeaderRole): void {
+  for (const to of progress.keys()) {
+    if (to === transfer?.target) continue
+    const envelope = { from: state.id, to, term: state.currentTerm, sequence: nextSequence(state) }
+    sendAfterSave(state, { ...envelope, type: 'ReadIndex' })
   }
 }
 

@@ -157,3 +157,16 @@ test('a backlog tells the age of its oldest entry, and forgets entries that were
   backlog.update(50, 50, 1001)
   assert.equal(backlog.age(50, 1001), 0)
 })
+
+test('after a transfer, a follower that the new leader cannot reach knows at once that it has no leader', () => {
+  const cluster = new Cluster({ size: 5, announcesTransfers: true })
+  cluster.elect(1)
+  cluster.cut(2, 3)
+  cluster.cut(3, 2)
+  cluster.transfer(1, 2)
+  cluster.settle()
+  const leaders = ids(5).map((id) => cluster.server(id).status.leaderId)
+  assert.deepEqual(leaders, [2, 2, null, 2, 2])
+  cluster.tick(200)
+  assert.deepEqual(leaderAndTerm(cluster), [2, 2])
+})
