@@ -155,3 +155,14 @@ test('a read index before a committed entry proves a loss, unless the read was a
   assert(!detector.admits(readIndex(2, 5, 2)))
   assert.equal(member.identity.forked, true)
 })
+
+test('a repeated read counts from its first copy, also if an older request was sent in between', () => {
+  const { detector } = restarted(5, 2)
+  const ask = (sequence: number) =>
+    detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })
+  ask(2)
+  ask(1)
+  detector.applied(entry(6, 2))
+  ask(2)
+  assert(detector.admits(readIndex(2, 5, 2)))
+})
