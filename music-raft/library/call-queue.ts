@@ -1,4 +1,5 @@
 import { type Clock, nextTurn, sleep } from '../../common/clock.ts'
+import type { Queue } from '../shell/readiness.ts'
 import { RaftError } from './error.ts'
 import { explain } from './explain.ts'
 
@@ -49,7 +50,15 @@ export type Serve<Request> = (batch: readonly Call<Request>[], until: number) =>
  * Serves calls in batches, one batch at a time, in the order of the calls. Those that come while one batch is under way
  * form the next one. So a lone call does not wait, and many calls share one round trip.
  */
-export class CallQueue<Request> {
+export class CallQueue<Request> implements Queue {
+  /**
+   * When the first call of the batch under way came. Its wait counts for at most one batch before its own: a longer
+   * backlog is load, and no fault.
+   */
+  sinceTick: number | null = null
+  /** The same for the next batch. */
+  #nextSinceTick = 0
+  readonly #tick: () => number
   readonly #clock: Clock
   readonly #serve: Serve<Request>
   readonly #closing = new AbortController()
@@ -57,7 +66,8 @@ export class CallQueue<Request> {
   #bytes = 0
   #isRunning = false
 
-  constructor(clock: Clock, serve: Serve<Request>) {
+  constructor(clock: Clock, tick: () => number, serve: Serve<Request>) {
+    this.#tick = tick
     this.#clock = clock
     this.#serve = serve
   }
@@ -79,10 +89,17 @@ export class CallQueue<Request> {
     }
     return new Promise((resolve, reject) => {
       const deadline = this.#clock.now() + TIMEOUT_MS
+      if (this.#waiting.length === 0) this.#nextSinceTick = this.#tick()
       this.#waiting.push({ request, bytes, deadline, resolve, reject })
       this.#bytes += bytes
       if (!this.#isRunning) void this.#run()
     })
+  }
+
+  /** The batch has its answer, and waits only for its callers. That time does not count. */
+  restartWaits(): void {
+    this.sinceTick = null
+    this.#nextSinceTick = this.#tick()
   }
 
   /** Calls that wait, and all later ones, fail with this error. */
@@ -99,6 +116,8 @@ export class CallQueue<Request> {
       const batch = this.#take()
       const [first] = batch
       if (first === undefined) break
+      this.sinceTick = this.#nextSinceTick
+      if (this.#waiting.length > 0) this.#nextSinceTick = this.#tick()
       try {
         await this.#serve(batch, Math.max(first.deadline, this.#clock.now() + MIN_ATTEMPT_MS))
         this.#bytes -= bytesOf(batch)
@@ -107,6 +126,7 @@ export class CallQueue<Request> {
         else await this.#putBack(batch, error)
       }
     }
+    this.sinceTick = null
     this.#isRunning = false
   }
 
@@ -124,6 +144,7 @@ export class CallQueue<Request> {
   async #putBack(batch: readonly Call<Request>[], cause: unknown): Promise<void> {
     const { signal } = this.#closing
     if (signal.aborted) return this.#fail(batch, signal.reason)
+    this.#nextSinceTick = this.sinceTick ?? this.#nextSinceTick
     const all = batch.concat(this.#waiting)
     const now = this.#clock.now()
     this.#waiting = all.filter(({ deadline }) => deadline > now)

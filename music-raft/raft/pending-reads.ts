@@ -48,6 +48,8 @@ export class PendingReads {
   quickest: readonly NodeId[] = []
   /** When this follower's last request was answered, if that took too long. */
   lateAnswerTick: number | null = null
+  /** The read index of the last attempt that has succeeded under the present leader. */
+  readIndex: LogIndex | null = null
   #confirmed: { readonly readIndex: LogIndex; locals: readonly LocalRead[] }[] = []
   #confirmedCount = 0
 
@@ -85,6 +87,7 @@ export class PendingReads {
   confirm(readIndex: LogIndex): void {
     const locals = this.attempt?.locals ?? []
     this.attempt = null
+    this.readIndex = readIndex
     if (locals.length === 0) return
     this.#confirmed.push({ readIndex, locals })
     this.#confirmedCount += locals.length
@@ -100,6 +103,7 @@ export class PendingReads {
     this.attempt = null
     this.quickest = []
     this.lateAnswerTick = null
+    this.readIndex = null
   }
 
   /** Takes the confirmed reads whose entry the state machine has applied. */

@@ -53,8 +53,12 @@ export interface Status {
   /** On a leader: the nodes that could lead next, the best one first. */
   readonly successors: readonly NodeId[]
   readonly pendingReads: number
+  /** The last read index that the present leader has confirmed to this node (§6.4). */
+  readonly readIndex: LogIndex | null
   /** The ticks that the core has counted so far. */
   readonly tick: number
+  /** The tick at which this node learned of its present leader. */
+  readonly leaderSinceTick: number
   /** How long its oldest entry that is not applied, and its oldest read, have waited under the present leader. */
   readonly behindTicks: number
   readonly readTicks: number
@@ -95,7 +99,9 @@ export function statusOf(state: State): Status {
     transferTarget: role.kind === 'leader' ? (role.transfer?.target ?? null) : null,
     successors: role.kind === 'leader' ? successors(state, role) : [],
     pendingReads: state.reads.size,
+    readIndex: state.reads.readIndex,
     tick,
+    leaderSinceTick: state.leaderSinceTick,
     behindTicks: underThisLeader(state.unapplied.age(state.applied, tick)),
     readTicks: underThisLeader(tick - (state.reads.oldest?.sinceTick ?? tick)),
     unansweredTicks: unansweredTicks(state),

@@ -4,7 +4,7 @@ import type { NodeId } from './messages.ts'
 import { quorum } from './quorum.ts'
 import { becomeFollower } from './role.ts'
 import { hasCommittedInTerm, type LeaderRole, type State } from './state.ts'
-import { bestSuccessor, sendTimeoutNow, successors } from './transfer.ts'
+import { bestSuccessor, byProgress, sendTimeoutNow } from './transfer.ts'
 
 // While a leader sends heartbeats, the others elect no new one. So a leader that cannot do its work must step down by
 // itself.
@@ -88,7 +88,7 @@ export function isCutOff(state: State, leader: LeaderRole, id: NodeId): boolean 
 
 /** The follower to hand over to. null: no other leader would do better. */
 function betterLeader(state: State, leader: LeaderRole, reason: LinkTrouble): NodeId | null {
-  const ranked = successors(state, leader)
+  const ranked = byProgress(state, leader)
   // If the followers that hold up the commit are a majority, they can elect one of themselves and go on without the
   // backlog. A follower that has the backlog would have to send it too, perhaps over the same slow link.
   const lagging = ranked.filter((id) => holdsUpCommit(state, leader, id))

@@ -70,8 +70,14 @@ export function bestSuccessor(state: State, leader: LeaderRole): NodeId | null {
   return successors(state, leader)[0] ?? null
 }
 
-/** The other voters. Those with the longest log come first, and among them the one with the latest contact. */
+/** The other voters, the best one first. One whose requests do not reach this leader may be unable to ask for votes. */
 export function successors(state: State, leader: LeaderRole): NodeId[] {
+  const cutOff = (id: NodeId) => Number((leader.progress.get(id)?.cutOffSince ?? null) !== null)
+  return byProgress(state, leader).sort((a, b) => cutOff(a) - cutOff(b))
+}
+
+/** The other voters. Those with the longest log come first, and among them the one with the latest contact. */
+export function byProgress(state: State, leader: LeaderRole): NodeId[] {
   const others = voterIds(state.configurations.current).filter((id) => id !== state.id)
   const rank = (id: NodeId) => leader.progress.get(id)?.lastContactTick ?? 0
   const match = (id: NodeId) => quorumMatchIndex(leader.progress.get(id))

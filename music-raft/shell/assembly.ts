@@ -20,7 +20,7 @@ import type { Observer } from './observer.ts'
 import { PauseHandOver } from './pause.ts'
 import type { Platform } from './platform.ts'
 import { Proposer } from './proposer.ts'
-import { Readiness } from './readiness.ts'
+import { type Queue, Readiness } from './readiness.ts'
 import type { Recording } from './recorded-core.ts'
 import { RemovalCheck } from './removal.ts'
 import { RollbackDetector } from './rollback-detector.ts'
@@ -56,6 +56,8 @@ export interface ReplicatedNode {
   observe(...observers: readonly Observer[]): void
   /** `listener` is called when the node becomes ready for clients, and when it no longer is. */
   onReady(listener: (ready: boolean) => void): void
+  /** The node is not ready while the calls in one of these queues wait too long (stall.ts). */
+  watchQueues(...queues: readonly Queue[]): void
   /** Joins the cluster in the background. */
   start(): void
   /** Works on any node. Resolves with the leader's response. See router.ts. */
@@ -168,7 +170,7 @@ async function assemble<Outcome>(
   observe(rollback, lostWrites, diskSpace, check, autoJoin)
   observe(new FollowerLog(member, settings, log, clock))
   observe(new RemovalCheck(member, transport, electionTimeoutMs(settings), clock))
-  if (machine.streamsSnapshots) observe(new PauseHandOver(member, clock))
+  if (machine.streamsSnapshots) observe(new PauseHandOver(member, settings, clock))
   const founding = settings.guardsFounding
     ? new Founding({ member, settings, disk, clock, log, fatal })
     : null
@@ -203,6 +205,7 @@ async function assemble<Outcome>(
     onReady: (listener) => {
       readiness.listener = listener
     },
+    watchQueues: (...queues) => void readiness.queues.push(...queues),
     start: lifetime.start.bind(lifetime),
     write: router.route.bind(router),
     read: member.read.bind(member),

@@ -80,9 +80,10 @@ export async function transferLeadership(
   leadership: Leadership,
   clock: Clock,
   timeoutMs: number,
+  except: readonly NodeId[] = [],
 ): Promise<void> {
   const until = clock.now() + timeoutMs
-  const asked = new Set<NodeId>()
+  const asked = new Set(except)
   while (leadership.role === 'leader' && !member.isEnded && clock.now() < until) {
     const { id, successors } = member.raft
     const [target, ...others] = successors.filter((each) => !asked.has(each))

@@ -2,6 +2,7 @@ import type { Clock } from '../../common/clock.ts'
 import { transferLeadership } from './leadership.ts'
 import type { ClusterMember } from './member.ts'
 import type { Observer } from './observer.ts'
+import { type StallSettings, troubleOf } from './stall.ts'
 
 /** A small state takes long only on a busy machine, and is seldom worth a change of the leader. */
 const HAND_OVER_AFTER_MS = { small: 1000, large: 250 }
@@ -17,11 +18,13 @@ const RETRY_MS = 250
  */
 export class PauseHandOver implements Observer {
   readonly #member: ClusterMember
+  readonly #settings: StallSettings
   readonly #clock: Clock
   #nextAt = Number.NEGATIVE_INFINITY
 
-  constructor(member: ClusterMember, clock: Clock) {
+  constructor(member: ClusterMember, settings: StallSettings, clock: Clock) {
     this.#member = member
+    this.#settings = settings
     this.#clock = clock
   }
 
@@ -33,9 +36,15 @@ export class PauseHandOver implements Observer {
     if (loop.pausedForMs < HAND_OVER_AFTER_MS[size]) return
     if (requests.size === 0 || this.#clock.now() < this.#nextAt) return
     this.#nextAt = Number.POSITIVE_INFINITY
-    void transferLeadership(member, leadership, this.#clock, TRANSFER_TIMEOUT_MS).then(() => {
-      this.#nextAt = this.#clock.now() + RETRY_MS
-    })
+    // A follower in trouble would cost a failed election or a long transfer, and the pause ends by itself.
+    const unfit = member.raft.peers
+      .filter((peer) => troubleOf(peer, this.#settings) !== null)
+      .map(({ id }) => id)
+    void transferLeadership(member, leadership, this.#clock, TRANSFER_TIMEOUT_MS, unfit).then(
+      () => {
+        this.#nextAt = this.#clock.now() + RETRY_MS
+      },
+    )
   }
 
   /** The writes that this node has taken as the leader would wait until the pause ends. A retry is answered sooner. */

@@ -6,11 +6,11 @@ import { inTicks } from './settings.ts'
 
 test('a follower probes while its forwarded writes are late, so that its leader hears of it', async () => {
   const { status } = new SingleNode().receive('AppendEntries', { from: 2, term: 1 })
-  const router = { forwardedTicks: 0 }
+  const router = { forwardedTicks: 0, refusedTick: 0 }
   let probes = 0
   const readiness = new Readiness({
     member: {
-      loop: { status, savingForMs: 0 },
+      loop: { status, savingForMs: 0, tick: 0 },
       leadership: { leaderId: 2, term: 1 },
       membership: { clusterId: () => 'named' },
       read: async () => {

@@ -12,10 +12,16 @@ import type { StateCheck } from './state-check.ts'
 export interface ReadinessDependencies {
   readonly member: ClusterMember
   readonly check: Pick<StateCheck, 'divergence'>
-  readonly router: Pick<Router, 'forwardedTicks'>
+  readonly router: Pick<Router, 'forwardedTicks' | 'refusedTick'>
   readonly settings: StallSettings
   readonly log: Logger
   readonly clock: Pick<Clock, 'now'>
+}
+
+/** Calls that wait in front of a node. */
+export interface Queue {
+  /** Since which tick of the core a call has waited for the cluster. null: none waits. */
+  readonly sinceTick: number | null
 }
 
 const NO_LEADER = 'No leader is known.'
@@ -30,6 +36,7 @@ const RECOVERED_SHARE = 3 / 5
 export class Readiness implements Observer {
   /** Called when the node becomes ready, and when it no longer is. */
   listener: (ready: boolean) => void = () => undefined
+  readonly queues: Queue[] = []
   readonly #deps: ReadinessDependencies
   #readyFor: { readonly leaderId: NodeId; readonly term: number } | null = null
   #isProbing = false
@@ -51,7 +58,11 @@ export class Readiness implements Observer {
     const { member, router, settings } = this.#deps
     const { loop, isOutside, isDraining } = member
     if (loop === null || isOutside || isDraining || loop.isRestoring) return ''
-    return stallOf(loop, router.forwardedTicks, settings)
+    const { tick } = loop
+    const since = Math.min(tick, ...this.queues.map(({ sinceTick }) => sinceTick ?? tick))
+    // A refusal is an answer. So a full disk, at which the calls are tried again and again, is no stall.
+    const queuedTicks = tick - Math.max(since, router.refusedTick)
+    return stallOf(loop, { forwardedTicks: router.forwardedTicks, queuedTicks }, settings)
   }
 
   #reasonWith(stall: string): string {
@@ -88,6 +99,7 @@ export class Readiness implements Observer {
       this.#lastStall = stall
       this.#readyFor = null
     }
+    this.#followWhilePaused()
     const reason = this.#reasonWith(stall)
     const isReady = reason === ''
     // Only reads tell a leader that it serves this node too late (raft/read-index.ts). Forwarded writes do not.
@@ -96,6 +108,18 @@ export class Readiness implements Observer {
     if (isReady === this.#wasReady) return
     this.#wasReady = isReady
     this.listener(isReady)
+  }
+
+  /**
+   * A pause for a snapshot (pause.ts) holds up the last step of the probe. That step does not depend on the leader. So
+   * a node that was ready under the last leader needs only the read index from the new one, and the entries up to it.
+   */
+  #followWhilePaused(): void {
+    const { loop } = this.#deps.member
+    if (!loop?.isPaused || this.#readyFor === null) return
+    const { leaderId, currentTerm: term, readIndex, commitIndex } = loop.status
+    if (leaderId === null || readIndex === null || commitIndex < readIndex) return
+    this.#readyFor = { leaderId, term }
   }
 
   /** A start or an election is no trouble. A stall is, and so is a lost leader whom no other follows. */

@@ -48,6 +48,8 @@ const TRANSIENT: readonly string[] = [...LEADER_CHANGED, 'starting', 'replaced',
 
 /** Routes a write to the leader: proposes it on this node, or forwards it (§6.2). */
 export class Router {
+  /** The tick at which a write was last refused, for example because of a full disk. */
+  refusedTick = 0
   readonly #deps: RouterDependencies
   /** The forwarded writes that wait for an answer, the oldest first. */
   readonly #forwarded = new Set<{ readonly leader: NodeId; readonly tick: number }>()
@@ -83,6 +85,7 @@ export class Router {
         if (error instanceof SessionExpired) throw error
         const isUnknown = error instanceof CodedError && error.code === 'OUTCOME_UNKNOWN'
         if (isUnknown) unknown = error
+        else this.refusedTick = member.loop?.tick ?? 0
         const again = isUnknown ? write.isIdempotent : isTransient(error, write)
         const waitMs = Math.min(until - clock.now(), retryAfterMs(write, attempt, unknown !== null))
         if (!again || waitMs <= 0) throw unknown ?? error

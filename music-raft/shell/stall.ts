@@ -10,10 +10,23 @@ export type StallSettings = Timing & Pick<NodeSettings, 'requestTimeoutMs'>
 
 type Work = Pick<ReadyLoop<unknown>, 'status' | 'savingForMs' | 'isPaused'>
 
+/** For how many ticks requests have waited outside the core. */
+export interface Waits {
+  /** A write, for the leader to whom it was forwarded. */
+  readonly forwardedTicks: number
+  /** A call in a queue in front of the node, with all its attempts. */
+  readonly queuedTicks: number
+}
+
 /** A shorter request timeout does not make a node under load count as broken. */
 const MIN_STALL_MS = 5000
 /** A node says that it is not ready a little before its requests time out. */
 const READY_SHARE = 4 / 5
+/**
+ * A queued call waits for two batches. A leader that stays may need nearly 3 s for each (raft/step-down.ts), so with
+ * the limit of one request, most nodes of a cluster that serves would not be ready.
+ */
+const QUEUED_MS = 5750
 
 /** Work that has waited this many ticks is stalled: a request would have timed out. */
 export function stallTicks(settings: StallSettings): number {
@@ -24,7 +37,7 @@ export function stallTicks(settings: StallSettings): number {
 /** Which work keeps this node from answering its clients in time, as a sentence. '': none does. */
 export function stallOf(
   { status: raft, savingForMs, isPaused }: Work,
-  forwardedTicks: number,
+  { forwardedTicks, queuedTicks }: Waits,
   settings: StallSettings,
 ): string {
   // A node applies only what is on its own disk, so reads would have to wait for the disk.
@@ -37,7 +50,8 @@ export function stallOf(
     const address = configuration.voters.find(({ id }) => id === leaderId)?.address
     return `Its requests get no answer from its leader, Node ${leaderId}${address ? ` at ${address}` : ''}.`
   }
-  if (raft.behindTicks < limit && raft.readTicks < limit) {
+  const queuedMs = Math.min(queuedTicks, raft.tick - raft.leaderSinceTick) * settings.tickMs
+  if (raft.behindTicks < limit && raft.readTicks < limit && queuedMs < QUEUED_MS) {
     // A follower does not see the entries that its leader has yet to send.
     return forwardedTicks < limit
       ? ''
@@ -56,8 +70,9 @@ export function stallOf(
   if (raft.leaderCommit > commitIndex) {
     return `It is behind its leader, ${leader}: the link between them, or its disk, is too slow.`
   }
+  const requests = raft.readTicks < limit ? 'calls' : 'reads'
   return raft.behindTicks < limit
-    ? `Its leader, ${leader}, or the link to it, is too slow for its reads.`
+    ? `Its leader, ${leader}, or the link to it, is too slow for its ${requests}.`
     : `Its leader, ${leader}, commits no entries in time.`
 }
 
