@@ -3,7 +3,7 @@ import { RaftError } from '../../library/index.ts'
 import type { AnyMachine } from '../../library/machine.ts'
 import { Replica } from '../../library/replica.ts'
 import { RunningNode } from '../../library/running-node.ts'
-import { FEATURES } from '../../library/settings.ts'
+import { FEATURES, settingsOf } from '../../library/settings.ts'
 import type { KeyValue } from '../../library/test/example.ts'
 import type { Entry } from '../../raft/messages.ts'
 import type { Model } from '../linearizability/history.ts'
@@ -76,7 +76,10 @@ class CheckedReplica extends Replica {
 }
 
 /** The machine of examples/key-value, called through the library. Each run needs a workload of its own. */
-export function keyValueWorkload(machine: KeyValue): Workload<Replica, Input, Output> {
+export function keyValueWorkload(
+  machine: KeyValue,
+  pauseChance = PAUSE_CHANCE,
+): Workload<Replica, Input, Output> {
   const refused = new Set<number>()
   let writes = 0
   const call = async (running: RunningNode, { name, ...input }: Input): Promise<unknown> => {
@@ -88,15 +91,17 @@ export function keyValueWorkload(machine: KeyValue): Workload<Replica, Input, Ou
       throw error
     })
   }
+  const { heartbeatTicks, requestTimeoutMs } = settingsOf(1, [], false)
   return {
     settings: FEATURES,
+    timing: { heartbeatTicks, requestTimeoutMs },
     machine: () => new CheckedReplica(machine, refused),
     start(node, replica, platform) {
       const running = new RunningNode(node, replica, platform, () => Promise.resolve())
       return {
         serve: ({ input }) => {
           // A state of two keys is saved at once, so this stands for the pause of a large one.
-          const resume = platform.random() < PAUSE_CHANCE ? node.member.loop?.pause() : undefined
+          const resume = platform.random() < pauseChance ? node.member.loop?.pause() : undefined
           if (resume !== undefined) platform.clock.after(platform.random() * MAX_PAUSE_MS, resume)
           return call(running, input).then(
             (value) => ({ kind: 'done', output: String(value) }),

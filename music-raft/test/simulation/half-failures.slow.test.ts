@@ -8,6 +8,8 @@ import { runHalfFailures } from './run-seed.ts'
 import { story } from './simulate.ts'
 import type { Workload } from './workload.ts'
 
+const machine = await exampleMachine()
+
 const FRESH = 5
 const { SEED: given, MUTATION_SEES: wanted = '' } = process.env
 
@@ -22,14 +24,14 @@ const worthwhile: Readonly<Record<string, number>> = {
   ...Object.fromEntries(HALF_FAILURES.map((fault) => [fault, 5])),
 }
 
-async function run(fixed: number, workload?: Workload): Promise<Map<string, number>> {
+async function run(fixed: number, workload?: () => Workload): Promise<Map<string, number>> {
   const seeds = Array.from({ length: fixed + FRESH }, (_, at) =>
     at < fixed ? at + 1 : randomInt(2 ** 31),
   )
   const totals = new Map<string, number>()
   for (const seed of given === undefined ? seeds : [Number(given)]) {
-    const { world, failure } = await runHalfFailures(seed, false, workload)
-    if (failure?.match(wanted)) assert.fail(await story(seed, workload, runHalfFailures))
+    const { world, failure } = await runHalfFailures(seed, false, workload?.())
+    if (failure?.match(wanted)) assert.fail(await story(seed, workload?.(), runHalfFailures))
     for (const [what, times] of world.counts) totals.set(what, (totals.get(what) ?? 0) + times)
   }
   return totals
@@ -53,5 +55,9 @@ test('a follower is not ready while its leader has a backlog that only forwarded
 })
 
 test('the same holds for the library', async () => {
-  await run(30, keyValueWorkload(await exampleMachine()))
+  await run(60, () => keyValueWorkload(machine, 0))
+})
+
+test('the same holds for the library while its nodes pause for snapshots', async () => {
+  await run(60, () => keyValueWorkload(machine))
 })

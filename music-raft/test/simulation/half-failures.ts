@@ -4,6 +4,7 @@ import { Client } from './client.ts'
 import type { Firewall } from './links.ts'
 import type { NodeProcess } from './node-process.ts'
 import { ENTRY_WEIGHT, type HalfFailure, type HalfFailureModel } from './plan.ts'
+import { ELECTION_MS, PlannedTransfers } from './planned-transfers.ts'
 import type { World } from './world.ts'
 
 /** The rules hold once a fault has lasted this long. */
@@ -35,28 +36,23 @@ export class HalfFailures {
     const world = this.#world
     const { faults, isIdle } = this.#model
     await this.#until(START_MS, () => world.nodes.every(isReady))
+    const planned = new PlannedTransfers(world)
     await this.#until(this.#random.between(1_000, 4_000))
     if (isIdle) {
       for (const client of world.clients) client.finish()
       await this.#until(this.#random.between(1_000, 4_000))
     }
+    if (planned.isElecting) await this.#until(START_MS, () => !planned.isElecting)
     const leader = this.#leader
     if (leader === undefined) return world.fail('No leader, although nothing is wrong')
     const term = leader.server?.leadership.term
     for (const fault of faults) {
       this.#inject(fault, this.#random.chance(0.5) ? leader : this.#anyOther(leader))
     }
-    let mustStay = this.#hasSoundMajority(leader)
-    // A leader of the library hands over on purpose when it pauses for a snapshot.
-    leader.running?.replicated?.observe({
-      event: ({ kind }) => {
-        const isPaused = leader.server?.loop?.isPaused && leader.server.leadership.term === term
-        if (kind === 'transferStarted' && isPaused) mustStay = false
-      },
-    })
     await this.#until(LASTING_MS + this.#random.pick([0, 0, 5_000, 20_000]))
-    await this.#checkMajorityIsReady()
-    await this.#checkReadyNodesServe()
+    await this.#checkMajorityIsReady(planned)
+    await this.#checkReadyNodesServe(planned)
+    const mustStay = this.#hasSoundMajority(leader) && !planned.beganIn(term)
     if (mustStay && (this.#leader !== leader || leader.server?.leadership.term !== term)) {
       world.fail(`Needless election: n${leader.id} had a sound majority`)
     }
@@ -96,23 +92,25 @@ export class HalfFailures {
   }
 
   /** Rule 2: a majority is ready whenever a majority has working disks and reaches each other both ways. */
-  async #checkMajorityIsReady(): Promise<void> {
+  async #checkMajorityIsReady(planned: PlannedTransfers): Promise<void> {
     const { nodes } = this.#world
     if (!nodes.some((node) => this.#hasSoundMajority(node))) return
     const holds = () => nodes.filter(isReady).length >= quorum(nodes.length)
+    if (planned.isElecting && !holds()) await this.#until(ELECTION_MS, holds)
     if (this.#isGradual && !holds()) await this.#until(HAND_OVER_MS, holds)
     if (!holds()) this.#world.fail(`No majority is ready: ${this.#describe()}`)
     this.#world.count('majorities ready')
   }
 
   /** Rule 1: a node that is ready serves a write and a read. */
-  async #checkReadyNodesServe(): Promise<void> {
+  async #checkReadyNodesServe(planned: PlannedTransfers): Promise<void> {
     const world = this.#world
     const ready = world.nodes.filter(isReady)
     world.count('nodes not ready', world.nodes.length - ready.length)
     let open = ready.length
     const ask = (client: Client, node: NodeProcess, [input, ...rest]: readonly unknown[]): void => {
       if (input === undefined) return void open--
+      const askedAt = world.scheduler.now
       let wasAlwaysReady = true
       node.running?.replicated?.observe({
         ticked: () => {
@@ -121,6 +119,8 @@ export class HalfFailures {
       })
       client.askOnce(node, input, (isServed) => {
         if (isServed) world.count('served by a ready node')
+        else if (planned.electedSince(askedAt) && this.#saysItIsCutOff(node))
+          world.count('cut off by a transfer')
         else if (!this.#isGradual || (wasAlwaysReady && isReady(node))) {
           world.fail(
             `n${node.id} is ready and does not serve ${JSON.stringify(input)}: ${this.#describe()}`,
@@ -136,6 +136,12 @@ export class HalfFailures {
       ask(client, node, [world.workload.probe(client.name), world.workload.read])
     }
     await this.#until(START_MS, () => open === 0)
+  }
+
+  /** A leader cannot see whom its successor reaches. A node that loses its way to the leader can only say so. */
+  #saysItIsCutOff(node: NodeProcess): boolean {
+    const leader = this.#leader
+    return leader !== undefined && this.#world.links.isBlocked(node.id, leader.id) && !isReady(node)
   }
 
   /** Rule 3: when the writes end, a follower needs about as long as its link takes for what it lacks. */

@@ -232,7 +232,19 @@ class SimulatedTransport implements Transport {
       else this.endpoint?.receive(message)
     } catch (error) {
       if (!(error instanceof CodedError)) throw error
+      if (message.type === 'TimeoutNow') this.#endStream(message)
     }
+  }
+
+  /** A node refuses leadership by ending the stream, and the leader asks the next one. */
+  #endStream(refused: Message): void {
+    const { world } = this.#of
+    const { from, to } = refused
+    const leader = this.#listening(from)
+    if (leader === null) return
+    world.links.pass(connectionOf(refused), to, HEADER_BYTES, () =>
+      world.call(nameOf(to), nameOf(from), () => leader.#submit({ kind: 'unreachable', peer: to })),
+    )
   }
 
   #serveWrite(write: Proposal, reply: (result: ForwardResult) => void): void {

@@ -19,7 +19,8 @@ export function runHalfFailures(
   tracing = false,
   workload?: Workload,
 ): Promise<Result> {
-  return run(halfFailurePlanOf(seed), tracing, workload)
+  const plan = halfFailurePlanOf(seed)
+  return run({ ...plan, cluster: { ...plan.cluster, ...workload?.timing } }, tracing, workload)
 }
 
 async function run(plan: Plan, tracing: boolean, workload?: Workload): Promise<Result> {

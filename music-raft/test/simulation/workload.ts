@@ -40,6 +40,8 @@ export interface Workload<
 > {
   /** Those that the plan does not choose. */
   readonly settings?: Partial<NodeSettings>
+  /** Its shipped times, if they are not those of the music. The rules for half failures depend on them. */
+  readonly timing?: Pick<NodeSettings, 'heartbeatTicks' | 'requestTimeoutMs'>
   /** A new one for each start of a process. */
   machine(clock: Clock): Machine
   /** Starts `node`. */

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { exampleMachine } from '../../library/test/example.ts'
+import type { NodeProcess } from '../simulation/node-process.ts'
+import { halfFailurePlanOf } from '../simulation/plan.ts'
+import { World } from '../simulation/world.ts'
+import { keyValueWorkload } from './key-value-workload.ts'
+
+const machine = await exampleMachine()
+
+const isReady = ({ running }: NodeProcess) => running?.replicated?.status().ready === true
+const leads = ({ server }: NodeProcess) => server?.leadership.role === 'leader'
+const pause = (node: NodeProcess) => node.enter(() => void node.server?.loop?.pause())
+
+/** Three simulated nodes with the library's own times. */
+async function cluster() {
+  const workload = keyValueWorkload(machine, 0)
+  const plan = halfFailurePlanOf(1)
+  const model = { ...plan.cluster, ...workload.timing, voters: 3, snapshotEntries: 10_000 }
+  const world = new World({ ...plan, cluster: model }, false, workload)
+  for (const node of world.nodes) node.start()
+  await world.scheduler.run(10_000, () => false)
+  const leader = world.nodes.find(leads)
+  const [first, second] = world.nodes.filter((node) => node !== leader)
+  assert(leader && first && second && world.nodes.every(isReady))
+  /** Writes at `node` ten times a second. Resolves with the nodes that were not ready at some time. */
+  const write = async (node: NodeProcess, forMs: number) => {
+    const unready = new Set<number>()
+    for (let passed = 0; passed < forMs; passed += 100) {
+      node.serve({ input: workload.probe(''), identity: null, triedFrom: 0 }, 0, () => undefined)
+      await world.scheduler.run(100, () => false)
+      for (const each of world.nodes) if (!isReady(each)) unready.add(each.id)
+    }
+    assert.equal(world.failure, null)
+    return [...unready]
+  }
+  return { world, leader, first, second, write }
+}
+
+test('a node is not ready while one attempt of a write after the other times out', async () => {
+  const { leader, first, write } = await cluster()
+  const endpoint = leader.running?.network.transport?.endpoint ?? assert.fail()
+  const { forwarded } = endpoint
+  Object.assign(endpoint, { forwarded: () => Promise.resolve(undefined) })
+  assert.deepEqual(await write(first, 5000), [])
+  assert.deepEqual(await write(first, 1500), [first.id])
+  Object.assign(endpoint, { forwarded })
+  await write(first, 5000)
+  assert(isReady(first))
+})
+
+test('nodes stay ready while each call waits for two slow batches', async () => {
+  const { leader, first, write } = await cluster()
+  const endpoint = leader.running?.network.transport?.endpoint ?? assert.fail()
+  const { forwarded } = endpoint
+  const late: typeof forwarded = (proposal) =>
+    new Promise((resolve) => leader.running?.life.after(2500, () => resolve(forwarded(proposal))))
+  Object.assign(endpoint, { forwarded: late })
+  assert.deepEqual(await write(first, 30_000), [])
+})
+
+test('nodes stay ready while a full disk refuses their writes', async () => {
+  const { leader, first, write } = await cluster()
+  const endpoint = leader.running?.network.transport?.endpoint ?? assert.fail()
+  Object.assign(endpoint, { forwarded: async () => ({ code: 'DISK_FULL', detail: '' }) })
+  assert.deepEqual(await write(first, 30_000), [])
+})
+
+test('a paused leader is ready under its successor, until its pause is too long', async () => {
+  const { leader, first, write } = await cluster()
+  pause(leader)
+  await write(first, 1500)
+  assert(!leads(leader))
+  assert.deepEqual(await write(first, 2500), [])
+  assert.deepEqual(await write(first, 2500), [leader.id])
+})
+
+test('a paused leader does not transfer leadership to a follower that is cut off', async () => {
+  const { world, leader, first, second, write } = await cluster()
+  first.running?.network.transport?.firewalled(leader.id, 'all')
+  for (const { id } of [leader, second]) world.links.block(first.id, id, 'all')
+  await write(leader, 15_000)
+  pause(second)
+  pause(leader)
+  assert.deepEqual(await write(leader, 2500), [first.id])
+  assert(leads(leader))
+})

@@ -1,0 +1,47 @@
+import type { World } from './world.ts'
+
+/** With sound disks and links, the new leader is elected and its followers are ready within this time. */
+export const ELECTION_MS = 250
+
+/**
+ * The leadership transfers of leaders that pause for a snapshot (shell/pause.ts). No fault causes them, so they can come
+ * at any time, and each takes an election. A cluster without pauses has none.
+ */
+export class PlannedTransfers {
+  readonly #world: World
+  /** When each began, and when its leader stepped down. */
+  readonly #all: { readonly term: number; readonly began: number; ended?: number }[] = []
+
+  /** The nodes must be running. */
+  constructor(world: World) {
+    this.#world = world
+    for (const { running, server } of world.nodes) {
+      running?.replicated?.observe({
+        event: (event) => {
+          const { now } = world.scheduler
+          if (event.kind === 'transferStarted' && server?.loop?.isPaused) {
+            this.#all.push({ term: server.leadership.term, began: now })
+          }
+          const last = this.#all.at(-1)
+          if (last && event.kind === 'transferEnded' && event.outcome === 'transferred')
+            last.ended = now
+        },
+      })
+    }
+  }
+
+  get isElecting(): boolean {
+    const { now } = this.#world.scheduler
+    return this.#all.some(({ began, ended = began }) => now < ended + ELECTION_MS)
+  }
+
+  /** Whether the leader of this term has offered its leadership. */
+  beganIn(term: number | undefined): boolean {
+    return this.#all.some((each) => each.term === term)
+  }
+
+  /** Whether the election of a transfer was under way at this time or later. */
+  electedSince(time: number): boolean {
+    return this.#all.some(({ ended }) => ended !== undefined && time < ended + ELECTION_MS)
+  }
+}
