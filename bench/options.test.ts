@@ -46,6 +46,7 @@ test('every one of several runs gets all its rounds', () => {
 test('--cold leaves out the failover and the bulk load, and is refused where no first calls are measured', () => {
   const { onlyCold, effort, bulkLoads } = raft('--cold')
   assert.deepEqual([onlyCold, effort.failovers, bulkLoads], [true, 0, 0])
+  assert.throws(() => raft('--cold --only reads'), /either --cold or --only/)
   assert.throws(() => photosOptions(['--cold']), /--cold is for/)
 })
 

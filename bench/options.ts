@@ -83,6 +83,7 @@ export function raftOptions(words: readonly string[]): RaftOptions {
   })
   const { effort, ...shared } = sharedOptions(values, 'etcd')
   const named = values.only?.split(',').map(partIn)
+  if (shared.onlyCold && named !== undefined) throw new Error('give either --cold or --only')
   const parts: readonly Part[] = shared.onlyCold ? ['writes'] : (named ?? PARTS)
   const usual = effort.failovers || (named === undefined ? 0 : FEW_FAILOVERS)
   const whole = (name: 'failovers' | 'bulk-loads' | 'writes' | 'load-processes') => {
