@@ -52,7 +52,7 @@ test('names are shown as text, whatever they contain: markup, right-to-left lett
   assert.equal(sideways, false, 'a long name makes the page wider')
   const [markup = ''] = NAMES
   await pictures.delete(markup)
-  await pictures.ended('delete', 'committed')
+  await pictures.ended('delete', markup, 'committed')
   await pictures.picture(markup).waitFor({ state: 'detached' })
   assert.equal(
     await page.evaluate('document.querySelectorAll("img[src=x], svg[onload]").length'),

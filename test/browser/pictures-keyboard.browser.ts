@@ -41,7 +41,7 @@ test('everything can be done by keyboard: choose a file, like, read the details,
   const card = pictures.picture('keys.png')
   await tabTo(page, card.getByRole('button', { name: 'Like keys.png' }))
   await page.keyboard.press('Space')
-  const liked = await pictures.ended('like', 'committed')
+  const liked = await pictures.ended('like', 'keys.png', 'committed')
   await tabTo(page, page.getByRole('button', { name: `Details of ${liked}` }))
   await page.keyboard.press('Enter')
   const details = page.getByRole('dialog', { name: new RegExp(liked) })

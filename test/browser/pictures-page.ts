@@ -106,9 +106,10 @@ export class PicturesPage implements AsyncDisposable {
       .click()
   }
 
-  /** The id of the newest transaction that has ended in this way. */
-  async ended(operation: string, state: string): Promise<string> {
-    const newest = this.transaction(`[data-operation=${operation}][data-state=${state}]`).first()
+  /** Waits for a transaction on this picture to end in this way, and returns its id. */
+  async ended(operation: string, name: string, state: string): Promise<string> {
+    const which = `[data-operation=${operation}][data-filename=${attribute(name)}]`
+    const newest = this.transaction(`${which}[data-state=${state}]`).first()
     await newest.waitFor()
     const id = await newest.getAttribute('data-id')
     assert.ok(id !== null && id !== '')

@@ -26,7 +26,7 @@ test('the page names a participant that is down, transactions abort, and it come
   await victim.end('SIGKILL')
   await pictures.node('grpc-node2', '[data-heard=no]').waitFor()
   await pictures.delete('kept.png')
-  const id = await pictures.ended('delete', 'aborted')
+  const id = await pictures.ended('delete', 'kept.png', 'aborted')
   await pictures
     .transaction(`[data-id="${id}"]`)
     .locator('[data-testid=lane-label][data-node=grpc-node2][data-vote=none]')
@@ -35,7 +35,7 @@ test('the page names a participant that is down, transactions abort, and it come
   await pictures.node('grpc-node2', '[data-heard=yes]').waitFor()
   await cluster.ready()
   await pictures.delete('kept.png')
-  await pictures.ended('delete', 'committed')
+  await pictures.ended('delete', 'kept.png', 'committed')
   await pictures.picture('kept.png').waitFor({ state: 'detached' })
   await pictures.tab.assertSound()
 })

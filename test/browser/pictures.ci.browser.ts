@@ -66,7 +66,7 @@ test('an upload appears with its nodes, and a delete shows the steps of its comm
   await pictures.delete('first.png')
   await pictures.picture('first.png').waitFor({ state: 'detached' })
   assert.deepEqual(await cluster.holders('first.png'), [])
-  const id = await pictures.ended('delete', 'committed')
+  const id = await pictures.ended('delete', 'first.png', 'committed')
   let shown: readonly Shown[] = []
   const isDrawn = (all: readonly Shown[]) =>
     all.filter(({ what }) => /^arrow: .* \(Ack\)/.test(what)).length === 3
@@ -111,7 +111,7 @@ test('an abort shows who refused and why, and the pictures do not change', async
   await pictures.upload('alone.png', ['grpc-node2'])
   assert.deepEqual(await cluster.holders('alone.png'), ['grpc-node2'])
   await pictures.delete('alone.png')
-  const id = await pictures.ended('delete', 'aborted')
+  const id = await pictures.ended('delete', 'alone.png', 'aborted')
   const lanes = pictures.transaction(`[data-id="${id}"]`).getByTestId('lane-label')
   const votes = await lanes.evaluateAll((all) =>
     all.map((lane) => `${lane.dataset.node} ${lane.dataset.vote ?? ''}`.trim()),
@@ -139,7 +139,8 @@ test('likes are counted, and changes of another tab appear by themselves', async
   await two.picture('liked.png').waitFor()
   await one.picture('liked.png').getByRole('button', { name: 'Like liked.png' }).click()
   await two.picture('liked.png').getByText('1').first().waitFor()
-  const id = await two.ended('like', 'committed')
+  const id = await two.ended('like', 'liked.png', 'committed')
+  assert.equal(await one.ended('like', 'liked.png', 'committed'), id)
   assert.equal(await one.transaction(`[data-id="${id}"]`).count(), 1)
   await one.delete('liked.png')
   await two.picture('liked.png').waitFor({ state: 'detached' })
