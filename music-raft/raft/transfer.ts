@@ -70,10 +70,17 @@ export function bestSuccessor(state: State, leader: LeaderRole): NodeId | null {
   return successors(state, leader)[0] ?? null
 }
 
-/** The other voters, the best one first. One whose requests do not reach this leader may be unable to ask for votes. */
+/**
+ * The other voters, the best one first. Silent ones come last. Before them come those whose requests do not reach this
+ * leader, because they may be unable to ask for votes.
+ */
 export function successors(state: State, leader: LeaderRole): NodeId[] {
-  const cutOff = (id: NodeId) => Number((leader.progress.get(id)?.cutOffSince ?? null) !== null)
-  return byProgress(state, leader).sort((a, b) => cutOff(a) - cutOff(b))
+  const rank = (id: NodeId): number => {
+    const { lastContactTick = 0, cutOffSince = null } = leader.progress.get(id) ?? {}
+    if (state.tick - lastContactTick >= state.options.electionTimeoutMaxTicks) return 2
+    return cutOffSince === null ? 0 : 1
+  }
+  return byProgress(state, leader).sort((a, b) => rank(a) - rank(b))
 }
 
 /** The other voters. Those with the longest log come first, and among them the one with the latest contact. */

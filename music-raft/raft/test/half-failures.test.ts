@@ -46,11 +46,14 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual([cutOff(), cluster.server(4).status.unansweredTicks], [[], 0])
   })
 
-  test('offers its leadership last to a follower that could not ask for votes', () => {
+  test('offers its leadership to a sound follower, then to one that is cut off, then to a dead one', () => {
     const cluster = led(3)
     firewall(cluster, [2], ids(3))
     cluster.tick(200)
     assert.deepEqual(cluster.server(1).status.successors, [3, 2])
+    cluster.crash(3)
+    cluster.tick(200)
+    assert.deepEqual(cluster.server(1).status.successors, [2, 3])
   })
 
   test('stays if the others are too few to elect one', () => {
