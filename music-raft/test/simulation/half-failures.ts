@@ -46,13 +46,14 @@ export class HalfFailures {
     const leader = this.#leader
     if (leader === undefined) return world.fail('No leader, although nothing is wrong')
     const term = leader.server?.leadership.term
+    const injectedAt = world.scheduler.now
     for (const fault of faults) {
       this.#inject(fault, this.#random.chance(0.5) ? leader : this.#anyOther(leader))
     }
     await this.#until(LASTING_MS + this.#random.pick([0, 0, 5_000, 20_000]))
     await this.#checkMajorityIsReady(planned)
     await this.#checkReadyNodesServe(planned)
-    const mustStay = this.#hasSoundMajority(leader) && !planned.beganIn(term)
+    const mustStay = this.#hasSoundMajority(leader) && !planned.offeredSince(injectedAt, term)
     if (mustStay && (this.#leader !== leader || leader.server?.leadership.term !== term)) {
       world.fail(`Needless election: n${leader.id} had a sound majority`)
     }

@@ -9,8 +9,8 @@ export const ELECTION_MS = 250
  */
 export class PlannedTransfers {
   readonly #world: World
-  /** When each began, and when its leader stepped down. */
-  readonly #all: { readonly term: number; readonly began: number; ended?: number }[] = []
+  /** When each began, and when its leader stepped down (`ended`) or gave it up (`failed`). */
+  readonly #all: { term: number; began: number; ended?: number; failed?: number }[] = []
 
   /** The nodes must be running. */
   constructor(world: World) {
@@ -23,8 +23,8 @@ export class PlannedTransfers {
             this.#all.push({ term: server.leadership.term, began: now })
           }
           const last = this.#all.at(-1)
-          if (last && event.kind === 'transferEnded' && event.outcome === 'transferred')
-            last.ended = now
+          if (last && event.kind === 'transferEnded')
+            last[event.outcome === 'transferred' ? 'ended' : 'failed'] = now
         },
       })
     }
@@ -35,9 +35,9 @@ export class PlannedTransfers {
     return this.#all.some(({ began, ended = began }) => now < ended + ELECTION_MS)
   }
 
-  /** Whether the leader of this term has offered its leadership. */
-  beganIn(term: number | undefined): boolean {
-    return this.#all.some((each) => each.term === term)
+  /** Whether the leader of this term offered its leadership at this time or later. */
+  offeredSince(time: number, term: number | undefined): boolean {
+    return this.#all.some((each) => each.term === term && (each.failed ?? time) >= time)
   }
 
   /** Whether the election of a transfer was under way at this time or later. */
