@@ -27,10 +27,11 @@ export async function catchUpPatiently(
   until: number,
 ): Promise<void> {
   const { member } = node
+  const wasPaused = member.loop?.isPaused
   try {
-    if (!member.loop?.isPaused) return await catchUp(node, clock, until)
+    return await catchUp(node, clock, until)
   } catch (error) {
-    if (!member.loop?.isPaused) throw error
+    if (!wasPaused && !member.loop?.isPaused) throw error
   }
   while (member.loop?.isPaused && !member.isEnded) await sleep(clock, POLL_MS)
   return catchUp(node, clock, Math.max(until, clock.now() + MIN_ATTEMPT_MS))

@@ -73,7 +73,7 @@ interface Leader {
 /**
  * Offers leadership to the other nodes, one after the other, until one takes it. A node that is stopping or has a
  * full disk refuses. An unresponsive one gets half of the time that is left. Resolves when this node no longer leads,
- * when all have refused, or after this time. Never rejects.
+ * when all have refused, or after this time. Never rejects. The nodes in `except` get no offer.
  */
 export async function transferLeadership(
   member: Leader,

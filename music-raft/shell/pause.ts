@@ -14,7 +14,7 @@ const RETRY_MS = 250
 /**
  * While a node streams a snapshot, it applies no entries (`ReadyLoop.pause`). It still votes, stores entries and sends
  * heartbeats, so a paused follower holds up only its own reads. A paused leader could answer no write of any node. So it
- * hands leadership over when requests wait for it. A paused node refuses to take it (endpoint.ts).
+ * hands leadership over when writes wait for it. A paused node refuses to take it (endpoint.ts).
  */
 export class PauseHandOver implements Observer {
   readonly #member: ClusterMember
@@ -34,7 +34,7 @@ export class PauseHandOver implements Observer {
     if (!loop?.isPaused || leadership.role !== 'leader') return
     const size = (member.raft.snapshot?.size ?? 0) < LARGE_BYTES ? 'small' : 'large'
     if (loop.pausedForMs < HAND_OVER_AFTER_MS[size]) return
-    if (requests.size === 0 || this.#clock.now() < this.#nextAt) return
+    if (!requests.hasWrites || this.#clock.now() < this.#nextAt) return
     this.#nextAt = Number.POSITIVE_INFINITY
     // A follower in trouble would cost a failed election or a long transfer, and the pause ends by itself.
     const unfit = member.raft.peers

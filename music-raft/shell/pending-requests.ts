@@ -54,6 +54,11 @@ export class PendingRequests<Outcome> {
     return this.#byId.size
   }
 
+  /** Whether a request waits for its entry to be applied. */
+  get hasWrites(): boolean {
+    return this.#byIndex.size > 0
+  }
+
   /** Rejects with Refused, or CodedError OVERLOADED, OUTCOME_UNKNOWN or STOPPING. */
   open(
     submit: (input: Input) => void,

@@ -34,7 +34,21 @@ async function cluster() {
     assert.equal(world.failure, null)
     return [...unready]
   }
-  return { world, leader, first, second, write }
+  /** Reads at `node`, one read after the other. Resolves with the number of answers. */
+  const read = async (node: NodeProcess, forMs: number) => {
+    let answers = 0
+    const next = (): void =>
+      node.serve({ input: workload.read, identity: null, triedFrom: 0 }, 0, ({ kind }) => {
+        if (kind === 'refused') return
+        answers += 1
+        next()
+      })
+    next()
+    await world.scheduler.run(forMs, () => false)
+    assert.equal(world.failure, null)
+    return answers
+  }
+  return { world, leader, first, second, write, read }
 }
 
 test('a node is not ready while one attempt of a write after the other times out', async () => {
@@ -84,4 +98,18 @@ test('a paused leader does not transfer leadership to a follower that is cut off
   pause(leader)
   assert.deepEqual(await write(leader, 2500), [first.id])
   assert(leads(leader))
+})
+
+test('a paused leader answers reads and stays, while it has nothing to apply', async () => {
+  const { leader, read } = await cluster()
+  pause(leader)
+  assert((await read(leader, 8000)) > 100)
+  assert(leads(leader) && isReady(leader))
+})
+
+test('a paused follower answers no read that would miss a write', async () => {
+  const { leader, first, write, read } = await cluster()
+  pause(first)
+  await write(leader, 100)
+  assert.equal(await read(first, 15_000), 0)
 })
