@@ -48,7 +48,7 @@ async function cluster() {
     assert.equal(world.failure, null)
     return answers
   }
-  return { world, leader, first, second, write, read }
+  return { world, workload, leader, first, second, write, read }
 }
 
 test('a node is not ready while one attempt of a write after the other times out', async () => {
@@ -107,9 +107,18 @@ test('a paused leader answers reads and stays, while it has nothing to apply', a
   assert(leads(leader) && isReady(leader))
 })
 
-test('a paused follower answers no read that would miss a write', async () => {
-  const { leader, first, write, read } = await cluster()
-  pause(first)
+test('a read that would miss a write waits for the end of a pause, also past its deadline', async () => {
+  const { world, workload, leader, first, write } = await cluster()
+  const resume = first.server?.loop?.pause() ?? assert.fail()
   await write(leader, 100)
-  assert.equal(await read(first, 15_000), 0)
+  const answers: unknown[] = []
+  first.serve({ input: workload.read, identity: null, triedFrom: 0 }, 0, (answer) => {
+    answers.push(answer)
+  })
+  await world.scheduler.run(15_000, () => false)
+  assert.equal(answers.length, 0)
+  first.enter(resume)
+  await world.scheduler.run(500, () => false)
+  assert.deepEqual(answers, [{ kind: 'done', output: '1' }])
+  assert.equal(world.failure, null)
 })
