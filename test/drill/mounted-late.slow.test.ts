@@ -5,11 +5,9 @@ import { mkdir, readdir, readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isDeepStrictEqual } from 'node:util'
 import { isLocal } from '../../common/operator/maintenance.ts'
 import { guardedPlan } from '../../music-raft/operator/maintenance.ts'
 import * as music from '../../music-raft/operator/survey.ts'
-import type { Identity } from '../../music-raft/shell/storage/identity.ts'
 import { assess } from '../../picture-2pc/operator/assessment.ts'
 import { executable } from '../../picture-2pc/operator/execute.ts'
 import { planRepair } from '../../picture-2pc/operator/plan.ts'
@@ -19,6 +17,7 @@ import { needsLinux } from '../needs.ts'
 import { MUSIC_NODES, PICTURE_NODES } from '../situations.ts'
 import { needsThorough } from '../thorough.ts'
 import { ALL } from './disasters.ts'
+import { untilIdle } from './idle.ts'
 import { Installation } from './installation.ts'
 import { Operator } from './operator.ts'
 import { inventoryOf } from './survey-check.ts'
@@ -26,25 +25,6 @@ import { missing, write } from './users.ts'
 
 const CLUSTERS = ['2pc', 'raft'] as const
 const NAMES = ['one', 'two', 'three']
-
-/**
- * A music node ends when it would write to a disk that is not its own. So the disks change only when all are idle. A
- * quiet gossip round is not enough: a node saves a peer's new position one round after it has heard of it.
- */
-async function untilIdle({ data }: Installation): Promise<void> {
-  const read = (node: string): Promise<Partial<Identity>> =>
-    readFile(join(data, node, 'data-1/identity.json'), 'utf8').then(JSON.parse, () => ({}))
-  await eventually('the music nodes have saved the same position of all', async () => {
-    const before = await Promise.all(MUSIC_NODES.map(read))
-    const saved = before.flatMap(({ committed, heard = {} }) => [
-      committed,
-      ...Object.values(heard),
-    ])
-    if (new Set(saved.map((position) => position?.index)).size > 1) return false
-    await sleep(4000)
-    return isDeepStrictEqual(await Promise.all(MUSIC_NODES.map(read)), before)
-  })
-}
 
 /** Resolves when the nodes run on empty disks. The result mounts the right ones. */
 async function startUnmounted(at: Installation): Promise<() => Promise<void>> {

@@ -5,11 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { mountDisk, type SmallDisk } from '../disk-mount.ts'
 import { MUSIC_NODES, PICTURE_NODES, type Situation, type Trouble } from '../situations.ts'
 import { changeByte, damageLogs, emptyDisk, replaceDisk } from './disks.ts'
+import { untilIdle } from './idle.ts'
 import type { Installation } from './installation.ts'
 
 /** A node must be stopped to get such a disk. All other harm is done under its running process. */
 const REPLACED = ['empty', 'old-copy', 'foreign', 'read-only', 'mounted-late']
-/** After this time the nodes have met, and have written down what they know about each other. */
+/** These take a disk away from under its process. */
+const TAKEN = /^(deleted|mounted-late|swapped-)/
+/** After this time the nodes have met. */
 const SETTLE_MS = 4000
 
 /** The folders with a disk for each node. */
@@ -68,6 +71,8 @@ export class Troubles implements AsyncDisposable {
     for (const node of Object.keys(this.#situation)) await at.processOf(node) // before its lock file is deleted
     const hanging = this.nodesWith(({ process }) => process === 'hangs')
     for (const node of hanging) await this.#pause(node)
+    const taken = this.nodesWith(({ disk, process }) => TAKEN.test(disk) && process !== 'stopped')
+    if (taken.some((node) => MUSIC_NODES.includes(node))) await untilIdle(at)
     for (const node of this.nodesWith(({ disk }) => !REPLACED.includes(disk))) {
       await this.#harm(node, spare)
     }
