@@ -95,6 +95,7 @@ function isMemberShape(value: unknown): value is Member {
 interface ConfigurationAt {
   readonly index: LogIndex
   readonly configuration: Configuration
+  readonly isEntry?: true
 }
 
 /**
@@ -119,6 +120,11 @@ export class ConfigurationHistory {
     return this.#latest.index
   }
 
+  /** False: the current configuration may be the initial one, which no entry holds. That one has no learners. */
+  get isLogged(): boolean {
+    return this.#latest.isEntry === true || this.current.learners.length > 0
+  }
+
   get #latest(): ConfigurationAt {
     return this.#later.at(-1) ?? this.#base
   }
@@ -136,7 +142,7 @@ export class ConfigurationHistory {
 
   append(index: LogIndex, configuration: Configuration): void {
     assert(index > this.index, 'configurations are appended in log order')
-    this.#later.push({ index, configuration })
+    this.#later.push({ index, configuration, isEntry: true })
   }
 
   /** True when this rolled a configuration back. */

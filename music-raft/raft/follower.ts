@@ -69,6 +69,7 @@ function respond(
     matchIndex,
     conflictIndex,
     conflictTerm,
+    ...(state.configurations.current.voters.length === 0 && { mayLackMembers: true }),
     recovering: state.recovering,
     ...(isUnserved(state) && { cutOff: true }),
     ...(hearsCandidate(state) && { hearsCandidate: true }),

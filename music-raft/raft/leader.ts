@@ -9,7 +9,7 @@ import {
 } from './messages.ts'
 import { awaitsQuickest, confirmLeaderReads, flushLeaderReads } from './read-index.ts'
 import type { Refusal, RequestId } from './ready.ts'
-import { appendRecoveryBarrier, noteRecovery } from './recovery.ts'
+import { appendRecoveryBarrier, logMembers, noteRecovery } from './recovery.ts'
 import {
   advanceCommit,
   askForOverdue,
@@ -108,6 +108,8 @@ export function handleFollowerResponse(
   }
   advanceCommit(state, leader)
   confirmLeaderReads(state, leader)
+  const mayLackMembers = message.type === 'AppendEntriesResponse' && message.mayLackMembers
+  if (mayLackMembers && progress.recovery === null) logMembers(state, leader)
 }
 
 /** Runs before each Ready. Does what follows from all inputs since the last one. */

@@ -30,10 +30,15 @@
  *   node cannot have voted for C before it got the barrier: it would have been in C's later term, and would have
  *   rejected the barrier. Nor afterwards: its log was newer than C's. So C never wins, and it does no harm if the
  *   node votes a second time in C's term.
+ *
+ * The node has also lost the initial configuration, which is in no entry. So unless the log names the members already,
+ * the barrier is a CONFIG entry that repeats them. It changes no majority, and so is as safe as a no-op. A follower that
+ * an older release has left without members gets the same entry.
  */
 
+import { encodeConfiguration } from './configuration.ts'
 import { appendAsLeader } from './log-writes.ts'
-import { type AppendEntries, type LogIndex, NOOP } from './messages.ts'
+import { type AppendEntries, CONFIG, type Entry, type LogIndex, NOOP } from './messages.ts'
 import { becomeProbe, type Progress } from './progress.ts'
 import { hasCommittedInTerm, type LeaderRole, type State } from './state.ts'
 
@@ -69,10 +74,18 @@ export function appendRecoveryBarrier(state: State, leader: LeaderRole): void {
   if (!hasCommittedInTerm(state)) return
   const waiting = [...leader.progress.values()].filter(({ recovery }) => recovery?.barrier === null)
   if (waiting.length === 0) return
-  const { index: barrier } = appendAsLeader(state, leader, NOOP, new Uint8Array())
+  const { index: barrier } =
+    logMembers(state, leader) ?? appendAsLeader(state, leader, NOOP, new Uint8Array())
   for (const progress of waiting) {
     if (progress.recovery !== null) progress.recovery = { ...progress.recovery, barrier }
   }
+}
+
+/** On the leader: appends the configuration, unless an entry has held it. null: nothing was appended. */
+export function logMembers(state: State, leader: LeaderRole): Entry | null {
+  const { isLogged, current } = state.configurations
+  if (isLogged || !hasCommittedInTerm(state)) return null
+  return appendAsLeader(state, leader, CONFIG, encodeConfiguration(current))
 }
 
 /** On the node that lost its disk: the leader may have told it the barrier. */

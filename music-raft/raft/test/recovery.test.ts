@@ -74,7 +74,7 @@ test('a recovering server is a voter again after the barrier, which a majority w
   cluster.wipe(3)
   cluster.tick(15)
   assert.equal(cluster.server(3).status.recovering, false)
-  assert.equal(cluster.server(1).status.lastIndex, before + 1, 'one no-op for it')
+  assert.equal(cluster.server(1).status.lastIndex, before + 1, 'one barrier for it')
   assert.equal(cluster.server(3).status.votedFor, 1, 'the one safe vote of this term')
   cluster.crash(2)
   cluster.propose(1, 'x')
@@ -157,4 +157,31 @@ test('a server recovers by snapshot too; a recovering learner is not promoted', 
   assert.deepEqual(cluster.server(4).commands, cluster.server(1).commands)
   assert.equal(cluster.server(4).status.recovering, false)
   assert.equal(cluster.answer(1, cluster.change(1, { kind: 'promote', id: 4 }))?.kind, 'accepted')
+})
+
+test('a wiped voter without a configuration gets the initial members from the leader, and can lead', () => {
+  const cluster = new Cluster({ size: 3 })
+  cluster.elect(1)
+  cluster.tick()
+  cluster.add(3, true)
+  cluster.wipe(3)
+  cluster.tick(15)
+  assert.deepEqual(cluster.server(3).status.configuration, cluster.server(1).status.configuration)
+  cluster.crash(2)
+  cluster.propose(1, 'x')
+  cluster.settle()
+  cluster.crash(1)
+  cluster.restart(2)
+  assert.equal(cluster.waitForLeader().id, 3)
+})
+
+test('a follower that votes but has no configuration gets it by one entry, and a sound cluster gets none', () => {
+  for (const isStuck of [false, true]) {
+    const cluster = new Cluster({ size: 3 })
+    if (isStuck) cluster.add(3, true)
+    cluster.elect(1)
+    cluster.tick(30)
+    const { configuration, lastIndex } = cluster.server(3).status
+    assert.deepEqual([configuration.voters.length, lastIndex], [3, isStuck ? 2 : 1])
+  }
 })

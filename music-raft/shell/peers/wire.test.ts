@@ -16,6 +16,7 @@ const responses = fc.record({
   matchIndex: count,
   conflictIndex: count,
   conflictTerm: count,
+  mayLackMembers: fc.boolean(),
   recovering: count,
   cutOff: fc.boolean(),
   hearsCandidate: fc.boolean(),

@@ -173,7 +173,9 @@ export function writeRequest(message: StreamedRequest, sender: Sender): object {
 
 /** A reply has the same fields in the core and in raft.proto. The encoder leaves out those of the core's envelope. */
 export function writeReply(response: Response, sender: Sender): object {
-  return { envelope: wireEnvelope(response, sender), ...response }
+  // Only this one is inverted, because a release that does not send it may lack the members.
+  const knowsMembers = response.type === 'AppendEntriesResponse' && !response.mayLackMembers
+  return { envelope: wireEnvelope(response, sender), knowsMembers, ...response }
 }
 
 export function readReply(
@@ -200,6 +202,7 @@ export function readReply(
     recovering: fields.recovering,
     cutOff: fields.cutOff,
     hearsCandidate: fields.hearsCandidate,
+    mayLackMembers: !fields.knowsMembers,
   } satisfies Required<AppendEntriesResponse>
 }
 
