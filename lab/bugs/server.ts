@@ -145,11 +145,7 @@ export const server: readonly Mutation[] = [
     story: 'Nobody notices that the state of a replica is different from the leader’s.',
     rule: 'The replicas compare hashes of their state, and report a difference.',
     edits: [
-      edit(
-        'music-raft/shell/state-check.ts',
-        'if (own === undefined || own === leader) return;',
-        'if (own !== leader || own === leader) return;',
-      ),
+      edit('music-raft/shell/state-check.ts', 'if (own === undefined ||', 'if (own !== leader ||'),
     ],
     killer: killedBy('music-raft/shell/state-check.test.ts', 'another state is found out'),
   },

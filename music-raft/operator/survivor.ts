@@ -6,7 +6,7 @@ import { restartedState } from '../raft/state.ts'
 import type { RaftConfig } from '../server/config.ts'
 import { Replica } from '../server/replica.ts'
 import { encodeEntry } from '../shell/entry-codec.ts'
-import { type Divergence, StateCheck } from '../shell/state-check.ts'
+import { type Comparison, StateCheck } from '../shell/state-check.ts'
 import { openDisk } from '../shell/storage/disk.ts'
 import type { Identity } from '../shell/storage/identity.ts'
 import { readOnlyFileSystem } from '../shell/storage/read-only.ts'
@@ -27,7 +27,7 @@ export interface Survivor {
   readonly configuration: Configuration
   /** The node had lost its disk and had not caught up. So entries that it acknowledged before may be missing. */
   readonly recovering: boolean
-  readonly divergence: Divergence | null
+  readonly divergence: Comparison | null
   readonly replica: Replica
   readonly machine: QueueMachine
 }
@@ -54,7 +54,7 @@ export async function readSurvivor(
     lostDisk: true, // matters only if the disk has no term and vote
   })
   const all = Number.MAX_SAFE_INTEGER
-  const check = new StateCheck(replica)
+  const check = new StateCheck(state.id, replica)
   for (const entry of state.log.slice(state.lastApplied + 1, all, all)) {
     replica.apply(entry)
     check.applied(entry)

@@ -4,11 +4,12 @@ import type { Memory } from '../raft/node.ts'
 import type { MembershipChange } from '../raft/ready.ts'
 import { AutoJoin } from './auto-join.ts'
 import { ClusterIdProposer } from './cluster-id.ts'
+import { DivergenceGuard } from './divergence.ts'
 import { NodeEndpoint } from './endpoint.ts'
-import { CHECK, entryKinds } from './entry-kinds.ts'
+import { entryKinds } from './entry-kinds.ts'
 import { EventLogger } from './event-logger.ts'
 import { FollowerLog } from './follower-log.ts'
-import { Founding } from './founding.ts'
+import { checkNoSecondCluster, Founding } from './founding.ts'
 import { Leadership, steppingDown } from './leadership.ts'
 import { Lifetime } from './lifetime.ts'
 import { checkNotForked, LostWriteDetector } from './lost-writes.ts'
@@ -27,7 +28,6 @@ import { RollbackDetector } from './rollback-detector.ts'
 import { Router, type Write } from './router.ts'
 import { electionTimeoutMs, type NodeSettings } from './settings.ts'
 import { Startup } from './startup.ts'
-import { StateCheck } from './state-check.ts'
 import type { StateMachine } from './state-machine.ts'
 import { type ReplicaStatus, replicaStatus } from './status.ts'
 import { dataFolder } from './storage/data-folder.ts'
@@ -107,6 +107,7 @@ async function loadDisk({ machine, platform, settings, log }: NodeOptions<unknow
   const { clock, disk, network } = platform
   const logVersion = Math.max(...entryKinds(machine.kinds).values())
   const directory = await dataFolder(disk.directory, disk.fileSystem)
+  if (settings.guardsFounding) await checkNoSecondCluster(directory, disk.fileSystem)
   const found = await readIdentity(directory, disk.fileSystem)
   // A large state takes seconds to load. Meanwhile nodes with empty disks would hear of no cluster, and begin another
   // (bootstrap.ts). Only a node that awaits others can be the only one that knows the cluster id.
@@ -147,18 +148,20 @@ async function assemble<Outcome>(
   const logger = new EventLogger(log, settings.id, clock, (id) =>
     id === settings.id ? startup.hadEntries : (rollback.positionOf(id)?.index ?? 0) > 0,
   )
-  const check = new StateCheck(machine, {
-    propose: (data) => member.loop?.submit({ kind: 'propose', requestId: 0, command: CHECK, data }),
-    diverged: (divergence) => {
-      logger.diverged(divergence)
-      identity.update({ diverged: true })
-    },
-  })
+  const check = new DivergenceGuard({ member, machine, identity, log, clock })
 
   // The requests of clients, of other nodes and of operators.
   const proposer = new Proposer({ member, machine, diskSpace, log })
   const router = new Router({ member, proposer, transport, settings, clock })
-  const endpoint = new NodeEndpoint({ member, disk, proposer, rollback, lostWrites, diskSpace })
+  const endpoint = new NodeEndpoint({
+    member,
+    disk,
+    proposer,
+    rollback,
+    lostWrites,
+    diskSpace,
+    check,
+  })
   const autoJoin = new AutoJoin({ member, identity, transport, endpoint, settings, clock })
   const changes = new MemberChanges(member, autoJoin, clock)
   const readiness = new Readiness({ member, check, router, settings, log, clock })
@@ -172,7 +175,7 @@ async function assemble<Outcome>(
   observe(new RemovalCheck(member, transport, electionTimeoutMs(settings), clock))
   if (machine.streamsSnapshots) observe(new PauseHandOver(member, settings, clock))
   const founding = settings.guardsFounding
-    ? new Founding({ member, settings, disk, clock, log, fatal })
+    ? new Founding({ member, settings, disk, platform, log, fatal })
     : null
   if (founding !== null) {
     observe(founding)
@@ -196,7 +199,7 @@ async function assemble<Outcome>(
     fatal,
   })
   const lifetime = new Lifetime({ member, startup, readiness, transport, identity, storage, clock })
-  const sources = { settings, member, machine, storage, identity, readiness, check, diskSpace }
+  const sources = { settings, member, machine, storage, identity, readiness, diskSpace }
   await transport.listen(endpoint)
   return {
     member,

@@ -1,6 +1,7 @@
 import { CodedError } from '../../common/errors.ts'
 import type { LogIndex, NodeId, Request } from '../raft/messages.ts'
 import type { Input } from '../raft/ready.ts'
+import type { DivergenceGuard } from './divergence.ts'
 import { INTERNAL_KINDS } from './entry-kinds.ts'
 import type { LostWriteDetector } from './lost-writes.ts'
 import type { ClusterMember } from './member.ts'
@@ -19,6 +20,7 @@ export interface EndpointDependencies {
   readonly rollback: RollbackDetector
   readonly lostWrites: Pick<LostWriteDetector, 'admits'>
   readonly diskSpace: Pick<DiskSpaceMonitor, 'isFull'>
+  readonly check: Pick<DivergenceGuard, 'divergence'>
 }
 
 /** What other nodes may ask of this one, and the checks that their messages pass before the core gets them. */
@@ -41,10 +43,17 @@ export class NodeEndpoint implements Endpoint {
   }
 
   /**
-   * Throws CodedError: STARTING while there is no core; STOPPING, DISK_FULL or OVERLOADED when the leader offers
-   * leadership and this node cannot take it.
+   * Throws CodedError: STARTING while there is no core; STOPPING, DISK_FULL, OVERLOADED or INVALID_ARGUMENT when the
+   * leader offers leadership and this node cannot take it.
    */
   receive(message: Request): void {
+    if (message.type === 'TimeoutNow' && this.#deps.check.divergence !== null) {
+      throw new CodedError('INVALID_ARGUMENT', 'a node that has diverged does not take leadership')
+    }
+    this.#admit(message)
+  }
+
+  #admit(message: Request): void {
     const { member, diskSpace, rollback } = this.#deps
     if (member.loop === null) throw new CodedError('STARTING')
     if (message.type === 'TimeoutNow') {
@@ -97,7 +106,7 @@ export class NodeEndpoint implements Endpoint {
   campaign(): void {
     const { id, currentTerm: term, leaderId, configuration } = this.#deps.member.raft
     const from = leaderId ?? configuration.voters.find((voter) => voter.id !== id)?.id
-    if (from !== undefined) this.receive({ type: 'TimeoutNow', from, to: id, term, sequence: 0 })
+    if (from !== undefined) this.#admit({ type: 'TimeoutNow', from, to: id, term, sequence: 0 })
   }
 
   /** What a node has acknowledged. If its disk is empty now: on the last disk that is known here. */

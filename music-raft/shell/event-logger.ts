@@ -4,7 +4,6 @@ import { RateLimiter } from '../../common/rate-limiter.ts'
 import type { Entry, NodeId } from '../raft/messages.ts'
 import type { RaftEvent, RoleReason, TransferOutcome, VoteReason } from '../raft/ready.ts'
 import type { Observer } from './observer.ts'
-import type { Divergence } from './state-check.ts'
 
 const WHY_FOLLOWER: Record<RoleReason, string> = {
   electionTimeout: 'election timeout',
@@ -75,13 +74,6 @@ export class EventLogger implements Observer {
     this.#log.info(
       { index, command, term },
       `Node ${this.#id} Applying log[${index}] cmd=${command}`,
-    )
-  }
-
-  diverged({ index, own, leader }: Divergence): void {
-    this.#log.fatal(
-      { index, own, leader },
-      `Node ${this.#id} DIVERGED: its state after log[${index}] has the hash ${own}, but the leader's state has ${leader}; stop this node, keep its data for a report, and start it with an empty DATA_DIR`,
     )
   }
 

@@ -1,4 +1,7 @@
-import { type Clock, sleep } from '../../common/clock.ts'
+import { join } from 'node:path'
+import { sleep } from '../../common/clock.ts'
+import { readIfExists, replaceFile } from '../../common/disk/durable-file.ts'
+import type { FileSystem } from '../../common/disk/file-system.ts'
 import { CodedError } from '../../common/errors.ts'
 import { ConfigError } from '../../common/process/config-error.ts'
 import type { Logger } from '../../common/process/logger.ts'
@@ -7,6 +10,7 @@ import type { Configuration, NodeId } from '../raft/messages.ts'
 import type { ClusterMember } from './member.ts'
 import type { Observer } from './observer.ts'
 import type { Caller } from './peers/membership-check.ts'
+import type { Platform } from './platform.ts'
 import { electionTimeoutMs, type NodeSettings } from './settings.ts'
 import type { Identity } from './storage/identity.ts'
 
@@ -18,12 +22,14 @@ const FIRST_CAMPAIGN_MS = 250
 /** The others refuse a pre-vote while they still wait for a call. */
 const CAMPAIGN_INTERVAL_MS = 100
 const CAMPAIGNS = 20
+/** Holds why a sole founder has stopped. It is a file of its own, so that an operator can delete it. */
+const SECOND_CLUSTER_FILE = 'second-cluster'
 
 export interface FoundingDependencies {
   readonly member: ClusterMember
   readonly settings: NodeSettings
-  readonly disk: { readonly identity: Identity }
-  readonly clock: Clock
+  readonly disk: { readonly identity: Identity; readonly directory: string }
+  readonly platform: Pick<Platform, 'clock' | 'disk'>
   readonly log: Pick<Logger, 'warn'>
   fatal(error: unknown): void
 }
@@ -32,7 +38,8 @@ export interface FoundingDependencies {
  * Keeps a node from founding a second cluster. A node with an empty disk asks the members in its settings whether the
  * cluster has begun (bootstrap.ts). But the members may have changed: if one node has grown to three, its settings name
  * nobody to ask. The others know its address, though, and call it. So it waits for such a call before it founds a
- * cluster. If the call comes later, a sole founder stops. A cluster of several never does: one stray node could end it.
+ * cluster. If the call comes later, a sole founder stops, and does not start again. A cluster of several never stops: one
+ * stray node could end it.
  */
 export class Founding implements Observer {
   readonly #deps: FoundingDependencies
@@ -41,6 +48,7 @@ export class Founding implements Observer {
   /** The cluster of a leader that has called, and that the settings do not name. */
   #leadersCluster = ''
   #hasWarned = false
+  #stopping: Promise<void> | null = null
   #nextCampaignAt = Number.POSITIVE_INFINITY
 
   constructor(deps: FoundingDependencies) {
@@ -54,11 +62,12 @@ export class Founding implements Observer {
 
   /** Throws CodedError WRONG_CLUSTER if the node stops because of this caller. */
   called({ id, clusterId, isLeader }: Caller): void {
-    const { member, settings, disk, clock, log, fatal } = this.#deps
+    const { member, settings, disk, log } = this.#deps
+    const { clock } = this.#deps.platform
     if (clusterId === member.membership.clusterId()) return
     if (disk.identity.hasBegun) {
       if (!this.#isSoleFounder()) return
-      fatal(secondClusterError(member.id, id, clusterId))
+      this.#stopping ??= this.#stopForGood(secondClusterText(member.id, id, clusterId))
       throw new CodedError('WRONG_CLUSTER', `node ${member.id} has founded a cluster of its own`)
     }
     if (settings.members.some((each) => each.id === id)) return
@@ -74,7 +83,8 @@ export class Founding implements Observer {
 
   /** The node has an empty disk, and listens from now on. */
   begin(): void {
-    const { settings, clock } = this.#deps
+    const { settings } = this.#deps
+    const { clock } = this.#deps.platform
     // Peers that answer are some evidence. A node without any also waits for the election that its loss may have caused.
     const isAlone = settings.members.length === 1
     const firstCallMs = isAlone
@@ -85,7 +95,8 @@ export class Founding implements Observer {
 
   /** The members in the settings know of no cluster. Resolves when a leader has called, or has had the time to. */
   async waitForCall(signal: AbortSignal): Promise<void> {
-    const { settings, clock } = this.#deps
+    const { settings } = this.#deps
+    const { clock } = this.#deps.platform
     const foundAt = clock.now()
     while (
       this.#leadersCluster === '' &&
@@ -105,7 +116,8 @@ export class Founding implements Observer {
 
   /** Only the pre-vote is repeated, which disturbs nobody. */
   #campaign(times: number): void {
-    const { member, clock } = this.#deps
+    const { member } = this.#deps
+    const { clock } = this.#deps.platform
     if (this.#nextCampaignAt === Number.POSITIVE_INFINITY || times === 0) return
     clock.after(Math.max(0, this.#nextCampaignAt - clock.now()), () => {
       if (member.isEnded || member.leadership.term > 0) return
@@ -113,6 +125,16 @@ export class Founding implements Observer {
       this.#nextCampaignAt = clock.now() + CAMPAIGN_INTERVAL_MS
       this.#campaign(times - 1)
     })
+  }
+
+  async #stopForGood(why: string): Promise<void> {
+    const { member, disk, platform, log, fatal } = this.#deps
+    member.loop?.abort() // it acknowledges nothing while the file is written
+    const path = join(disk.directory, SECOND_CLUSTER_FILE)
+    await replaceFile(path, Buffer.from(why), platform.disk.fileSystem).catch((err: unknown) =>
+      log.warn({ err }, `Node ${member.id} will not remember at its next start why it has stopped`),
+    )
+    fatal(new ConfigError([why]))
   }
 
   #isSoleFounder(): boolean {
@@ -138,8 +160,19 @@ function isRestored({ disk, cluster, nodeId }: Identity): boolean {
   return disk === restoredDiskId(cluster, nodeId)
 }
 
-function secondClusterError(self: NodeId, caller: NodeId, clusterId: string): ConfigError {
-  return new ConfigError([
-    `Node ${self} has founded a cluster of its own, and Node ${caller} calls it as a member of another cluster, ${clusterId}. The writes that this node has acknowledged are only in its DATA_DIR, so keep that. To join the other cluster, start this node with an empty DATA_DIR and all members in PEERS.`,
+/** Rejects with ConfigError if the node of this data folder has stopped as the sole founder of a second cluster. */
+export async function checkNoSecondCluster(
+  directory: string,
+  fileSystem?: FileSystem,
+): Promise<void> {
+  const path = join(directory, SECOND_CLUSTER_FILE)
+  const why = await readIfExists(path, fileSystem)
+  if (why === null) return
+  throw new ConfigError([
+    `${Buffer.from(why).toString()} To start it with these data, delete ${path}, and keep the other cluster from calling it.`,
   ])
+}
+
+function secondClusterText(self: NodeId, caller: NodeId, clusterId: string): string {
+  return `Node ${self} has founded a cluster of its own, and Node ${caller} calls it as a member of another cluster, ${clusterId}. The writes that this node has acknowledged are only in its DATA_DIR, so keep that. To join the other cluster, start this node with an empty DATA_DIR and all members in PEERS.`
 }

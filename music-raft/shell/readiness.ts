@@ -2,16 +2,16 @@ import type { Clock } from '../../common/clock.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import type { NodeId } from '../raft/messages.ts'
 import type { RaftEvent } from '../raft/ready.ts'
+import type { DivergenceGuard } from './divergence.ts'
 import type { ClusterMember } from './member.ts'
 import type { Observer } from './observer.ts'
 import { NO_MEMBER } from './removal.ts'
 import type { Router } from './router.ts'
 import { type StallSettings, stallOf, stallTicks } from './stall.ts'
-import type { StateCheck } from './state-check.ts'
 
 export interface ReadinessDependencies {
   readonly member: ClusterMember
-  readonly check: Pick<StateCheck, 'divergence'>
+  readonly check: Pick<DivergenceGuard, 'divergence'>
   readonly router: Pick<Router, 'forwardedTicks' | 'refusedTick'>
   readonly settings: StallSettings
   readonly log: Logger

@@ -4,7 +4,6 @@ import type { ClusterMember } from './member.ts'
 import type { Readiness } from './readiness.ts'
 import { electionTimeoutMs } from './settings.ts'
 import { type FollowerTrouble, type StallSettings, troubleOf } from './stall.ts'
-import type { StateCheck } from './state-check.ts'
 import type { StateMachine } from './state-machine.ts'
 import type { DiskSpaceMonitor } from './storage/disk-space-monitor.ts'
 import type { Identity } from './storage/identity.ts'
@@ -66,12 +65,11 @@ export interface StatusSources {
   readonly storage: RaftStorage
   readonly identity: IdentityFile
   readonly readiness: Pick<Readiness, 'reason'>
-  readonly check: Pick<StateCheck, 'divergence'>
   readonly diskSpace: Pick<DiskSpaceMonitor, 'isFull'>
 }
 
 export function replicaStatus(sources: StatusSources): ReplicaStatus {
-  const { settings, member, machine, storage, identity, readiness, check, diskSpace } = sources
+  const { settings, member, machine, storage, identity, readiness, diskSpace } = sources
   const noMember = member.isOutside
   const raft = noMember ? { ...member.raft, leaderId: null } : member.raft
   const { heard, awaited = [], predecessors = [], lostWrite = null, diverged } = identity.current
@@ -88,7 +86,7 @@ export function replicaStatus(sources: StatusSources): ReplicaStatus {
     diskTrouble: diskSpace.isFull || diskStalled,
     stalledForMs,
     diskStalled,
-    diverged: diverged === true || check.divergence !== null,
+    diverged: diverged === true,
     noMember,
     ready: reason === '',
     notReadyBecause: reason,

@@ -61,6 +61,8 @@ const own = {
   forked: z.boolean().optional(),
   /** The state of this node has differed from the leader's after the same entries. */
   diverged: z.boolean().optional(),
+  /** The comparison that has set or cleared `diverged` (divergence.ts). Older releases store none. */
+  comparison: z.object({ index: z.int(), own: z.string(), leader: z.string() }).optional(),
 }
 
 export type Identity = CommonIdentity<typeof own>

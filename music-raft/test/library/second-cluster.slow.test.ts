@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -63,7 +64,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await node.write('add', ONE), 2)
   })
 
-  test('stops if it has founded a second cluster while the first was down', async (context) => {
+  test('stops if it has founded a second cluster while the first was down, and remembers that', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.close()
     await cluster.wipe(1)
@@ -75,6 +76,12 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     await cluster.logs(/^1 error .*founded a cluster of its own/)
     await cluster.node(2).ready()
     assert.equal(await cluster.node(2).write('add', ONE), 2)
+    await cluster.close()
+    const refusal = await cluster.open(1, first).then(() => 'it starts', String)
+    const [, file] = /founded a cluster of its own.* delete (.*), and keep/.exec(refusal) ?? []
+    await rm(file ?? assert.fail(refusal))
+    const again = await cluster.open(1, first)
+    assert.equal(await again.read((values) => values.get('only here')), 1)
   })
 })
 
