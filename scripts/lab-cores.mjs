@@ -2,7 +2,14 @@
 // patch that `npm run repro` puts in. This plugin for Vite makes these copies.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, relative, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -30,7 +37,8 @@ export function brokenCores() {
     // This must run before Vite looks for the files itself.
     enforce: 'pre',
     async buildStart() {
-      compiled = mkdtempSync(join(tmpdir(), 'lab-cores-'))
+      // Vite names a file by its real path, and on macOS the temporary folder is behind a link.
+      compiled = realpathSync.native(mkdtempSync(join(tmpdir(), 'lab-cores-')))
       writeFileSync(join(compiled, 'package.json'), '{ "type": "module" }')
       const tsc = join(root, 'node_modules/typescript/bin/tsc')
       const config = join(root, 'lab/tsconfig.cores.json')
