@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { codeOf, invitationTo } from './addresses.ts'
-import { Screen } from './screen.ts'
+import { MAX_BUFFERED, Screen } from './screen.ts'
 
 const ROOM = 'http://192.168.178.123:18080'
 const FOOTER = { sentences: [invitationTo(ROOM)], picture: codeOf(ROOM) }
@@ -9,7 +9,8 @@ const FOOTER = { sentences: [invitationTo(ROOM)], picture: codeOf(ROOM) }
 function open(isTTY: boolean, columns: number, rows: number) {
   const written: string[] = []
   const output = { isTTY, columns, rows, hasColors: () => false, on: () => undefined }
-  return { written, screen: new Screen({ ...output, write: (text) => written.push(text) }, {}) }
+  const sink = { writableLength: 0, write: (text: string) => written.push(text) }
+  return { written, sink, screen: new Screen(output, sink, {}) }
 }
 
 test('a pipe gets the lines and nothing else', () => {
@@ -36,4 +37,13 @@ test('in a terminal of any size the footer fits, the cursor returns to its top, 
       assert.deepEqual(written.slice(1), ['\x1b[Jone\n'])
     }
   }
+})
+
+test('lines are dropped only while the buffer is full, and then counted', () => {
+  const { written, sink, screen } = open(false, 80, 24)
+  for (const [line, buffered] of [MAX_BUFFERED - 1, MAX_BUFFERED, MAX_BUFFERED, 0, 0].entries()) {
+    sink.writableLength = buffered
+    screen.line(String(line))
+  }
+  assert.equal(written.join(''), '0\n--> Lines dropped while nobody read them: 2\n3\n4\n')
 })

@@ -6,10 +6,17 @@ export interface Footer {
 }
 
 type Output = Pick<NodeJS.WriteStream, 'isTTY' | 'columns' | 'rows' | 'hasColors'> & {
-  write(text: string): unknown
   on(event: 'resize', listener: () => void): unknown
 }
 
+/** The way to the output. It buffers what the reader has not taken yet. */
+interface Sink {
+  readonly writableLength: number
+  write(text: string): unknown
+}
+
+/** While so many characters wait for the reader, further lines are dropped. */
+export const MAX_BUFFERED = 4 * 1024 * 1024
 /** Lines that come within this time are written together, so that the footer is drawn once for them. */
 const BATCH_MS = 50
 /** The footer leaves at least this many rows to the log. */
@@ -24,20 +31,33 @@ const ERASE_BELOW = '\x1b[J'
  */
 export class Screen {
   readonly #output: Output
+  readonly #sink: Sink
   /** Whether there can be a footer. */
   readonly isTerminal: boolean
   #footer: Footer | null = null
   #batch = ''
+  #dropped = 0
   #timer: NodeJS.Timeout | undefined
 
-  constructor(output: Output, { TERM }: NodeJS.ProcessEnv) {
+  constructor(output: Output, sink: Sink, { TERM }: NodeJS.ProcessEnv) {
     this.#output = output
+    this.#sink = sink
     this.isTerminal = output.isTTY && TERM !== 'dumb' && output.rows > 0
     if (this.isTerminal) output.on('resize', () => this.#footer && this.#draw())
   }
 
   line(text: string): void {
-    if (this.#footer === null) return void this.#output.write(`${text}\n`)
+    if (this.#sink.writableLength >= MAX_BUFFERED) {
+      this.#dropped += 1
+      return
+    }
+    if (this.#dropped > 0) this.#print(`--> Lines dropped while nobody read them: ${this.#dropped}`)
+    this.#dropped = 0
+    this.#print(text)
+  }
+
+  #print(text: string): void {
+    if (this.#footer === null) return void this.#sink.write(`${text}\n`)
     this.#batch += `${text}\n`
     this.#timer ??= setTimeout(() => this.#draw(), BATCH_MS)
   }
@@ -59,7 +79,7 @@ export class Screen {
     this.#timer = undefined
     const rows = this.#footer === null ? [] : this.#rowsOf(this.#footer)
     const back = rows.length === 0 ? '' : `\r\x1b[${rows.length - 1}A`
-    this.#output.write(`${ERASE_BELOW}${this.#batch}${rows.join('\n')}${back}`)
+    this.#sink.write(`${ERASE_BELOW}${this.#batch}${rows.join('\n')}${back}`)
     this.#batch = ''
   }
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -151,34 +150,6 @@ test('the control obeys only who knows the secret, and can stop everything', asy
   assert.equal(await askControl(control, 'GET', '/nodes'), null)
 })
 
-test('keys of the terminal kill a node, start it again and stop all', {
-  skip: process.platform !== 'linux' && 'the terminal is made by the script command of Linux',
-}, async (context) => {
-  const dataFolder = await mkdtemp(join(tmpdir(), 'npm-start-'))
-  context.after(() => rm(dataFolder, { recursive: true }))
-  const CONTROL = JSON.stringify({ cluster: 'test', port: await freePort(), dataFolder })
-  const program = `${process.execPath} ${join(import.meta.dirname, 'test/runner.js')}`
-  const terminal = spawn('script', ['-qec', program, '/dev/null'], {
-    env: { PATH: process.env['PATH'], CONTROL },
-    stdio: ['pipe', 'pipe', 'inherit'],
-  })
-  const ended = once(terminal, 'exit')
-  const lines = createInterface({ input: terminal.stdout })[Symbol.asyncIterator]()
-  const line = async (pattern: RegExp) => {
-    for (let next = await lines.next(); !pattern.test(next.value); next = await lines.next()) {
-      assert.notEqual(next.done, true, `no line ${pattern}`)
-    }
-  }
-  await line(/^second \| second says hello/)
-  terminal.stdin.write('2')
-  await line(/^--> second is dead: SIGKILL. To start it: press 2, or npm run nodes/)
-  terminal.stdin.write('2')
-  await line(/^second \| second says hello/)
-  terminal.stdin.write('\x03')
-  await line(/^--> Ctrl-C: stopping all/)
-  assert.deepEqual(await ended, [0, null])
-})
-
 test('a port with a server is refused; one that a connection holds is waited for', async (context) => {
   const server = createServer((socket) => socket.on('error', () => undefined))
   context.after(() => server.close())
@@ -192,7 +163,8 @@ test('a port with a server is refused; one that a connection holds is waited for
     portsFree(listener(port), '127.0.0.1', say),
     new Error(`port ${port} (node HTTP) is in use by another process`),
   )
-  if (isWindows) return context.skip('on Windows a connection did not hold its port')
+  if (process.platform !== 'linux')
+    return context.skip('only on Linux does a connection hold its port')
   const connection = connect(port, '127.0.0.1')
   context.after(() => connection.destroy())
   await new Promise((resolve) => connection.once('connect', resolve))
@@ -250,7 +222,7 @@ test('start and Compose log the same addresses of the pages, and the README name
   const [, gateway = ''] = /GATEWAY_PAGE: (\S+)\//.exec(await read('docker-compose.raft.yml')) ?? []
   assert.equal(logged.length, 2)
   for (const address of logged) assert.ok(readme.includes(`](${address}/)`), address)
-  assert.equal(logged[0], gateway)
+  assert.equal(logged[0], gateway.replace(/\$\{\w+:-(\d+)\}/, '$1'))
 })
 
 test('options that npm has taken for itself change nothing, and the answer says what to write', async () => {

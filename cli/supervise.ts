@@ -8,6 +8,7 @@ import { type GatewayOptions, openGateway } from './gateway/gateway.ts'
 import { readKeys } from './keys.ts'
 import { NodeProcess } from './node-process.ts'
 import { portsFree } from './ports.ts'
+import { openPrinter } from './printer.ts'
 import { Screen } from './screen.ts'
 
 export interface Supervised {
@@ -42,14 +43,14 @@ export async function supervise({
   gateway: wanted = null,
 }: Supervised): Promise<number> {
   const { stdout } = process
-  const screen = new Screen(stdout, environment)
-  const say = (line: string) => screen.line(`--> ${line}`)
   let stop: (why: string) => void = () => undefined
   const stopRequested = new Promise<string>((resolve) => {
     stop = resolve
   })
   for (const signal of SIGNALS) process.on(signal, () => stop(signal))
-  stdout.on('error', () => stop('nobody reads the output'))
+  const printer = openPrinter(stdout, () => stop('nobody reads the output'))
+  const screen = new Screen(stdout, printer.stream, environment)
+  const say = (line: string) => screen.line(`--> ${line}`)
 
   let stopping = false
   let endKeys: (() => void) | null = null
@@ -139,10 +140,11 @@ export async function supervise({
   say(`${why}: stopping all`)
   const inOrder = await Promise.all(nodes.map((node) => node.close()))
   await gateway?.close()
+  const hasFailed = inOrder.includes(false)
+  if (!hasFailed) say('all stopped')
+  await printer.close() // first, because the terminal's mode cannot change while a write waits
   endKeys?.()
-  if (inOrder.includes(false)) return 1
-  say('all stopped')
-  return 0
+  return hasFailed ? 1 : 0
 }
 
 function prefixesOf(members: readonly Member[], stdout: NodeJS.WriteStream): readonly string[] {

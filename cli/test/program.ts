@@ -1,8 +1,9 @@
 // A node for the tests of npm start. It prints one line in two parts and waits until it is told to stop. If EXIT_WITH
-// is set, it ends by itself with this exit code. SHOW names an environment variable that it prints.
+// is set, it ends by itself with this exit code. SHOW names an environment variable that it prints. With FLOOD, it
+// prints more than a terminal can buffer.
 import { setTimeout as sleep } from 'node:timers/promises'
 
-const { NAME = '', EXIT_WITH, SHOW } = process.env
+const { NAME = '', EXIT_WITH, SHOW, FLOOD } = process.env
 process.on('disconnect', () => {
   console.log(`${NAME} stops`)
   process.exit(0)
@@ -10,6 +11,10 @@ process.on('disconnect', () => {
 process.stdout.write(`${NAME} says `)
 await sleep(50)
 process.stdout.write('hello\n')
+if (FLOOD !== undefined) {
+  const lines = `${'x'.repeat(999)}\n`.repeat(2000)
+  await new Promise((resolve) => process.stdout.write(lines, resolve))
+}
 process.send?.('serves', undefined, undefined, () => undefined)
 if (SHOW !== undefined) console.log(`${SHOW} is ${process.env[SHOW]}`)
 if (EXIT_WITH !== undefined) process.exit(Number(EXIT_WITH))
