@@ -16,7 +16,7 @@ export function readPortMap(dataFolder: string): PortMap {
   if (!hasPortMap(dataFolder)) return (usual) => usual
   const path = join(dataFolder, FILE)
   try {
-    const ports = new Map(Object.entries<number>(JSON.parse(readFileSync(path, 'utf8'))))
+    const ports = new Map(Object.entries<number>(JSON.parse(textOf(readFileSync(path)))))
     for (const [usual, port] of ports) {
       if (!Number.isInteger(port) || port < 1 || port > 65535)
         throw new Error(`${usual} has no port`)
@@ -25,4 +25,9 @@ export function readPortMap(dataFolder: string): PortMap {
   } catch (error) {
     throw new Error(`${path} must look like {"5001": 6001} (${messageOf(error)}).`)
   }
+}
+
+/** Windows PowerShell writes a byte order mark, and with `>` UTF-16. */
+function textOf(bytes: Buffer): string {
+  return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes)
 }

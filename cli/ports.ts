@@ -10,6 +10,18 @@ export interface Listener {
   readonly ports: Readonly<Record<string, number>>
 }
 
+/** The system forbids these ports, although no process uses them. */
+export class ReservedPorts extends Error {
+  readonly ports: readonly number[]
+
+  constructor(message: string, ports: readonly number[]) {
+    super(message)
+    this.ports = ports
+  }
+}
+
+const IS_RESERVED = 'is reserved by the system (EACCES)'
+
 /** Resolves when all these ports are free. The error names the first one that cannot be used, and counts the others. */
 export async function portsFree(
   listeners: readonly Listener[],
@@ -23,7 +35,13 @@ export async function portsFree(
   const found = problems.filter((problem) => problem !== null)
   if (found.length === 0) return
   const others = found.length === 1 ? '' : `, and ${found.length - 1} others cannot be used either`
-  throw new Error(`${found[0]}${others}`)
+  const message = `${found[0]}${others}`
+  if (!found[0]?.endsWith(IS_RESERVED)) throw new Error(message)
+  const reserved = wanted.filter((_, at) => problems[at]?.endsWith(IS_RESERVED))
+  throw new ReservedPorts(
+    message,
+    reserved.map(({ port }) => port),
+  )
 }
 
 /**
@@ -40,6 +58,7 @@ async function problemOf(
   for (let attempt = 0; ; attempt += 1) {
     const error = await listenError(port, host)
     if (error === null) return null
+    if (error.code === 'EACCES') return `${is} ${IS_RESERVED}`
     if (error.code !== 'EADDRINUSE') return `${is} cannot be used: ${error.message}`
     if (await answers(port, host)) return `${is} is in use by another process`
     if (Date.now() - began > WAIT_MS) return `${is} is held by a connection of another process`

@@ -22,7 +22,9 @@ async function build(word = 'start') {
   if (canRun && (!['start', 'lab'].includes(word) || isFresh())) return
   const obstacle = whyNotBuild()
   if (obstacle !== null) end(obstacle)
-  if (word === 'start') await lookAtPorts()
+  // The ports depend on the data folder, and only the built program reads its options.
+  if (word === 'start' && !process.argv.some((each) => each.startsWith('--data')))
+    await lookAtPorts()
   console.error('Building, which takes some ten seconds …')
   const { runNode } = await import('../scripts/compile.mjs')
   const code = await runNode(join(root, 'scripts/build.mjs'))
@@ -37,5 +39,7 @@ async function lookAtPorts() {
   const words = process.argv.slice(3)
   // In a room, HOST is not for the nodes.
   const environment = words.includes('--room') ? {} : process.env
-  await module.preflight(words, environment).catch(({ message }) => end(message))
+  await module
+    .preflight(words, environment, join(root, 'data'))
+    .catch(({ message }) => end(message))
 }
