@@ -1,16 +1,6 @@
 import { randomInt } from 'node:crypto'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createSocket } from 'node:dgram'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-
-/** Has a file for each port that a test process of this machine has taken. */
-const TAKEN = join(tmpdir(), 'test-ports')
-const mine = new Set<string>()
-
-process.once('exit', () => {
-  for (const path of mine) rmSync(path, { force: true })
-})
 
 /**
  * A free TCP port. It is below 32768, because the kernel uses the ports above for outgoing connections: a server that restarts
@@ -18,10 +8,9 @@ process.once('exit', () => {
  * same port while this process runs.
  */
 export async function freePort(): Promise<number> {
-  mkdirSync(TAKEN, { recursive: true })
   for (let attempt = 0; attempt < 1000; attempt++) {
     const port = randomInt(19_000, 32_000)
-    if (take(port) && (await isFree(port))) return port
+    if ((await take(port)) && (await isFree(port))) return port
   }
   throw new Error('no free port found in 1000 attempts')
 }
@@ -33,35 +22,16 @@ export async function freePorts(count: number): Promise<readonly number[]> {
   return ports
 }
 
-/** Whether no other test process that still runs has taken it. */
-function take(port: number): boolean {
-  const path = join(TAKEN, String(port))
-  try {
-    writeFileSync(path, String(process.pid), { flag: 'wx' })
-  } catch {
-    if (mine.has(path) || isAlive(readOwner(path))) return false
-    writeFileSync(path, String(process.pid)) // left behind by a process that was killed
-  }
-  mine.add(path)
-  return true
-}
-
-function readOwner(path: string): number {
-  try {
-    return Number(readFileSync(path, 'utf8'))
-  } catch {
-    return 0
-  }
-}
-
-function isAlive(pid: number): boolean {
-  if (pid <= 0) return true // being written
-  try {
-    process.kill(pid, 0)
-    return true
-  } catch {
-    return false
-  }
+/**
+ * False if a test process has taken it already. The lock is the UDP port with the same number: it holds for all users of the
+ * machine, and ends with this process.
+ */
+export function take(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const lock = createSocket('udp4').unref()
+    lock.once('error', () => lock.close(() => resolve(false)))
+    lock.bind(port, '127.0.0.1', () => resolve(true))
+  })
 }
 
 function isFree(port: number): Promise<boolean> {

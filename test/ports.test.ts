@@ -1,0 +1,12 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { test } from 'node:test'
+import { freePort } from './ports.ts'
+
+test('the tests of a second user find free ports, but none that the first has taken', async () => {
+  const program = `const { freePort, take } = await import(${JSON.stringify(import.meta.resolve('./ports.js'))})
+    if (process.getuid?.() === 0) process.setuid(65534)
+    process.stdout.write([await take(${await freePort()}), await freePort()].join())`
+  const said = execFileSync(process.execPath, ['--input-type=module', '-e', program])
+  assert.match(String(said), /^false,\d+$/)
+})
