@@ -11,26 +11,30 @@ interface Completion {
 export function completionScript(program: Command, shell: 'bash' | 'zsh'): string {
   const name = program.name()
   const cases = completionsOf(program, '', globalOptions(program))
-    .map(({ path, words }) => `    '${path}') words='${words.join(' ')}' ;;`)
+    .map(({ path, words }) => `    '${path}') offers='${words.join(' ')}' ;;`)
     .join('\n')
+  // zsh runs this too, and has its own uses for the variables `path` and `words`.
   const completion = `_${name.replaceAll('-', '_')}() {
-  local current="\${COMP_WORDS[COMP_CWORD]}" path='' words='' word
-  for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
+  local current="\${COMP_WORDS[COMP_CWORD]}" called='' offers='' word
+  for word in "\${COMP_WORDS[@]:1:$((COMP_CWORD - 1))}"; do
     case "$word" in
-      ${commandNames(program).join('|')}) path="\${path:+$path }$word" ;;
+      ${commandNames(program).join('|')}) called="\${called:+$called }$word" ;;
     esac
   done
-  case "$path" in
+  case "$called" in
 ${cases}
   esac
-  COMPREPLY=($(compgen -W "$words" -- "$current"))
+  COMPREPLY=($(compgen -W "$offers" -- "$current"))
   # The only argument that is a file.
-  [ "$path" = load ] && COMPREPLY+=($(compgen -f -- "$current"))
+  [ "$called" = load ] && COMPREPLY+=($(compgen -f -- "$current"))
   return 0
 }
 complete -o filenames -F _${name.replaceAll('-', '_')} ${name}
 `
-  const zsh = '#compdef music-queue\nautoload -U +X bashcompinit && bashcompinit\n'
+  const zsh = `#compdef music-queue
+(( $+functions[compdef] )) || { autoload -U compinit && compinit -i; }
+autoload -U +X bashcompinit && bashcompinit
+`
   return shell === 'bash' ? completion : zsh + completion
 }
 
