@@ -1,7 +1,7 @@
 # One image for every node of both clusters. The compose files choose which program runs.
 # It uses only plain Dockerfile syntax, so that BuildKit and the legacy builder can both build it.
 
-FROM node:24-bookworm-slim AS dependencies
+FROM docker.io/library/node:24-bookworm-slim AS dependencies
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund
@@ -13,7 +13,7 @@ RUN npm run build && rm -rf dist/protos && find dist -name '*.map' -delete
 # COPY keeps the modes of files. Those of a clone may let only its owner read them.
 RUN chmod -R a+rX dist protos package.json && chmod a+x dist/music-raft/client/cli.js dist/cli/main.js
 
-FROM node:24-bookworm-slim
+FROM docker.io/library/node:24-bookworm-slim
 # With a malloc arena for each of its threads, an idle process would take a tenth more.
 ENV NODE_ENV=production MALLOC_ARENA_MAX=1
 WORKDIR /app

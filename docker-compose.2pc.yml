@@ -59,29 +59,29 @@ services:
       VOTE_TIMEOUT_MS: ${VOTE_TIMEOUT_MS:-2000}
       ACK_TIMEOUT_MS: ${ACK_TIMEOUT_MS:-2000}
       UPLOAD_TIMEOUT_MS: ${UPLOAD_TIMEOUT_MS:-300000}
-      PAGE: http://localhost:5001/
-    ports: ['127.0.0.1:5001:5000']
+      PAGE: http://localhost:${PORT_5001:-5001}/
+    ports: ['127.0.0.1:${PORT_5001:-5001}:5000']
     volumes: ['http-node1:/data']
 
   grpc-node1:
     <<: *participant
     container_name: grpc-node1
     environment: {<<: *participant-environment, NODE_NAME: grpc-node1}
-    ports: ['127.0.0.1:50061:50051']
+    ports: ['127.0.0.1:${PORT_50061:-50061}:50051']
     volumes: ['grpc-node1:/data']
 
   grpc-node2:
     <<: *participant
     container_name: grpc-node2
     environment: {<<: *participant-environment, NODE_NAME: grpc-node2}
-    ports: ['127.0.0.1:50062:50051']
+    ports: ['127.0.0.1:${PORT_50062:-50062}:50051']
     volumes: ['grpc-node2:/data']
 
   grpc-node3:
     <<: *participant
     container_name: grpc-node3
     environment: {<<: *participant-environment, NODE_NAME: grpc-node3}
-    ports: ['127.0.0.1:50063:50051']
+    ports: ['127.0.0.1:${PORT_50063:-50063}:50051']
     volumes: ['grpc-node3:/data']
 
 networks:

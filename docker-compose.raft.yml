@@ -66,8 +66,8 @@ x-raft-environment: &environment
   QUEUE_ENDPOINTS: &endpoints raft-node1:50051,raft-node2:50051,raft-node3:50051,raft-node4:50051,raft-node5:50051
   PEERS: &peers 1=raft-node1:50050,2=raft-node2:50050,3=raft-node3:50050,4=raft-node4:50050,5=raft-node5:50050
   # The addresses of the pages for a browser on this machine. A page goes on with another one when its node fails.
-  PAGES: 1=http://localhost:18081/,2=http://localhost:18082/,3=http://localhost:18083/,4=http://localhost:18084/,5=http://localhost:18085/,6=http://localhost:18086/
-  GATEWAY_PAGE: http://localhost:18080/
+  PAGES: 1=http://localhost:${PORT_18081:-18081}/,2=http://localhost:${PORT_18082:-18082}/,3=http://localhost:${PORT_18083:-18083}/,4=http://localhost:${PORT_18084:-18084}/,5=http://localhost:${PORT_18085:-18085}/,6=http://localhost:${PORT_18086:-18086}/
+  GATEWAY_PAGE: http://localhost:${PORT_18080:-18080}/
   PORT: '50051'
   HTTP_PORT: '8080'
   DATA_DIR: /data
@@ -77,42 +77,42 @@ services:
     <<: *node
     container_name: raft-node1
     environment: {<<: *environment, NODE_ID: '1'}
-    ports: ['127.0.0.1:50051:50051', '127.0.0.1:18081:8080']
+    ports: ['127.0.0.1:${PORT_50051:-50051}:50051', '127.0.0.1:${PORT_18081:-18081}:8080']
     volumes: ['raft-node1:/data']
 
   raft-node2:
     <<: *node
     container_name: raft-node2
     environment: {<<: *environment, NODE_ID: '2'}
-    ports: ['127.0.0.1:50052:50051', '127.0.0.1:18082:8080']
+    ports: ['127.0.0.1:${PORT_50052:-50052}:50051', '127.0.0.1:${PORT_18082:-18082}:8080']
     volumes: ['raft-node2:/data']
 
   raft-node3:
     <<: *node
     container_name: raft-node3
     environment: {<<: *environment, NODE_ID: '3'}
-    ports: ['127.0.0.1:50053:50051', '127.0.0.1:18083:8080']
+    ports: ['127.0.0.1:${PORT_50053:-50053}:50051', '127.0.0.1:${PORT_18083:-18083}:8080']
     volumes: ['raft-node3:/data']
 
   raft-node4:
     <<: *node
     container_name: raft-node4
     environment: {<<: *environment, NODE_ID: '4'}
-    ports: ['127.0.0.1:50054:50051', '127.0.0.1:18084:8080']
+    ports: ['127.0.0.1:${PORT_50054:-50054}:50051', '127.0.0.1:${PORT_18084:-18084}:8080']
     volumes: ['raft-node4:/data']
 
   raft-node5:
     <<: *node
     container_name: raft-node5
     environment: {<<: *environment, NODE_ID: '5'}
-    ports: ['127.0.0.1:50055:50051', '127.0.0.1:18085:8080']
+    ports: ['127.0.0.1:${PORT_50055:-50055}:50051', '127.0.0.1:${PORT_18085:-18085}:8080']
     volumes: ['raft-node5:/data']
 
   nginx-grpc:
     <<: *hardened
     container_name: nginx-grpc
     build: music-raft/gateway
-    ports: ['127.0.0.1:15051:50051', '127.0.0.1:18080:8081']
+    ports: ['127.0.0.1:${PORT_15051:-15051}:50051', '127.0.0.1:${PORT_18080:-18080}:8081']
     tmpfs: [/tmp]
 
   # This node is not a member at first. It waits until the cluster adds it.
@@ -125,7 +125,7 @@ services:
       NODE_ID: '6'
       JOIN: 'true'
       PEERS: 1=raft-node1:50050,2=raft-node2:50050,3=raft-node3:50050,4=raft-node4:50050,5=raft-node5:50050,6=raft-node6:50050
-    ports: ['127.0.0.1:50056:50051', '127.0.0.1:18086:8080']
+    ports: ['127.0.0.1:${PORT_50056:-50056}:50051', '127.0.0.1:${PORT_18086:-18086}:8080']
     volumes: ['raft-node6:/data']
 
   # Asks the leader to add the sixth node, waits until that node has caught up and can vote, and ends.

@@ -15,13 +15,13 @@ x-tls-raft: &raft
   env_file: [certificates/token.env]
   environment:
     <<: *environment
-    PAGES: 1=https://localhost:18081/,2=https://localhost:18082/,3=https://localhost:18083/,4=https://localhost:18084/,5=https://localhost:18085/,6=https://localhost:18086/
-    GATEWAY_PAGE: https://localhost:18080/
+    PAGES: 1=https://localhost:${PORT_18081:-18081}/,2=https://localhost:${PORT_18082:-18082}/,3=https://localhost:${PORT_18083:-18083}/,4=https://localhost:${PORT_18084:-18084}/,5=https://localhost:${PORT_18085:-18085}/,6=https://localhost:${PORT_18086:-18086}/
+    GATEWAY_PAGE: https://localhost:${PORT_18080:-18080}/
 
 services:
   http-node1:
     <<: *pictures
-    environment: {<<: *environment, PAGE: 'https://localhost:5001/'}
+    environment: {<<: *environment, PAGE: 'https://localhost:${PORT_5001:-5001}/'}
     volumes: ['./certificates/http-node1.pem:/certificates/node.pem:ro', &ca './certificates/ca.pem:/certificates/ca.pem:ro']
 
   grpc-node1:

@@ -4,7 +4,7 @@
 #   http://localhost:9090/alerts
 services:
   prometheus:
-    image: prom/prometheus:v3.5.0
+    image: docker.io/prom/prometheus:v3.5.0
     container_name: prometheus
     # Only this machine can reach the ports of the clusters, so Prometheus must use its network.
     network_mode: host

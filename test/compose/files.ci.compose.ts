@@ -74,6 +74,54 @@ test('the settings that the document lists reach the containers from the shell, 
   }
 })
 
+test('a variable moves each published port, and the addresses of the pages with it', async () => {
+  const music = [1, 2, 3, 4, 5, 6].flatMap((id) => [50050 + id, 18080 + id])
+  const usual = [5001, 50061, 50062, 50063, 15051, 18080, ...music]
+  const moved = Object.fromEntries(usual.map((port) => [`PORT_${port}`, String(port + 1000)]))
+  for (const [version, [program = '', ...words]] of await composePrograms()) {
+    const ports = async (COMPOSE_FILE: string, variables: object) => {
+      const env = { ...process.env, ...variables, COMPOSE_FILE, COMPOSE_PROFILES: 'sixth' }
+      const said = await promisify(execFile)(program, [...words, 'config'], { cwd: folder, env })
+      return new Set(said.stdout.match(/(?<=published: "?|127\.0\.0\.1:|localhost:)\d+/g))
+    }
+    assert.deepEqual(await ports(BOTH, {}), new Set(usual.map(String)), version)
+    for (const files of [BOTH, `${BOTH}:docker-compose.tls.yml`]) {
+      assert.deepEqual(await ports(files, moved), new Set(Object.values(moved)), version)
+    }
+  }
+})
+
+test('the resolver of nginx is the first name server of its container', async () => {
+  const [program, file] = [
+    join(ROOT, 'music-raft/gateway/resolver.awk'),
+    join(folder, 'resolv.conf'),
+  ]
+  for (const [address, written] of [
+    ['10.89.0.1', '10.89.0.1'],
+    ['fd00::1', '[fd00::1]'],
+  ]) {
+    await writeFile(file, `search dns.podman\nnameserver ${address}\nnameserver 192.0.2.1\n`)
+    assert.equal(
+      await command('awk', '-f', program, file),
+      `resolver ${written} valid=1s ipv6=off;`,
+    )
+  }
+})
+
+test('images are named with their registry, which Podman does not guess', async () => {
+  for (const file of [
+    'Dockerfile',
+    'music-raft/gateway/Dockerfile',
+    'operating/docker-compose.monitoring.yml',
+  ]) {
+    assert.doesNotMatch(
+      await readFile(join(ROOT, file), 'utf8'),
+      /(FROM|image:) (?!docker\.io\/)\S+:/,
+      file,
+    )
+  }
+})
+
 /** The values of COMPOSE_FILE, and the files after `-f`, in the documents and the compose files. */
 async function documentedCombinations(): Promise<ReadonlySet<string>> {
   const found = new Set<string>()

@@ -51,6 +51,11 @@ test('a clone made under umask 077 takes a delete and an AddTrack, behind a prox
   })
 })
 
+test('the gateway finds the nodes by name, and serves their page', async () => {
+  const page = () => command('curl', '--noproxy', '*', '-sS', 'localhost:18080/')
+  await eventually('the page comes', async () => /<!doctype html>/i.test(await page()))
+})
+
 test('every container is healthy behind such a proxy, and none starts Node.js to find out', async () => {
   for (const name of ALL) {
     const isHealthy = async () => (await compose.inspect(name)).State.Health?.Status === 'healthy'
