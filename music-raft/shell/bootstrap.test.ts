@@ -99,3 +99,37 @@ test('a majority of empty disks waits a while for a node that starts more slowly
     assert.equal(found.clusterId, clusterId)
   }
 })
+
+/** A start of node 1 with five seconds of grace. `answer` is what a node says at a time. */
+async function starts(answer: (id: number, now: number) => PositionInfo | null) {
+  let [now, answered] = [0, 0]
+  const after: Clock['after'] = (ms, run) => {
+    now += ms
+    return clock.after(ms, run)
+  }
+  const position = async (id: number) => {
+    if (answer(id, now) !== null) answered += 1
+    return answer(id, now)
+  }
+  const { log } = createLogger({ node: '1', level: 'silent', format: 'json' })
+  const { signal } = new AbortController()
+  const running = { ...clock, now: () => now, after }
+  const { clusterId } = await discoverCluster(1, voters, { position }, running, log, signal, 5000)
+  return { clusterId, now, answered }
+}
+
+test('while one node does not listen yet, the others are asked only once', async () => {
+  const found = await starts((id, now) => (id === 5 && now < 800 ? null : empty))
+  assert.deepEqual(found, { clusterId: '', now: 800, answered: 4 })
+})
+
+test('a node that is down delays a new cluster by the grace, and joining one not at all', async () => {
+  assert.equal((await starts((id) => (id === 5 ? null : empty))).now, 5000)
+  assert.equal((await starts((id) => (id === 5 ? null : { ...inUse, clusterId: 'a' }))).now, 0)
+})
+
+test('a cluster that another node finds at the end of the grace is joined', async () => {
+  const member = { ...empty, clusterId: 'a' }
+  const found = await starts((id, now) => (id === 5 ? null : now < 5000 ? empty : member))
+  assert.equal(found.clusterId, 'a')
+})

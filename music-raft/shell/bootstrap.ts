@@ -1,7 +1,7 @@
 import { type Clock, sleep } from '../../common/clock.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import type { Member, NodeId, Term } from '../raft/messages.ts'
-import type { Transport } from './network.ts'
+import type { PositionInfo, Transport } from './network.ts'
 
 const POLL_MS = 200
 /** The timeout of the first round. It doubles with each later round. */
@@ -57,10 +57,28 @@ export async function discoverCluster(
   const others = voters.filter(({ id }) => id !== self)
   const majority = Math.floor(voters.length / 2) + 1
   const graceEndsAt = clock.now() + graceMs
+  /** Until the grace ends, a round waits for nodes that do not listen yet, instead of asking the others again and again. */
+  const askAll = async (timeoutMs: number): Promise<readonly PositionInfo[]> => {
+    const until = Math.min(clock.now() + timeoutMs, graceEndsAt)
+    let answers = await Promise.all(others.map(({ id }) => peers.position(id, timeoutMs)))
+    while (
+      answers.includes(null) &&
+      !answers.some((each) => each?.clusterId) &&
+      clock.now() < until
+    ) {
+      await sleep(clock, POLL_MS, signal)
+      if (signal.aborted || isObsolete()) break
+      // To begin without some nodes, it takes fresh answers of the others.
+      const kept = clock.now() < graceEndsAt ? answers : []
+      answers = await Promise.all(
+        others.map(({ id }, at) => kept[at] ?? peers.position(id, timeoutMs)),
+      )
+    }
+    return answers.filter((answer) => answer !== null)
+  }
   for (let round = 0; !signal.aborted && !isObsolete(); round += 1) {
     const timeoutMs = Math.min(RPC_TIMEOUT_MS * 2 ** round, MAX_RPC_TIMEOUT_MS)
-    const answers = await Promise.all(others.map(({ id }) => peers.position(id, timeoutMs)))
-    const replies = answers.filter((answer) => answer !== null)
+    const replies = await askAll(timeoutMs)
     const clusterIds = new Set(replies.map(({ clusterId }) => clusterId).filter((id) => id !== ''))
     const [clusterId] = clusterIds
     if (clusterId !== undefined && clusterIds.size === 1) {

@@ -22,6 +22,7 @@ const responding = (response: Uint8Array) => ({ code: '', detail: '', response }
 
 interface Other {
   readonly id?: number
+  readonly port?: number
   /** The response of node 2's core to a message. null: it does not answer. */
   readonly core?: (message: Request) => Response | null
   readonly write?: Endpoint['forwarded']
@@ -41,7 +42,7 @@ async function start(t: TestContext, other: Other) {
 async function serveNode(t: TestContext, other: Other) {
   const { id = 2, core, write, clusterId = 'c1', adopted = [] } = other
   const silent = createLogger({ node: '2', level: 'silent', format: 'json' }).log
-  const port = await freePort()
+  const port = other.port ?? (await freePort())
   const replies = new ReplyStreams()
   const forwarded = new ForwardServer()
   const membership = {
@@ -323,4 +324,22 @@ test('a node without a cluster joins the one that leads it, not one that asks fo
   peer.send(heartbeat(3))
   await eventually('it joins', () => adopted.length > 0)
   assert.deepEqual(adopted, ['c1'])
+})
+
+test('polling a peer that does not listen fails at once, and sends no more RPCs until it listens; a probe always does', async (t) => {
+  let now = 0
+  t.mock.method(performance, 'now', () => now)
+  const port = await freePort()
+  const { peer, lines } = connect(t, port)
+  const sent = () => lines.filter((line) => line.includes('sends RPC Position')).length
+  const poll = () => assert.rejects(peer.position(10 * PATIENT_MS, null))
+  for (now of [0, 200, 400, 4999]) await poll()
+  assert.equal(sent(), 1)
+  now = 5000
+  await poll()
+  assert.equal(sent(), 2)
+  assert.equal(await peer.probe(10 * PATIENT_MS), false)
+  assert.equal(sent(), 3)
+  await serveNode(t, { port })
+  await eventually('it is asked', () => poll().then(() => sent() === 4))
 })

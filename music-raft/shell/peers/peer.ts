@@ -1,6 +1,7 @@
 import type { ClientDuplexStream } from '@grpc/grpc-js'
 import { CodedError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/process/logger.ts'
+import { RateLimiter } from '../../../common/rate-limiter.ts'
 import { createClient, type RpcClient, type RpcClientOptions } from '../../../common/rpc/client.ts'
 import type { LogFormatter } from '../../../common/rpc/logging.ts'
 import type { Certificates } from '../../../common/tls/certificates.ts'
@@ -44,6 +45,8 @@ export interface PeerOptions {
 
 /** A client's write waits this long for a connection to the leader. */
 const CONNECT_TIMEOUT_MS = 1000
+/** Without a connection, a Position is still sent this often, because only a call that fails reports a refused certificate. */
+const UNCONNECTED_POSITION_MS = 5000
 /** A stream may stay open for ever. It ends when its keepalive times out. */
 const NO_DEADLINE = { deadlineMs: Number.POSITIVE_INFINITY }
 
@@ -74,6 +77,7 @@ export class Peer {
   /** The writes that wait for a connection. Each is told whether it may be sent. */
   readonly #connecting = new Set<(isConnected: boolean) => void>()
   readonly #snapshots: SnapshotSender
+  readonly #unconnectedPositions = new RateLimiter(1, UNCONNECTED_POSITION_MS)
 
   constructor(options: PeerOptions) {
     const { id, address, membership, snapshot, listener, log, formatter, keepaliveMs } = options
@@ -164,15 +168,23 @@ export class Peer {
     }
   }
 
-  /** See Peers. Rejects with a grpc.ServiceError. */
+  /**
+   * See Peers. Waits for the current attempt to connect, as a call would, but sends nothing if that fails. So polling a peer
+   * that does not listen yet leaves the log readable. Rejects if there is no answer.
+   */
   async position(deadlineMs: number, own: DiskLogPosition | null): Promise<PositionInfo> {
+    const began = performance.now()
+    if (!this.#elections.connected() && !this.#unconnectedPositions.allows(began)) {
+      await this.#elections.stillConnecting(deadlineMs)
+      if (!this.#elections.connected()) throw new Error(`no connection to ${this.address}`)
+    }
     const envelope = this.#envelope()
     const args =
       own === null
         ? { envelope: { ...envelope, clusterId: '' } }
         : { envelope, disk: own.disk, term: own.term, lastIndex: own.index }
     const { envelope: received, ...answer } = await this.#elections.unary('Position', args, {
-      deadlineMs,
+      deadlineMs: deadlineMs - Math.floor(performance.now() - began),
     })
     const { from, clusterId, logVersion, machine } = checkEnvelope(received)
     const { membership } = this.#options
