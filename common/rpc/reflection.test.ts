@@ -42,7 +42,7 @@ const counting: grpc.ServerInterceptor = (_method, call) =>
       }),
   })
 const server = new grpc.Server({ interceptors: [counting] })
-addReflection(server, [
+addReflection(server, () => [
   loadSync(healthProto),
   ...Object.entries(SERVICES).map(([file, name]) => loadService(file, name).packageDefinition),
 ])

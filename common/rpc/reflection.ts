@@ -19,8 +19,38 @@ interface Response {
 type Method = grpc.MethodDefinition<Request, Response>
 type Handler = grpc.handleBidiStreamingCall<Request, Response>
 
-/** Adds server reflection, v1 and v1alpha, so that clients such as grpcurl need no .proto files. */
-export function addReflection(server: grpc.Server, packages: readonly PackageDefinition[]): void {
+interface Reflection {
+  readonly method: Method
+  readonly handler: Handler
+}
+
+/**
+ * Adds server reflection, v1 and v1alpha, so that clients such as grpcurl need no .proto files. The packages are described
+ * at the first call, because that would be a tenth of a start, and most nodes never get one.
+ */
+export function addReflection(
+  server: grpc.Server,
+  packages: () => readonly PackageDefinition[],
+): void {
+  let byPath: ReadonlyMap<string, Reflection> | undefined
+  for (const version of ['v1', 'v1alpha']) {
+    const path = `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`
+    const reflection = (): Reflection => {
+      byPath ??= reflectionsOf(packages())
+      return byPath.get(path) as Reflection
+    }
+    server.register(
+      path,
+      (call: Parameters<Handler>[0]) => reflection().handler(call),
+      (response: Response) => reflection().method.responseSerialize(response),
+      (bytes) => reflection().method.requestDeserialize(bytes),
+      'bidi',
+    )
+  }
+}
+
+function reflectionsOf(packages: readonly PackageDefinition[]): ReadonlyMap<string, Reflection> {
+  const byPath = new Map<string, Reflection>()
   const files = fileDescriptors(packages)
   const withoutPackage = new Set(
     files
@@ -38,12 +68,13 @@ export function addReflection(server: grpc.Server, packages: readonly PackageDef
     addService: (definition, implementation) => {
       const method = definition['ServerReflectionInfo'] as Method
       const handler = implementation['ServerReflectionInfo'] as Handler
-      server.addService(
-        { ServerReflectionInfo: withStandardNames(method, withoutPackage) },
-        { ServerReflectionInfo: withBackpressure(handler) },
-      )
+      byPath.set(method.path, {
+        method: withStandardNames(method, withoutPackage),
+        handler: withBackpressure(handler),
+      })
     },
   })
+  return byPath
 }
 
 /** The library knows a symbol without a package as `.PictureService`. For clients its name is `PictureService`. */

@@ -148,7 +148,7 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
     server.addService(service.definition, implementation(service.definition, handlers, log, node))
   }
   const packages = services.map(({ service }) => service.packageDefinition)
-  addReflection(server, [loadSync(healthProto), ...packages])
+  addReflection(server, () => [loadSync(healthProto), ...packages])
   const bound = await new Promise<number>((resolve, reject) => {
     const address = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
     server.bindAsync(address, serverCredentials(certificates), (error, at) =>
