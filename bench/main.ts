@@ -12,6 +12,7 @@ import {
   queueOptions,
   raftOptions,
   snapshotsOptions,
+  startOptions,
   twoPhaseCommitOptions,
 } from './options.ts'
 import { benchPhotos } from './photos.ts'
@@ -20,6 +21,7 @@ import { benchRaft, type Measured } from './raft.ts'
 import { fileOf, isShown, type Result, report, reportCommand, textOf } from './report.ts'
 import { repeat } from './runs.ts'
 import { benchSnapshots } from './snapshots.ts'
+import { benchStart } from './start.ts'
 import { benchTimeline } from './timeline.ts'
 import { benchTricks } from './tricks.ts'
 import { benchTwoPhaseCommit } from './two-phase-commit.ts'
@@ -48,6 +50,8 @@ npm run bench -- snapshots [--nodes N] [--out FILE.json]
 npm run bench -- photos [--vs seaweedfs|record] [--before DIR] [--seconds N] [--rounds N] [--idle N] [--out FILE.json]
   measures uploads and downloads of 3 MB, in at most two minutes
   --idle N      then leaves the nodes idle for N seconds, and measures again
+npm run bench -- start [--before DIR] [--runs N] [--out FILE.json]
+  measures the time, CPU time and memory of npm start, five times
 npm run bench -- builds --before DIR  is short for raft --only writes,reads --rounds 10 --before DIR
 npm run bench -- queue [--out FILE]   measures the CPU time of the music queue alone, from 1,000 to 100,000 tracks
 npm run bench -- idle                 starts both clusters with Docker, and measures what they need while nobody uses them
@@ -65,6 +69,7 @@ else if (what === 'library') await measure('library', read(libraryOptions), benc
 else if (what === 'snapshots') await measure('library', read(snapshotsOptions), benchSnapshots)
 else if (what === '2pc') await measure('2pc', read(twoPhaseCommitOptions), benchTwoPhaseCommit)
 else if (what === 'photos') await measure('photos', read(photosOptions), benchPhotos)
+else if (what === 'start') await measure('start', read(startOptions), benchStart)
 else if (what === 'queue') benchQueue(read(queueOptions).out)
 else if (what === 'idle') await benchIdle(60)
 else if (what === 'timeline') {

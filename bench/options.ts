@@ -141,6 +141,14 @@ export function snapshotsOptions(words: readonly string[]): SnapshotsOptions {
   return { ...sharedOptions(values, ''), nodes: wholeIn('nodes', values.nodes ?? '3') }
 }
 
+export function startOptions(words: readonly string[]): Options {
+  const { values } = parseArgs({
+    args: [...words],
+    options: { before: TEXT, runs: TEXT, out: TEXT },
+  })
+  return sharedOptions({ runs: String(MIN_ROUNDS), ...values }, '')
+}
+
 export function queueOptions(words: readonly string[]): Pick<Options, 'out'> {
   return { out: parseArgs({ args: [...words], options: { out: TEXT } }).values.out || undefined }
 }

@@ -10,7 +10,7 @@ const DOCUMENTS = [DOCUMENT, 'docs/LIBRARY.md']
 
 /** What a bench has found: the last line that it prints, and the file of `--out`. */
 export interface Result extends Measured {
-  readonly bench: 'raft' | 'library' | '2pc' | 'photos'
+  readonly bench: 'raft' | 'library' | '2pc' | 'photos' | 'start'
   readonly machine: ReturnType<typeof machine>
   readonly seconds: number
 }
