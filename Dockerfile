@@ -9,7 +9,8 @@ RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund
 FROM dependencies AS build
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
-RUN npm run build && rm -rf dist/protos && find dist -name '*.map' -delete
+# The bundles keep their source maps.
+RUN npm run build && rm -rf dist/protos && find dist -name '*.map' ! -name main.js.map ! -name cli.js.map -delete
 # COPY keeps the modes of files. Those of a clone may let only its owner read them.
 RUN chmod -R a+rX dist protos package.json && chmod a+x dist/music-raft/client/cli.js dist/cli/main.js
 

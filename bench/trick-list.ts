@@ -4,18 +4,22 @@ import { join } from 'node:path'
 /** Something that tunes V8 or a library, and only saves time or memory. */
 export interface Trick {
   readonly name: string
-  /** The file of a built checkout that is changed to take the trick out, and how. */
-  readonly edit: readonly [file: string, pattern: RegExp, replacement: string]
+  /** The files of a built checkout that are changed to take the trick out, and how. */
+  readonly edit: readonly [files: readonly string[], pattern: RegExp, replacement: string]
 }
 
 /** `shipped` in test/child.ts takes the flags from the compose files. */
 function flag(half: 'raft' | '2pc', name: string): Trick {
-  return { name, edit: [`docker-compose.${half}.yml`, new RegExp(` ${name}(=\\d+)?,`, 'g'), ''] }
+  return { name, edit: [[`docker-compose.${half}.yml`], new RegExp(` ${name}(=\\d+)?,`, 'g'), ''] }
 }
+
+/** The nodes run from these bundles, and not from the modules beside them. */
+const MUSIC = ['dist/music-raft/server/main.js']
+const PICTURES = ['dist/picture-2pc/coordinator/main.js', 'dist/picture-2pc/participant/main.js']
 
 const COMPILE_EARLY: Trick = {
   name: 'compile-early.ts',
-  edit: ['dist/common/process/lifecycle.js', /compileEarlyOnceBusy\(\)/, ''],
+  edit: [[...MUSIC, ...PICTURES], /compileEarlyOnceBusy\(\);/, ''],
 }
 
 export const MUSIC_TRICKS: readonly Trick[] = [
@@ -30,18 +34,14 @@ export const PICTURE_TRICKS: readonly Trick[] = [
   flag('2pc', '--initial-old-space-size'),
   {
     name: 'chunk-encoding.ts',
-    edit: [
-      'dist/picture-2pc/shell/chunk-encoding.js',
-      /function withShortcut\(usual, encode\) \{/,
-      '$& return usual;',
-    ],
+    edit: [PICTURES, /function withShortcut\((usual\d*), encode\d*\) \{/, '$& return $1;'],
   },
   COMPILE_EARLY,
 ]
 
 /** Makes `folder` a copy of the built checkout `root` without the trick. Throws if the edit finds nothing to change. */
 export function copyWithout(
-  { edit: [file, pattern, replacement] }: Trick,
+  { edit: [files, pattern, replacement] }: Trick,
   root: string,
   folder: string,
 ): void {
@@ -55,8 +55,10 @@ export function copyWithout(
   }
   for (const linked of ['node_modules', 'protos'])
     symlinkSync(join(root, linked), join(folder, linked))
-  const before = readFileSync(join(folder, file), 'utf8')
-  const after = before.replace(pattern, replacement)
-  if (after === before) throw new Error(`${file} has nothing like ${pattern}`)
-  writeFileSync(join(folder, file), after)
+  for (const file of files) {
+    const before = readFileSync(join(folder, file), 'utf8')
+    const after = before.replace(pattern, replacement)
+    if (after === before) throw new Error(`${file} has nothing like ${pattern}`)
+    writeFileSync(join(folder, file), after)
+  }
 }

@@ -18,6 +18,9 @@ const PICTURES = [
   '--initial-old-space-size=128',
 ]
 
+/** As in the Dockerfile. With a malloc arena for each thread, glibc would keep the memory that V8 needed for the start. */
+export const NODE_ENVIRONMENT = { MALLOC_ARENA_MAX: '1' }
+
 /** `main`: the path of a node's program in the build. */
 export function nodeFlagsFor(main: string): readonly string[] {
   return main.startsWith('picture-2pc/') ? PICTURES : MUSIC

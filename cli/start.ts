@@ -6,7 +6,7 @@ import { clusters, gatewayPort } from './clusters.ts'
 import { type CommandFormatter, template } from './command-formatter.ts'
 import type { Directories } from './directories.ts'
 import { roomAddresses } from './gateway/room-address.ts'
-import { nodeFlagsFor } from './node-flags.ts'
+import { NODE_ENVIRONMENT, nodeFlagsFor } from './node-flags.ts'
 import { addressOf, chosenOf, preflight } from './preflight.ts'
 import { offerRecordings } from './recordings.ts'
 import { supervise } from './supervise.ts'
@@ -65,7 +65,13 @@ export async function start(
         ...member,
         main: join(BUILD, member.main),
         flags: nodeFlagsFor(member.main),
-        env: { ...environment, ...member.env, HOST: host, VOTELAB_COMMAND: template(called) },
+        env: {
+          ...NODE_ENVIRONMENT,
+          ...environment,
+          ...member.env,
+          HOST: host,
+          VOTELAB_COMMAND: template(called),
+        },
       })),
     ),
     controls: chosen.map(([, { control }]) => control),

@@ -1,6 +1,6 @@
-// npm run build: compiles the sources and builds the pages into dist. The new build replaces the old one only when it
-// is complete, because running clusters still read files of the old one. With --unless-fresh, it does nothing if no
-// source is newer than the build.
+// npm run build: compiles the sources, bundles the programs and builds the pages into dist. The new build replaces the old
+// one only when it is complete, because running clusters still read files of the old one. With --unless-fresh, it does
+// nothing if no source is newer than the build.
 import { execFileSync } from 'node:child_process'
 import { existsSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -15,6 +15,7 @@ if (obstacle !== null) end(obstacle)
 await import('./generate-types.mjs') // these are sources, so they must be older than the build
 const began = new Date()
 const { buildPages } = await import('./web.mjs')
+const { bundle } = await import('./bundle.mjs')
 
 const dist = join(root, 'dist')
 const fresh = `${dist}-${process.pid}`
@@ -29,6 +30,7 @@ const [compiled, declared] = await Promise.all([
 ])
 const code = compiled || declared
 if (code === 0) {
+  await bundle(fresh)
   writeFileSync(join(fresh, 'commit'), commit())
   writeFileSync(join(fresh, 'fingerprint'), fingerprintOf(fresh))
   utimesSync(fresh, began, began)

@@ -1,6 +1,7 @@
 // npm run way: counts the files and functions of this project that run on the five nodes for one AddTrack, from the
 // call until all nodes have applied it. V8 counts them, so nothing is left out. Things that a node does anyway at that
-// time, such as a tick of its clock, are counted too. An argument names the folder of another build to compare with.
+// time, such as a tick of its clock, are counted too. An argument names the folder of another test build to compare
+// with. In dist, a node is one file.
 import { fork } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -10,12 +11,16 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
+import { compileTests, testBuild } from './compile.mjs'
 
 const root = join(import.meta.dirname, '..')
 const NODES = [1, 2, 3, 4, 5]
 
 if (process.send) await node(process.argv[2])
-else await count(process.argv[2] ?? join(root, 'dist'))
+else {
+  await compileTests()
+  await count(process.argv[2] ?? testBuild)
+}
 
 /** One of the five nodes: the real program, which counts its functions on demand. */
 async function node(build) {

@@ -4,6 +4,7 @@ import { cp, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
+import { checkBundles } from './installed-bundles.ts'
 import { tryLibrary } from './installed-library.ts'
 import { needsLinux } from './needs.ts'
 import { OrdinaryUser } from './ordinary-user.ts'
@@ -27,6 +28,7 @@ test('an ordinary user installs the package anywhere, and a newer one over it, a
   assert.match(await user.run('music-queue', '--help'), /^Usage: music-queue /)
   await mkdir(join(user.folder, 'theirs'), { mode: 0o555 })
   await assert.rejects(user.run('votelab', '--data', 'theirs'), /1:\nThe data cannot be kept in /)
+  await checkBundles(user, root)
   await tryOut(user)
   await tryLibrary(user)
 

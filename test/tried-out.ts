@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { chmod, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import * as grpc from '@grpc/grpc-js'
 import { readRecording } from '../common/recording/format.ts'
 import { eventually } from './child.ts'
 import { type OrdinaryUser, startClusters } from './ordinary-user.ts'
@@ -19,6 +20,11 @@ export async function tryOut(user: OrdinaryUser): Promise<void> {
   await recorded(PICTURES, 4, 'gone.png')
   await recorded('http://127.0.0.1:18081', 5, 'Bachelorette')
   await openLab(user)
+  for (const url of [PICTURES, 'http://127.0.0.1:18081']) {
+    for (const path of ['/', '/lab', '/metrics'])
+      assert.equal((await fetch(url + path)).status, 200, url + path)
+  }
+  for (const port of [50051, 50061]) assert.match(await reflected(port), /grpc\.health\.v1\.Health/)
   assert.deepEqual(await clusters.stop(), [0, null])
 }
 
@@ -69,6 +75,19 @@ async function recorded(url: string, nodes: number, text: string): Promise<void>
   const { missing, parts } = await readRecording(file.stream())
   assert.deepEqual([missing, parts.length], [[], nodes])
   assert.ok(JSON.stringify(parts).includes(text))
+}
+
+/** The bytes with which server reflection lists the services. It reads .proto files of its packages for that. */
+async function reflected(port: number): Promise<string> {
+  const client = new grpc.Client(`127.0.0.1:${port}`, grpc.credentials.createInsecure())
+  const path = '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo'
+  const listServices = () => Buffer.from('3a012a', 'hex')
+  const call = client.makeBidiStreamRequest(path, listServices, String, {
+    deadline: Date.now() + 60_000,
+  })
+  call.end({})
+  const answers = await call.toArray().finally(() => client.close())
+  return answers.join()
 }
 
 /** A browser of our own notes which file it is asked to open. */

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { crc32c } from '@node-rs/crc32'
-import { z } from 'zod'
+import * as z from 'zod'
 import { readIfExists, replaceFile } from './durable-file.ts'
 import type { FileSystem } from './file-system.ts'
 import { CorruptLog, newerBuildError } from './storage-errors.ts'

@@ -1,4 +1,4 @@
-import { z } from 'zod'
+import * as z from 'zod'
 import { asBuffer } from '../../common/as-buffer.ts'
 import type { NodeId } from '../raft/messages.ts'
 import { type Invocation, LOST, type Result } from './command.ts'

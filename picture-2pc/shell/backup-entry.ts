@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Headers } from 'tar-stream'
-import { z } from 'zod'
+import * as z from 'zod'
 import type { CoordinatorRecord } from '../protocol/coordinator-io.ts'
 import { stringifyStored } from './stored-names.ts'
 

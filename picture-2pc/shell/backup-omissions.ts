@@ -1,4 +1,4 @@
-import { z } from 'zod'
+import * as z from 'zod'
 
 /** `GET /backup?omissions=true` ends with this HTTP trailer. It says what the backup lacks. */
 export const OMISSIONS_TRAILER = 'x-omissions'

@@ -1,4 +1,4 @@
-import { z } from 'zod'
+import * as z from 'zod'
 import { type Clock, sleep } from '../../../common/clock.ts'
 import type { FileSystem } from '../../../common/disk/file-system.ts'
 import {

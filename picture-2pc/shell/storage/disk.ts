@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
-import { z } from 'zod'
+import * as z from 'zod'
 import { readIfExists } from '../../../common/disk/durable-file.ts'
 import type { FileSystem } from '../../../common/disk/file-system.ts'
 import { newIdentity, readIdentity, writeIdentity } from '../../../common/disk/identity.ts'
