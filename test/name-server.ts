@@ -15,6 +15,9 @@ export class NameServer implements AsyncDisposable {
   readonly known = new Set<string>()
   /** Answers NXDOMAIN at once, as the name server of containers does before one has started. */
   saysUnknown = false
+  /** Each answer takes this long. */
+  delayMs = 0
+  #isClosed = false
   /** The file that a `Child` sees in place of /etc/resolv.conf. */
   readonly resolvConf: string
   readonly #folder: string
@@ -26,11 +29,12 @@ export class NameServer implements AsyncDisposable {
     this.resolvConf = join(folder, 'resolv.conf')
     socket.on('message', (question, { port, address }) => {
       const answer = this.#answer(question)
-      if (answer !== null) socket.send(answer, port, address)
+      if (answer === null) return
+      setTimeout(() => this.#isClosed || socket.send(answer, port, address), this.delayMs).unref()
     })
   }
 
-  static async start(): Promise<NameServer> {
+  static async start(moreSettings = ''): Promise<NameServer> {
     const folder = await mkdtemp(join(tmpdir(), 'name-server-'))
     const socket = createSocket('udp4')
     const server = new NameServer(folder, socket)
@@ -41,7 +45,7 @@ export class NameServer implements AsyncDisposable {
     // With these settings a look-up takes a minute before it fails.
     await writeFile(
       server.resolvConf,
-      `nameserver ${ADDRESS}\noptions timeout:30 attempts:2 ndots:0\n`,
+      `nameserver ${ADDRESS}\noptions timeout:30 attempts:2 ndots:0\n${moreSettings}`,
     )
     return server
   }
@@ -70,6 +74,7 @@ export class NameServer implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isClosed = true
     await new Promise<void>((resolve) => this.#socket.close(() => resolve()))
     await rm(this.#folder, { recursive: true })
   }

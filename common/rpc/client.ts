@@ -1,10 +1,11 @@
 import * as grpc from '@grpc/grpc-js'
 import { partitionClientInterceptors } from '../faults/partition.ts'
 import type { Logger } from '../process/logger.ts'
+import { resolveName } from '../process/name-lookups.ts'
 import type { Certificates } from '../tls/certificates.ts'
 import { channelSecurity } from '../tls/rpc.ts'
 import { addressed } from './addressee.ts'
-import { superviseConnections } from './connect-attempts.ts'
+import { resolveWith, superviseConnections } from './connect-attempts.ts'
 import type { Keepalive } from './keepalive.ts'
 import { type LogFormatter, logSent } from './logging.ts'
 import {
@@ -80,6 +81,7 @@ export const peerChannelOptions: grpc.ChannelOptions = {
   'grpc.min_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 1000,
   'grpc.dns_min_time_between_resolutions_ms': 1000,
+  'grpc.service_config_disable_resolution': 1,
   'grpc.enable_retries': 0,
   'grpc.enable_channelz': 0,
   'grpc.use_local_subchannel_pool': 1,
@@ -153,6 +155,10 @@ export function createClient<D>(
   })
   const name = certificate ?? (onlyPeer === true ? peer : hostOf(address))
   const { credentials, options, interceptors } = channelSecurity(name, log, certificates)
+  const resolve = (host: string): Promise<string[]> =>
+    resolveName(host, (code) =>
+      log.warn(`Node ${node} finds that the name ${host} does not resolve (${code})`),
+    )
   const open = () => {
     const opened = new grpc.Client(address, credentials, {
       ...peerChannelOptions,
@@ -166,6 +172,7 @@ export function createClient<D>(
       ],
     })
     superviseConnections(opened, keepalive)
+    resolveWith(opened, resolve)
     onConnectTimeout(opened, () => (opened === client ? reconnect(0) : opened.close()))
     return opened
   }
@@ -279,7 +286,7 @@ function onConnectTimeout(client: grpc.Client, onTimeout: () => void): void {
 }
 
 /** Of `host:port` or `[address]:port`. */
-function hostOf(address: string): string {
+export function hostOf(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '')
 }
 

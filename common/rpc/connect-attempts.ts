@@ -18,11 +18,28 @@ interface Connector {
   tcpConnect(address: NetConnectOpts, options: grpc.ChannelOptions): Promise<Socket>
 }
 
+interface DnsResolver {
+  readonly port: number
+  lookup(host: string): Promise<{ host: string; port: number }[]>
+}
+
 interface Channel {
   readonly internalChannel: {
+    readonly resolvingLoadBalancer: { readonly innerResolver: DnsResolver }
     readonly subchannelPool: { getOrCreateSubchannel(...args: unknown[]): { connector: Connector } }
   }
   close(): void
+}
+
+/** Makes a client get the addresses of a host name from `resolve`. */
+export function resolveWith(
+  client: grpc.Client,
+  resolve: (host: string) => Promise<string[]>,
+): void {
+  const { internalChannel } = client.getChannel() as unknown as Channel
+  const resolver = internalChannel.resolvingLoadBalancer.innerResolver
+  resolver.lookup = async (name) =>
+    (await resolve(name)).map((host) => ({ host, port: resolver.port }))
 }
 
 /**
