@@ -14,19 +14,53 @@ const skip = (await whyNoDisks()) ?? false
 /** Without a limit a look-up takes a minute here. */
 const SOON_MS = 20_000
 
+function startByNames({ nodes }: RaftCluster, { resolvConf }: NameServer): void {
+  const peers = nodes.map(
+    ({ id, peerAddress }) => `${id}=${peerAddress.replace('127.0.0.1', `raft-node${id}`)}`,
+  )
+  for (const { child } of nodes) {
+    child.resolvConf = resolvConf
+    child.start({ PEERS: peers.join(',') })
+  }
+}
+
+for (const [delayMs, domain] of [
+  [1200, ''],
+  [4000, 'lab.test'],
+] as const) {
+  test(`a cluster starts with a name server that answers after ${delayMs} ms${domain && ', in a search domain'}`, {
+    skip,
+  }, async () => {
+    await using names = await NameServer.start(domain && `search ${domain}\n`)
+    Object.assign(names, { delayMs, saysUnknown: true })
+    await using cluster = await RaftCluster.create()
+    for (const { child } of cluster.nodes) names.known.add(child.name + (domain && `.${domain}`))
+    startByNames(cluster, names)
+    await new Client(cluster).add('first', 3 * SOON_MS)
+  })
+}
+
+test('the log and /readyz name the peers whose names do not resolve', { skip }, async () => {
+  await using names = await NameServer.start()
+  await using cluster = await RaftCluster.create({ size: 3 })
+  startByNames(cluster, names)
+  const first = cluster.nodes[0] ?? assert.fail()
+  for (const id of [2, 3])
+    await first.child.line(new RegExp(`the name raft-node${id} does not resolve`))
+  const readyz = async () => JSON.stringify((await first.http('/readyz')).body)
+  assert.match(await readyz(), /does not resolve: raft-node2, raft-node3/)
+  for (const { child } of cluster.nodes) names.known.add(child.name)
+  await new Client(cluster).add('first', SOON_MS)
+  assert.equal(first.child.lines.filter((line) => line.includes('does not resolve')).length, 2)
+})
+
 test('a leader dies and its name is not answered any more: the next one takes writes', {
   skip,
 }, async () => {
   await using names = await NameServer.start()
   await using cluster = await RaftCluster.create()
-  const peers = cluster.nodes.map(({ id, peerAddress }) => {
-    names.known.add(`raft-node${id}`)
-    return `${id}=${peerAddress.replace('127.0.0.1', `raft-node${id}`)}`
-  })
-  for (const { child } of cluster.nodes) {
-    child.resolvConf = names.resolvConf
-    child.start({ PEERS: peers.join(',') })
-  }
+  for (const { child } of cluster.nodes) names.known.add(child.name)
+  startByNames(cluster, names)
   const leader = await cluster.leader()
   const client = new Client(cluster)
   await client.add('before')

@@ -1,10 +1,11 @@
 import { edit, killedBy, type Mutation } from './mutation.ts'
 
-const stepDown = 'music-raft/raft/step-down.ts'
+const handOver = 'music-raft/shell/health/hand-over.ts'
 const replication = 'music-raft/raft/replication.ts'
-const stall = 'music-raft/shell/stall.ts'
+const overdue = 'music-raft/shell/health/overdue.ts'
 const TABLE = 'test/half-failures/music.ci.test.ts'
-const CORE = 'music-raft/raft/test/half-failures.test.ts'
+const POLICY = 'music-raft/shell/health/hand-over.test.ts'
+const NO_HARM = 'music-raft/test/simulation/no-harm.long.test.ts'
 
 function seenBySimulation(what: RegExp) {
   const file = 'music-raft/test/simulation/half-failures.slow.test.ts'
@@ -17,7 +18,7 @@ export const halfFailuresRaft: readonly Mutation[] = [
     id: 'L12-unreachable-leader-stays',
     story: 'No follower can open a connection to the leader. Its heartbeats arrive, so it stays.',
     rule: 'A leader whom no majority reaches hands over.',
-    edits: [edit(stepDown, "return 'unreachable';", 'return null;')],
+    edits: [edit(handOver, "return 'unreachable';", 'return null;')],
     killer: killedBy(TABLE, 'packets to its peer port are dropped', /get no answer/),
     also: seenBySimulation(/No majority is ready/),
   },
@@ -26,50 +27,91 @@ export const halfFailuresRaft: readonly Mutation[] = [
     story: 'One follower with a bad link deposes a leader whom all others reach.',
     rule: 'A leader stays while a majority reaches it.',
     edits: [
-      edit(
-        stepDown,
-        'served.length < quorum(',
-        'served.length < activeVoters(state, leader).length || 0 > quorum(',
-      ),
+      edit(handOver, '!isMajority(facts.raft, heard.length + 1)', 'heard.length < active.length'),
     ],
-    killer: killedBy(CORE, 'stays while a majority reaches it'),
+    killer: killedBy(POLICY, 'stays while a majority reaches it'),
     also: seenBySimulation(/Needless election/),
   },
   {
     id: 'L12-slow-leader-stays',
     story: 'The links of the leader are too slow for the writes. It commits too late, and stays.',
     rule: 'A leader that cannot commit in time hands over.',
-    edits: [edit(stepDown, 'waited >= state.options.stallTicks', 'waited < 0')],
-    killer: killedBy(CORE, 'hands over after the stall time'),
+    edits: [edit(handOver, 'facts.uncommittedTicks >= facts.backoffTicks', 'false')],
+    killer: killedBy(POLICY, 'hands over at the deadline'),
   },
   {
     id: 'L12-slow-leader-elected-again',
     story:
       'A node with slow links wins an election with its long log. Nobody is served until it has sent all of that log.',
-    rule: 'A new leader hands over too, if the followers that hold up its first commit are a majority.',
-    edits: [edit(stepDown, 'lagging.length >= needed', 'false')],
+    rule: 'A new leader hands over too, if it cannot commit its first entry.',
+    edits: [
+      edit(
+        handOver,
+        'if (!couldElect)',
+        'if (!couldElect || facts.raft.commitIndex < facts.raft.terms.at(-1).from)',
+      ),
+    ],
     killer: killedBy(
-      'music-raft/raft/test/slow-leader.test.ts',
+      'music-raft/shell/health/slow-leader.test.ts',
       'is elected with a backlog',
       /no write is committed/,
     ),
+  },
+  {
+    id: 'L12-slow-reads-depose',
+    story:
+      'All links are slow. Followers call a late answer "cut off", and each leader hands over to one with the same links.',
+    rule: 'A leader stays while the requests of a majority reach it, however late.',
+    edits: [
+      edit(
+        'music-raft/raft/read-index.ts',
+        'state.reads.confirm(message.readIndex);',
+        'state.lateTick = unansweredTicks(state) >= 0.4 * Math.max(100, state.options.readTimeoutTicks) ? state.tick : NaN; state.reads.confirm(message.readIndex);',
+      ),
+      edit(
+        'music-raft/raft/follower.ts',
+        'unansweredTicks(state) >= state.options.electionTimeoutMinTicks',
+        '(unansweredTicks(state) >= state.options.electionTimeoutMinTicks || state.tick - unansweredTicks(state) <= state.lateTick + 3)',
+      ),
+      edit('music-raft/raft/status.ts', 'peer.askedTick ?? 0', '0'),
+      edit(
+        handOver,
+        'unheardTicks < facts.backoffTicks',
+        'unheardTicks < 2 * facts.timing.electionTimeoutMinTicks',
+      ),
+    ],
+    killer: killedBy(NO_HARM, 'allLinks:', /does harm/),
+  },
+  {
+    id: 'L12-slow-disks-depose',
+    story:
+      'All disks are slow. The leader hands over when two writes take an election timeout, and nobody can be elected.',
+    rule: 'A disk hangs when one write is overdue.',
+    edits: [
+      edit(
+        handOver,
+        'savingTicks >= facts.deadlineTicks',
+        '2 * savingTicks >= facts.timing.electionTimeoutMaxTicks',
+      ),
+    ],
+    killer: killedBy(NO_HARM, 'allDisks:', /does harm/),
   },
   {
     id: 'L12-ready-by-heartbeats',
     story:
       'A follower that cannot reach its leader says that it is ready, because it gets heartbeats.',
     rule: 'A node whose requests get no answer is not ready.',
-    edits: [
-      edit(stall, 'raft.unansweredTicks >= limit', 'false'),
-      edit(stall, '&& raft.readTicks < limit', ''),
-    ],
+    edits: [edit(overdue, 'requestTicks >= deadlineTicks', 'false')],
     killer: seenBySimulation(/is ready and does not serve/),
   },
   {
     id: 'L12-ready-though-behind',
     story: 'A follower that is minutes behind says that it is ready, and its reads time out.',
     rule: 'A node that does not apply its entries in time is not ready.',
-    edits: [edit(stall, 'raft.behindTicks < limit && raft.readTicks < limit', 'true')],
+    edits: [
+      edit(overdue, '|| work.lastApplied < dueIndex', ''),
+      edit(overdue, 'Math.max(readTicks,', 'Math.max('),
+    ],
     killer: seenBySimulation(/is ready and does not serve/),
   },
   {

@@ -152,9 +152,14 @@ export const raftReplication: readonly Mutation[] = [
     id: 'L1-dead-disk-keeps-leading',
     story:
       'A leader whose disk does not answer goes on with heartbeats. Nothing can be written, and nobody else is elected.',
-    rule: 'A leader that cannot write for an election timeout hands over.',
-    edits: [edit('music-raft/raft/step-down.ts', 'if (diskStalled(state)) {', 'if (false) {')],
-    killer: killedBy(`${tests}/check-quorum.test.ts`, 'a leader whose save is stuck'),
+    rule: 'A leader whose write to the disk is overdue hands over.',
+    edits: [
+      edit('music-raft/shell/health/hand-over.ts', 'savingTicks >= facts.deadlineTicks', 'false'),
+    ],
+    killer: killedBy(
+      'music-raft/shell/health/hand-over.test.ts',
+      'one write to its disk is overdue',
+    ),
   },
   {
     id: 'L5-window-never-reset',

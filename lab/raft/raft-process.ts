@@ -8,7 +8,7 @@ import type {
   Term,
 } from '../../music-raft/raft/messages.ts'
 import type { RaftNode } from '../../music-raft/raft/node.ts'
-import type { Options } from '../../music-raft/raft/options.ts'
+import { DEFAULTS, type Options } from '../../music-raft/raft/options.ts'
 import type {
   Input,
   RaftEvent,
@@ -18,6 +18,8 @@ import type {
   RoleKind,
   Save,
 } from '../../music-raft/raft/ready.ts'
+import { FactCollector } from '../../music-raft/shell/health/facts.ts'
+import { leaderInputs } from '../../music-raft/shell/health/hand-over.ts'
 import {
   fromRecordedEntry,
   fromRecordedInput,
@@ -31,6 +33,7 @@ import type { Trace } from '../world/trace.ts'
 import type { Disk } from './disk.ts'
 import type { Inference, Witness } from './inference.ts'
 import type { Invariants } from './invariants.ts'
+import { recordedHandOver } from './recorded-hand-over.ts'
 import { type Asked, askedSong, type RequestWords } from './requests.ts'
 import { ADD, bytesOf, encodeEntry, songOf } from './songs.ts'
 
@@ -130,8 +133,9 @@ export class RaftProcess implements Process<RaftTypes> {
   #tickMs = TICK_MS
   #host: Host<RaftTypes> | null = null
   #node: RaftNode | null = null
+  #health: FactCollector | null = null
   /** The saves that are in flight, each with the messages that wait for it. */
-  #pending: { readonly save: Save; readonly send: Message[] }[] = []
+  #pending: { readonly save: Save; readonly send: Message[]; readonly tick: number }[] = []
   /** The applied index that has not been reported to the core yet. Null if there is none. */
   #applied: LogIndex | null = null
   #lostDisk = false
@@ -176,6 +180,9 @@ export class RaftProcess implements Process<RaftTypes> {
     const encode: Options['encodeEntry'] = (entry) =>
       this.#trace === null ? encodeEntry(entry) : new Uint8Array(this.#trace.number())
     this.#host = host
+    const times = { ...DEFAULTS, ...this.#options, tickMs: this.#tickMs, requestTimeoutMs: 0 }
+    // In a lesson without check quorum, a leader never steps down by itself.
+    this.#health = times.checkQuorum ? new FactCollector(times) : null
     this.#node = new Core(
       { ...this.#options, id, random, encodeEntry: encode },
       {
@@ -225,7 +232,7 @@ export class RaftProcess implements Process<RaftTypes> {
 
   #replayInput(input: Input): void {
     if (input.kind === 'saved') return this.#saved(input.id)
-    if (input.kind === 'tick') this.#tickedAt = this.#host?.now() ?? 0
+    if (input.kind === 'tick') this.#beforeTick()
     if (input.kind === 'applied') this.#applied = null
     if (input.kind === 'compact') this.#setup.disk.snapshot = input.snapshot
     if (input.kind === 'propose') this.#requests = Math.max(this.#requests, input.requestId)
@@ -337,8 +344,20 @@ export class RaftProcess implements Process<RaftTypes> {
     return this.#timer
   }
 
-  #tick(): void {
+  #beforeTick(): void {
     this.#tickedAt = this.#host?.now() ?? 0
+    const [node, health, trace] = [this.#node, this.#health, this.#trace]
+    if (node === null || health === null) return
+    const savingTicks = node.tick + 1 - (this.#pending[0]?.tick ?? node.tick)
+    const facts = health.collect(node.status())
+    const inputs = trace
+      ? recordedHandOver(facts, savingTicks, trace.outputs)
+      : leaderInputs(facts, savingTicks)
+    for (const input of inputs) node.step(input)
+  }
+
+  #tick(): void {
+    this.#beforeTick()
     this.#step({ kind: 'tick' })
     this.#host?.after(this.#tickMs, () => this.#tick())
   }
@@ -378,7 +397,7 @@ export class RaftProcess implements Process<RaftTypes> {
     const last = this.#pending.at(-1)
     if (save !== null) {
       invariants.saves(id, [save], (index) => disk.termAt(index))
-      this.#pending.push({ save, send: [...ready.send] })
+      this.#pending.push({ save, send: [...ready.send], tick: node.tick })
       if (this.#trace === null) this.#host?.after(DISK_MS, () => this.#saved(save.id))
     } else if (last !== undefined) {
       last.send.push(...ready.send)

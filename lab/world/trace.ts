@@ -48,6 +48,11 @@ export class Trace<Start, Held, Input> {
     return this.#numbers[this.#taken - 1] ?? 0
   }
 
+  /** What the real core did in the turn that is being replayed. */
+  get outputs(): readonly string[] {
+    return this.#parts[this.#part]?.turns[this.#turn - 1]?.[3] ?? []
+  }
+
   /** Whether the real process ended before it can have executed the effects of the last turn. */
   get endedMidTurn(): boolean {
     const turns = this.#parts[this.#part]?.turns ?? []

@@ -1,5 +1,4 @@
 import { type Clock, nextTurn, sleep } from '../../common/clock.ts'
-import type { Queue } from '../shell/readiness.ts'
 import { RaftError } from './error.ts'
 import { explain } from './explain.ts'
 
@@ -50,15 +49,7 @@ export type Serve<Request> = (batch: readonly Call<Request>[], until: number) =>
  * Serves calls in batches, one batch at a time, in the order of the calls. Those that come while one batch is under way
  * form the next one. So a lone call does not wait, and many calls share one round trip.
  */
-export class CallQueue<Request> implements Queue {
-  /**
-   * When the first call of the batch under way came. Its wait counts for at most one batch before its own: a longer
-   * backlog is load, and no fault.
-   */
-  sinceTick: number | null = null
-  /** The same for the next batch. */
-  #nextSinceTick = 0
-  readonly #tick: () => number
+export class CallQueue<Request> {
   readonly #clock: Clock
   readonly #serve: Serve<Request>
   readonly #closing = new AbortController()
@@ -66,8 +57,7 @@ export class CallQueue<Request> implements Queue {
   #bytes = 0
   #isRunning = false
 
-  constructor(clock: Clock, tick: () => number, serve: Serve<Request>) {
-    this.#tick = tick
+  constructor(clock: Clock, serve: Serve<Request>) {
     this.#clock = clock
     this.#serve = serve
   }
@@ -89,17 +79,10 @@ export class CallQueue<Request> implements Queue {
     }
     return new Promise((resolve, reject) => {
       const deadline = this.#clock.now() + TIMEOUT_MS
-      if (this.#waiting.length === 0) this.#nextSinceTick = this.#tick()
       this.#waiting.push({ request, bytes, deadline, resolve, reject })
       this.#bytes += bytes
       if (!this.#isRunning) void this.#run()
     })
-  }
-
-  /** The batch has its answer, and waits only for its callers. That time does not count. */
-  restartWaits(): void {
-    this.sinceTick = null
-    this.#nextSinceTick = this.#tick()
   }
 
   /** Calls that wait, and all later ones, fail with this error. */
@@ -116,8 +99,6 @@ export class CallQueue<Request> implements Queue {
       const batch = this.#take()
       const [first] = batch
       if (first === undefined) break
-      this.sinceTick = this.#nextSinceTick
-      if (this.#waiting.length > 0) this.#nextSinceTick = this.#tick()
       try {
         await this.#serve(batch, Math.max(first.deadline, this.#clock.now() + MIN_ATTEMPT_MS))
         this.#bytes -= bytesOf(batch)
@@ -126,7 +107,6 @@ export class CallQueue<Request> implements Queue {
         else await this.#putBack(batch, error)
       }
     }
-    this.sinceTick = null
     this.#isRunning = false
   }
 
@@ -144,7 +124,6 @@ export class CallQueue<Request> implements Queue {
   async #putBack(batch: readonly Call<Request>[], cause: unknown): Promise<void> {
     const { signal } = this.#closing
     if (signal.aborted) return this.#fail(batch, signal.reason)
-    this.#nextSinceTick = this.sinceTick ?? this.#nextSinceTick
     const all = batch.concat(this.#waiting)
     const now = this.#clock.now()
     this.#waiting = all.filter(({ deadline }) => deadline > now)

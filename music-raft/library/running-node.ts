@@ -50,17 +50,13 @@ export class RunningNode {
     this.#replica = replica
     this.#platform = platform
     this.#session = new Session(node, replica, platform)
-    const tick = (): number => node.member.loop?.tick ?? 0
-    this.#writes = new CallQueue(clock, tick, (batch, until) =>
-      this.#session.serve(batch, until, () => this.#writes.restartWaits()),
-    )
+    this.#writes = new CallQueue(clock, (batch, until) => this.#session.serve(batch, until))
     const serveReads: Serve<Query> = async (batch, until) => {
       await catchUpPatiently(node, clock, until)
       answerReads(batch, replica.state)
     }
-    this.#reads = new CallQueue(clock, tick, serveReads)
-    this.#staleReads = new CallQueue(clock, tick, staleReads(node, replica))
-    node.watchQueues(this.#writes, this.#reads)
+    this.#reads = new CallQueue(clock, serveReads)
+    this.#staleReads = new CallQueue(clock, staleReads(node, replica))
     const onError = (message: string) => platform.log?.error(message)
     this.#changes = new Listeners('onChange', clock, onError)
     this.#statuses = new Listeners('onStatus', clock, onError)

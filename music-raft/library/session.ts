@@ -41,15 +41,8 @@ export class Session {
     return this.#replica.own !== null
   }
 
-  /**
-   * See `Serve`. A call without a write only waits for the registration. `onLargeResult` is called each time that a
-   * caller has had the time to use one.
-   */
-  async serve(
-    batch: readonly Call<Write | null>[],
-    until: number,
-    onLargeResult: () => void,
-  ): Promise<void> {
+  /** See `Serve`. A call without a write only waits for the registration. */
+  async serve(batch: readonly Call<Write | null>[], until: number): Promise<void> {
     const own = this.#replica.own ?? (await this.#register(until))
     const writes = batch.filter((call): call is Call<Write> => call.request !== null)
     const refusals = await this.#refusals(writes, until)
@@ -69,7 +62,6 @@ export class Session {
         // The heap may have no room for all results at once, so the caller gets the time to use this one.
         if (typeof result !== 'string' && result.length > LARGE_BYTES) {
           await nextTurn(this.#platform.clock)
-          onLargeResult()
         }
       }
     }

@@ -10,8 +10,6 @@ export const FEATURES = {
   guardsFounding: true,
   core: {
     thriftyReads: true,
-    // Its leaders transfer leadership by themselves, when they pause for a snapshot.
-    announcesTransfers: true,
     dataOf: (encoded) => decodeEntry(encoded)?.data,
   },
 } satisfies Partial<NodeSettings>
@@ -32,8 +30,8 @@ export function settingsOf(id: NodeId, members: readonly Member[], joins: boolea
     electionTimeoutMaxTicks: 60,
     fastFailover: true,
     bootstrapGraceMs: 5000,
-    // Of one attempt. A call has time for several.
-    requestTimeoutMs: 3000,
+    // Of one attempt. A call has time for two, and for more if the leader changes.
+    requestTimeoutMs: 5000,
     maxRequests: 10_000,
     maxLogBytes: 64 * 1024 * 1024,
     snapshotEntries: 10_000,

@@ -67,7 +67,7 @@ function pinnedBy(state: State, progress: Progress, snapshot: SnapshotMetadata):
   const all = snapshot.lastIncludedIndex
   if (state.tick - lastContactTick >= state.options.electionTimeoutMaxTicks) return all
   if (mode.kind === 'snapshot') return mode.snapshot.lastIncludedIndex
-  const hasAnsweredWhileBehind = progress.backlog.age(matchIndex, lastContactTick) > 0
+  const hasAnsweredWhileBehind = matchIndex < progress.expectedIndex
   if (!hasAnsweredWhileBehind || state.log.term(matchIndex) === null) return all
   let bytes = 0
   for (let index = matchIndex + 1; index <= all; index += 1) {

@@ -9,7 +9,7 @@ import type {
   SnapshotMetadata,
 } from './messages.ts'
 import { replyTo, sendAfterSave } from './outbox.ts'
-import { isUnserved } from './read-index.ts'
+import { unansweredTicks } from './read-index.ts'
 import { noteBarrier } from './recovery.ts'
 import type { State } from './state.ts'
 
@@ -71,7 +71,7 @@ function respond(
     conflictTerm,
     ...(state.configurations.current.voters.length === 0 && { mayLackMembers: true }),
     recovering: state.recovering,
-    ...(isUnserved(state) && { cutOff: true }),
+    ...(unansweredTicks(state) >= state.options.electionTimeoutMinTicks && { cutOff: true }),
     ...(hearsCandidate(state) && { hearsCandidate: true }),
   }
   sendAfterSave(state, response, matchIndex)

@@ -1,4 +1,3 @@
-import { Backlog } from './backlog.ts'
 import { appendAsLeader } from './log-writes.ts'
 import { finishConfigurationChange, syncProgress } from './membership.ts'
 import {
@@ -20,7 +19,7 @@ import {
 import { emitRoleChanged } from './role.ts'
 import { handleInstallSnapshotResponse, retrySnapshot } from './snapshot.ts'
 import { type LeaderRole, leaderHint, type State } from './state.ts'
-import { isQuorumActive, stepDownIfUnfit } from './step-down.ts'
+import { isQuorumActive, stepDownIfDue } from './step-down.ts'
 import { advanceTransfer } from './transfer.ts'
 
 /**
@@ -41,13 +40,14 @@ export function becomeLeader(state: State): void {
     heartbeatDue: true,
     commitNoticeDue: false,
     uncommittedBytes,
-    uncommitted: new Backlog(),
     transfer: null,
+    handOver: null,
+    preferred: [],
+    lastIndexes: [0, 0],
   }
   syncProgress(state, leader)
   state.role = leader
   state.reads.restart()
-  state.leaderSinceTick = state.tick
   appendAsLeader(state, leader, NOOP, new Uint8Array())
   const { currentTerm: term } = state
   state.output.events.push({ kind: 'becameLeader', term, index: leader.termStart })
@@ -100,6 +100,7 @@ export function handleFollowerResponse(
   if (message.sequence <= progress.sinceSequence || message.sequence > state.sequence) return
   if (!noteRecovery(state, progress, message)) return
   progress.lastContactTick = state.tick
+  progress.expectedIndex = leader.lastIndexes[0]
   progress.ackedSequence = Math.max(progress.ackedSequence, message.sequence)
   if (message.type === 'AppendEntriesResponse') {
     handleAppendEntriesResponse(state, progress, message)
@@ -123,11 +124,10 @@ export function flushLeader(state: State, leader: LeaderRole): void {
 }
 
 export function tickLeader(state: State, leader: LeaderRole): void {
-  const { options, tick, log } = state
-  leader.uncommitted.update(log.lastIndex, state.commitIndex, tick)
-  if (stepDownIfUnfit(state, leader)) return
+  const { options, tick } = state
+  leader.lastIndexes = [leader.lastIndexes[1], state.log.lastIndex]
+  if (stepDownIfDue(state, leader)) return
   for (const progress of leader.progress.values()) {
-    progress.backlog.update(log.lastIndex, progress.matchIndex, tick)
     if (tick % options.electionTimeoutMinTicks === 0) progress.inflight.endPeriod()
     if (progress.mode.kind === 'snapshot') retrySnapshot(state, progress.mode)
     else askForOverdue(state, progress)
@@ -142,10 +142,9 @@ export function tickLeader(state: State, leader: LeaderRole): void {
 /** The ticks before the next heartbeat, if the leader has no other timeout pending. Otherwise 0. */
 export function idleLeaderTicks(state: State, leader: LeaderRole): number {
   if (leader.commitNoticeDue || leader.transfer !== null) return 0
-  if (state.saves.pendingSince !== null || awaitsQuickest(state)) return 0
-  for (const { mode, inflight, leavingSince, cutOffSince } of leader.progress.values()) {
+  if (leader.handOver !== null || awaitsQuickest(state)) return 0
+  for (const { mode, inflight, leavingSince } of leader.progress.values()) {
     if (mode.kind === 'snapshot' || inflight.count > 0 || leavingSince !== null) return 0
-    if (cutOffSince !== null) return 0
   }
   const ticks = leader.heartbeatTick + state.options.heartbeatTicks - state.tick - 1
   return ticks > 0 && isQuorumActive(state, leader, ticks) ? ticks : 0

@@ -120,7 +120,7 @@ export interface AppendEntriesResponse extends Envelope {
   readonly conflictTerm: Term
   /** Not 0: this node lost its disk and counts in no majority (recovery.ts). */
   readonly recovering: number
-  /** This node's own requests get no answer from the leader, or only late ones (step-down.ts). */
+  /** A ReadIndex of this node has had no answer for the shortest election timeout. */
   readonly cutOff?: boolean
   /** Another node has lately asked this one for a pre-vote. */
   readonly hearsCandidate?: boolean

@@ -111,9 +111,9 @@ export class RaftNode {
   }
 
   #takeSave(): Save | null {
-    const { saves, log, output, tick: now } = this.#state
+    const { saves, log, output } = this.#state
     const { installed: snapshot } = output
-    const taken = saves.take(hardStateOf(this.#state), log.lastIndex, snapshot !== null, now)
+    const taken = saves.take(hardStateOf(this.#state), log.lastIndex, snapshot !== null)
     if (taken === null) return null
     const { id, hardState, truncateFrom, discardLog, entriesFrom } = taken
     const entries = log.slice(entriesFrom, Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
@@ -140,6 +140,12 @@ function dispatch(state: State, input: Input): void {
       break
     case 'transfer':
       handleTransfer(state, input.requestId, input.target)
+      break
+    case 'handOver':
+      if (state.role.kind === 'leader') state.role.handOver ??= input
+      break
+    case 'prefer':
+      if (state.role.kind === 'leader') state.role.preferred = input.successors
       break
     case 'campaign':
       if (state.role.kind !== 'leader') electionTimeout(state)
@@ -173,8 +179,6 @@ function dispatch(state: State, input: Input): void {
 
 function tick(state: State): void {
   state.tick += 1
-  const known = Math.max(state.log.lastIndex, state.leaderCommit)
-  state.unapplied.update(known, state.applied, state.tick)
   if (state.role.kind === 'leader') tickLeader(state, state.role)
   else if (state.tick >= state.electionDeadline) electionTimeout(state)
   tickReads(state)

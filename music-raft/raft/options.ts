@@ -26,8 +26,8 @@ export interface Options {
   readonly heartbeatTicks: number
   readonly electionTimeoutMinTicks: number
   readonly electionTimeoutMaxTicks: number
-  /** A leader that cannot commit an entry in this time hands over, if others could lead (step-down.ts). */
-  readonly stallTicks: number
+  /** A read is refused after this time, but not before another leader can have been elected. */
+  readonly readTimeoutTicks: number
   /** Ask for pre-votes (§9.6). */
   readonly preVote: boolean
   /** A leader without an active quorum steps down (§6.2). Nodes within a leader's lease grant no votes (§4.2.3). */
@@ -58,8 +58,6 @@ export interface Options {
   readonly maxPendingReads: number
   /** For a read, the leader asks only the followers that confirmed the last one, and the others at the next tick. */
   readonly thriftyReads: boolean
-  /** After a leadership transfer, the old leader tells the followers the new term (role.ts). */
-  readonly announcesTransfers: boolean
   /** This many entries stay before a snapshot, if there is room, for followers that are only a little behind. */
   readonly trailingEntries: number
   /** A learner may be at most this many entries behind when it becomes a voter. */
@@ -76,7 +74,7 @@ export const DEFAULTS: Omit<Options, RequiredOptions> = {
   heartbeatTicks: 10,
   electionTimeoutMinTicks: 15,
   electionTimeoutMaxTicks: 30,
-  stallTicks: 50,
+  readTimeoutTicks: 1,
   preVote: true,
   checkQuorum: true,
   maxMessageBytes: MIB,
@@ -93,7 +91,6 @@ export const DEFAULTS: Omit<Options, RequiredOptions> = {
   maxApplyEntries: 32,
   maxPendingReads: 10_000,
   thriftyReads: false,
-  announcesTransfers: false,
   trailingEntries: 1000,
   promotionLagEntries: 1000,
 }

@@ -46,8 +46,6 @@ export class PendingReads {
   attempt: ReadBatch | null = null
   /** With `thriftyReads`: the followers that were the first to confirm the last attempt, if that was quick. */
   quickest: readonly NodeId[] = []
-  /** When this follower's last request was answered, if that took too long. */
-  lateAnswerTick: number | null = null
   /** The read index of the last attempt that has succeeded under the present leader. */
   readIndex: LogIndex | null = null
   #confirmed: { readonly readIndex: LogIndex; locals: readonly LocalRead[] }[] = []
@@ -102,7 +100,6 @@ export class PendingReads {
     this.#remotes = new Map()
     this.attempt = null
     this.quickest = []
-    this.lateAnswerTick = null
     this.readIndex = null
   }
 

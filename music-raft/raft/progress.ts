@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { Backlog } from './backlog.ts'
 import type { LogIndex, NodeId, SnapshotMetadata } from './messages.ts'
 
 /**
@@ -88,15 +87,17 @@ export interface Progress {
   heartbeatTick: number
   /** A heartbeat was due while too many were unanswered. */
   isHeartbeatOwed: boolean
-  /** The entries that it has not acknowledged. */
-  readonly backlog: Backlog
-  /** Since when it says that its requests do not reach the leader. null: it does not. */
-  cutOffSince: number | null
-  /** See AppendEntriesResponse. */
+  readonly createdTick: number
+  /** When its last ReadIndex arrived. null: none has. */
+  askedTick: number | null
+  /** Since when it has waited for the answer to one, as far as its responses tell. null: it does not wait. */
+  unansweredSince: number | null
   hearsCandidate: boolean
   /** The newest of our messages that it answered in this term. It accepted us as its leader then (§6.4). */
   ackedSequence: number
   lastContactTick: number
+  /** At that contact, the entries up to here were older than a tick. */
+  expectedIndex: LogIndex
   /** Up to here the leader has told it what is committed. */
   sentCommit: LogIndex
   /** Not null: it lost its disk. It counts in no majority until it has the barrier (recovery.ts). */
@@ -129,11 +130,13 @@ export function newProgress(
     heartbeats: [],
     heartbeatTick: tick,
     isHeartbeatOwed: false,
-    backlog: new Backlog(),
-    cutOffSince: null,
+    createdTick: tick,
+    askedTick: null,
+    unansweredSince: null,
     hearsCandidate: false,
     ackedSequence: 0,
     lastContactTick: tick,
+    expectedIndex: 0,
     sentCommit: 0,
     recovery: null,
     leavingSince: null,

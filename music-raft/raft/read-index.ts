@@ -13,14 +13,8 @@ import {
   type State,
 } from './state.ts'
 
-/** A read waits this many election timeouts. So it is answered by the next leader if the present one dies. */
+/** A read waits at least this many election timeouts. So it is answered by the next leader if the present one dies. */
 const READ_TIMEOUT_ELECTIONS = 2
-/** A read may wait for two requests to the leader. If each takes this share of the stall time, the node is not ready. */
-const LATE_SHARE = 2 / 5
-/** A request takes up to so many round trips: its own, that of the leader's batch in flight, and that of the next batch. */
-const ROUND_TRIPS = 3
-/** A request that begins within so many ticks of the last answer follows it at once. */
-const FOLLOWS_TICKS = 3
 
 /** A linearizable read of a client. It waits for a leader, but not for ever. */
 export function handleRead(state: State, requestId: RequestId): void {
@@ -28,7 +22,9 @@ export function handleRead(state: State, requestId: RequestId): void {
     state.output.refuse(requestId, 'tooManyReads', leaderHint(state))
     return
   }
-  const deadlineTick = state.tick + READ_TIMEOUT_ELECTIONS * state.options.electionTimeoutMaxTicks
+  const { readTimeoutTicks, electionTimeoutMaxTicks } = state.options
+  const deadlineTick =
+    state.tick + Math.max(readTimeoutTicks, READ_TIMEOUT_ELECTIONS * electionTimeoutMaxTicks)
   state.reads.add({ requestId, sinceTick: state.tick, deadlineTick })
 }
 
@@ -36,10 +32,12 @@ export function handleRead(state: State, requestId: RequestId): void {
  * A follower's ReadIndex request. It is answered when our leadership is confirmed, or at once if we do not lead.
  */
 export function handleReadIndex(state: State, message: ReadIndex, leader: LeaderRole | null): void {
-  if (leader === null || !leader.progress.has(message.from)) {
+  const progress = leader?.progress.get(message.from)
+  if (progress === undefined) {
     rejectReadIndex(state, message)
     return
   }
+  progress.askedTick = state.tick
   state.reads.addRemote({ from: message.from, sequence: message.sequence })
 }
 
@@ -58,11 +56,6 @@ export function handleReadIndexResponse(state: State, message: ReadIndexResponse
     if (attempt.locals.length === 0) state.reads.restart()
     return
   }
-  // An answer after more than three stall times does not count as late. Its request has waited through an outage: on a
-  // link that is only this slow, one round trip would take the stall time, and the leader would notice that by itself.
-  const share = unansweredTicks(state) / state.options.stallTicks
-  const isLate = share >= LATE_SHARE && share < ROUND_TRIPS
-  state.reads.lateAnswerTick = isLate ? state.tick : null
   state.reads.confirm(message.readIndex)
   state.leaderCommit = Math.max(state.leaderCommit, message.readIndex)
   // The response also tells what is committed, so we need not wait for the next AppendEntries. It counts only for
@@ -134,14 +127,6 @@ export function flushFollowerReads(state: State): void {
 /** For how long this follower has asked its leader in vain. 0: it waits for no answer. */
 export function unansweredTicks({ reads: { attempt }, tick }: State): number {
   return attempt?.kind === 'asked' ? tick - attempt.sinceTick : 0
-}
-
-/** Whether the leader does not serve this follower: a request gets no answer, or one after the other gets a late one. */
-export function isUnserved(state: State): boolean {
-  const waited = unansweredTicks(state)
-  if (waited >= state.options.electionTimeoutMinTicks) return true
-  const { lateAnswerTick } = state.reads
-  return lateAnswerTick !== null && state.tick - waited <= lateAnswerTick + FOLLOWS_TICKS
 }
 
 function askLeader(state: State, to: NodeId, sequence: number, locals: readonly LocalRead[]): void {

@@ -41,6 +41,15 @@ export type MembershipChange =
   | { readonly kind: 'demote'; readonly id: NodeId }
   | { readonly kind: 'remove'; readonly id: NodeId }
 
+/** Makes a leader step down at the next tick. Unlike a transfer, it does not wait for the successor to catch up. */
+export interface HandOver {
+  readonly kind: 'handOver'
+  /** For so long this node then starts no election. */
+  readonly abstainTicks: number
+  /** The core only reports it. The shell decides (shell/health/hand-over.ts). */
+  readonly reason: 'diskStalled' | 'unreachable' | 'commitStalled'
+}
+
 /** Everything that can happen to a node. Even time is an input. */
 export type Input =
   /**
@@ -63,8 +72,11 @@ export type Input =
       readonly requestId: RequestId
       readonly change: MembershipChange
     }
-  /** Transfer leadership to `target` (§3.10). null: to the node with the longest log. */
+  /** Transfer leadership to `target` (§3.10). null: to the best successor. */
   | { readonly kind: 'transfer'; readonly requestId: RequestId; readonly target: NodeId | null }
+  | HandOver
+  /** A leader chooses its successor among these followers, if one of them answers. */
+  | { readonly kind: 'prefer'; readonly successors: readonly NodeId[] }
   /** Start an election as if the timeout had passed. */
   | { readonly kind: 'campaign' }
   /** The process stops soon. The node no longer campaigns, and abandons a running campaign. */
@@ -231,9 +243,7 @@ export type RoleReason =
   | 'higherTerm'
   | 'leaderFound'
   | 'quorumLost' // check quorum failed for an election timeout (§6.2)
-  | 'diskStalled' // a save took an election timeout
-  | 'unreachable' // the requests of too many followers do not reach the leader
-  | 'commitStalled' // an entry was not committed in time
+  | HandOver['reason']
   | 'retired' // the process ends soon
   | 'removed' // not a voter in the committed configuration (§4.2.2)
 

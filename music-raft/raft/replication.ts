@@ -14,7 +14,7 @@ import {
 import { majorityIndex } from './quorum.ts'
 import { ownMatchIndex } from './role.ts'
 import { sendSnapshot } from './snapshot.ts'
-import { hasCommittedInTerm, type LeaderRole, nextSequence, type State } from './state.ts'
+import { type LeaderRole, nextSequence, type State } from './state.ts'
 
 /**
  * Every batch of reads needs a heartbeat, and thousands of them would fill a slow link. So a follower with this many
@@ -175,9 +175,8 @@ export function handleAppendEntriesResponse(
   message: AppendEntriesResponse,
 ): void {
   progress.heartbeats = progress.heartbeats.filter((sequence) => sequence > message.sequence)
-  // Until this leader has committed an entry, it answers no follower's read.
-  const isCutOff = message.cutOff === true && hasCommittedInTerm(state)
-  progress.cutOffSince = isCutOff ? (progress.cutOffSince ?? state.tick) : null
+  const askedTick = state.tick - state.options.electionTimeoutMinTicks
+  progress.unansweredSince = message.cutOff ? (progress.unansweredSince ?? askedTick) : null
   progress.hearsCandidate = message.hearsCandidate === true
   if (!message.success) {
     handleRejection(state, progress, message)

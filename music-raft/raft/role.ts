@@ -1,7 +1,6 @@
 import type { LogIndex, NodeId, Term } from './messages.ts'
-import { sendAfterSave } from './outbox.ts'
 import type { RoleReason, TransferOutcome } from './ready.ts'
-import { type LeaderRole, leaderHint, nextSequence, type State } from './state.ts'
+import { leaderHint, type State } from './state.ts'
 
 /** The election timeout is randomized each time, so that split votes are rare (§3.4). */
 export function resetElectionTimer(state: State): void {
@@ -33,10 +32,7 @@ export function becomeFollower(
     state.votedFor = null
     state.leaderContactTick = null
   }
-  if (was.kind === 'leader' && was.transfer !== null) {
-    if (newTerm && state.options.announcesTransfers) announceTerm(state, was)
-    endTransfer(state, newTerm ? 'transferred' : 'leadershipLost')
-  }
+  endTransfer(state, newTerm ? 'transferred' : 'leadershipLost')
   const sameLeader = !newTerm && was.kind === 'follower' && was.leaderId === leaderId
   if (sameLeader) return
   state.role = { kind: 'follower', leaderId }
@@ -44,24 +40,11 @@ export function becomeFollower(
   state.verifiedIndex = 0
   state.reads.restart()
   state.leaderCommit = 0
-  state.leaderSinceTick = state.tick
   if (newTerm || was.kind !== 'follower') {
     resetElectionTimer(state)
     emitRoleChanged(state, reason)
   } else {
     state.output.events.push({ kind: 'leaderChanged', leaderId, term })
-  }
-}
-
-/**
- * A follower that the new leader cannot reach would follow the old one until its election timeout, and report that it is
- * ready. Any request tells it the new term (§3.3). ReadIndex is one that changes nothing else, and its answer is ignored.
- */
-function announceTerm(state: State, { progress, transfer }: LeaderRole): void {
-  for (const to of progress.keys()) {
-    if (to === transfer?.target) continue
-    const envelope = { from: state.id, to, term: state.currentTerm, sequence: nextSequence(state) }
-    sendAfterSave(state, { ...envelope, type: 'ReadIndex' })
   }
 }
 

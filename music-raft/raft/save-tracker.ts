@@ -7,7 +7,6 @@ interface PendingSave {
   readonly hardState: HardState
   /** When this save is on disk, so are all entries of the current log up to here. */
   upTo: LogIndex
-  readonly sinceTick: number
 }
 
 /**
@@ -46,11 +45,6 @@ export class SaveTracker {
     return this.#savedHardState
   }
 
-  /** The tick at which the oldest pending save was submitted. null: no save is pending. */
-  get pendingSince(): number | null {
-    return this.#pending[0]?.sinceTick ?? null
-  }
-
   truncated(from: LogIndex): void {
     if (from > this.#submittedIndex) return
     this.#truncateFrom = Math.min(from, this.#truncateFrom ?? from)
@@ -74,7 +68,7 @@ export class SaveTracker {
   }
 
   /** What the next save must hold besides a snapshot. null: nothing. */
-  take(hardState: HardState, lastIndex: LogIndex, forced: boolean, tick: number) {
+  take(hardState: HardState, lastIndex: LogIndex, forced: boolean) {
     const hardStateChanged = !sameHardState(hardState, this.#submittedHardState)
     const from = this.#submittedIndex + 1
     const anything =
@@ -93,7 +87,7 @@ export class SaveTracker {
       entriesFrom: from,
     }
     this.#nextId += 1
-    this.#pending.push({ id, hardState, upTo: lastIndex, sinceTick: tick })
+    this.#pending.push({ id, hardState, upTo: lastIndex })
     this.#submittedHardState = hardState
     this.#submittedIndex = lastIndex
     this.#truncateFrom = null

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { Backlog } from './backlog.ts'
 import { ConfigurationHistory, decodeConfiguration } from './configuration.ts'
 import { RaftLog } from './log.ts'
 import {
@@ -13,7 +12,7 @@ import {
 import type { Options, RestartState } from './options.ts'
 import { PendingReads } from './pending-reads.ts'
 import type { Progress } from './progress.ts'
-import type { HardState, RaftEvent, Refusal, RequestId, RequestResult } from './ready.ts'
+import type { HandOver, HardState, RaftEvent, Refusal, RequestId, RequestResult } from './ready.ts'
 import { SaveTracker } from './save-tracker.ts'
 
 export interface Transfer {
@@ -37,8 +36,12 @@ export interface LeaderRole {
   commitNoticeDue: boolean
   /** The encoded bytes of all entries that are not committed. */
   uncommittedBytes: number
-  readonly uncommitted: Backlog
   transfer: Transfer | null
+  /** It steps down at the next tick. */
+  handOver: HandOver | null
+  preferred: readonly NodeId[]
+  /** The end of the log at the last two ticks. */
+  lastIndexes: readonly [earlier: LogIndex, later: LogIndex]
 }
 
 export interface Campaign {
@@ -111,8 +114,6 @@ export interface State {
   verifiedIndex: LogIndex
   /** The last committed entry that the current leader has named. This log may not have it yet. */
   leaderCommit: LogIndex
-  /** The entries that this node knows of and has not applied. */
-  readonly unapplied: Backlog
   snapshot: SnapshotMetadata | null
   /** An installed snapshot that the state machine has not received yet. */
   restore: SnapshotMetadata | null
@@ -123,8 +124,6 @@ export interface State {
   abstainUntilTick: number
   /** When another node last asked for a pre-vote that this one refused because it has a leader. null: never. */
   candidateTick: number | null
-  /** When the leader that this node knows last changed. */
-  leaderSinceTick: number
   /** The last contact with a leader of the current term. null: never, or it seems to be down. */
   leaderContactTick: number | null
   /** Counts our messages. It starts at a random number, so that no reply from before a crash matches. */
@@ -186,14 +185,12 @@ export function restartedState(options: Options, restart: RestartState): State {
     applied: base.index,
     verifiedIndex: 0,
     leaderCommit: 0,
-    unapplied: new Backlog(),
     snapshot,
     restore: null,
     tick: 0,
     electionDeadline: 0,
     abstainUntilTick: 0,
     candidateTick: null,
-    leaderSinceTick: 0,
     leaderContactTick: null,
     sequence,
   }

@@ -4,7 +4,6 @@ import type { Configuration, LogIndex, NodeId, SnapshotMetadata, Term } from './
 import { unansweredTicks } from './read-index.ts'
 import type { PeerState, RoleKind } from './ready.ts'
 import { leaderHint, type State } from './state.ts'
-import { isCutOff } from './step-down.ts'
 import { successors } from './transfer.ts'
 
 export interface PeerStatus {
@@ -16,10 +15,12 @@ export interface PeerStatus {
   readonly inflightBytes: number
   /** Ticks since its last response. null: it has not answered in this term. */
   readonly silentTicks: number | null
-  /** How long the oldest entry that it lacks has waited. */
-  readonly behindTicks: number
-  /** It says that its requests do not reach the leader. */
-  readonly cutOff: boolean
+  /** Ticks since this leader first sent to it. */
+  readonly knownTicks: number
+  readonly hasAsked: boolean
+  /** For how long it has repeated a ReadIndex without any copy arriving here. On a link that is only slow, they arrive. */
+  readonly unheardTicks: number
+  readonly hearsCandidate: boolean
   readonly recovering: boolean
 }
 
@@ -52,15 +53,13 @@ export interface Status {
   readonly transferTarget: NodeId | null
   /** On a leader: the nodes that could lead next, the best one first. */
   readonly successors: readonly NodeId[]
+  readonly preferred: readonly NodeId[]
   readonly pendingReads: number
   /** The last read index that the present leader has confirmed to this node (§6.4). */
   readonly readIndex: LogIndex | null
   /** The ticks that the core has counted so far. */
   readonly tick: number
-  /** The tick at which this node learned of its present leader. */
-  readonly leaderSinceTick: number
-  /** How long its oldest entry that is not applied, and its oldest read, have waited under the present leader. */
-  readonly behindTicks: number
+  /** How long its oldest read has waited. */
   readonly readTicks: number
   /** For how long this follower has asked its leader in vain. */
   readonly unansweredTicks: number
@@ -75,7 +74,6 @@ const MAX_TERMS = 8
 
 export function statusOf(state: State): Status {
   const { role, log, tick } = state
-  const underThisLeader = (ticks: number) => Math.min(ticks, tick - state.leaderSinceTick)
   const progress = role.kind === 'leader' ? [...role.progress.values()] : []
   return {
     id: state.id,
@@ -98,12 +96,11 @@ export function statusOf(state: State): Status {
     configurationIndex: state.configurations.index,
     transferTarget: role.kind === 'leader' ? (role.transfer?.target ?? null) : null,
     successors: role.kind === 'leader' ? successors(state, role) : [],
+    preferred: role.kind === 'leader' ? role.preferred : [],
     pendingReads: state.reads.size,
     readIndex: state.reads.readIndex,
     tick,
-    leaderSinceTick: state.leaderSinceTick,
-    behindTicks: underThisLeader(state.unapplied.age(state.applied, tick)),
-    readTicks: underThisLeader(tick - (state.reads.oldest?.sinceTick ?? tick)),
+    readTicks: tick - (state.reads.oldest?.sinceTick ?? tick),
     unansweredTicks: unansweredTicks(state),
     recovering: state.recovering !== 0,
     peers: progress.map((peer) => ({
@@ -114,8 +111,10 @@ export function statusOf(state: State): Status {
       inflightMessages: peer.inflight.count,
       inflightBytes: peer.inflight.bytes,
       silentTicks: peer.ackedSequence === 0 ? null : state.tick - peer.lastContactTick,
-      behindTicks: peer.backlog.age(peer.matchIndex, state.tick),
-      cutOff: role.kind === 'leader' && isCutOff(state, role, peer.id),
+      knownTicks: tick - peer.createdTick,
+      hasAsked: peer.askedTick !== null,
+      unheardTicks: tick - Math.max(peer.unansweredSince ?? tick, peer.askedTick ?? 0),
+      hearsCandidate: peer.hearsCandidate,
       recovering: peer.recovery !== null,
     })),
   }

@@ -71,22 +71,17 @@ export function bestSuccessor(state: State, leader: LeaderRole): NodeId | null {
 }
 
 /**
- * The other voters, the best one first. Silent ones come last. Before them come those whose requests do not reach this
- * leader, because they may be unable to ask for votes.
+ * The other voters, the best successor first. This order serves every change of the leader: those that answer, among
+ * them those that the shell prefers, then the longest log, then the latest contact.
  */
 export function successors(state: State, leader: LeaderRole): NodeId[] {
+  const contact = (id: NodeId): number => leader.progress.get(id)?.lastContactTick ?? 0
+  const match = (id: NodeId): number => quorumMatchIndex(leader.progress.get(id))
   const rank = (id: NodeId): number => {
-    const { lastContactTick = 0, cutOffSince = null } = leader.progress.get(id) ?? {}
-    if (state.tick - lastContactTick >= state.options.electionTimeoutMaxTicks) return 2
-    return cutOffSince === null ? 0 : 1
+    if (state.tick - contact(id) >= state.options.electionTimeoutMaxTicks) return 2
+    return leader.preferred.includes(id) ? 0 : 1
   }
-  return byProgress(state, leader).sort((a, b) => rank(a) - rank(b))
-}
-
-/** The other voters. Those with the longest log come first, and among them the one with the latest contact. */
-export function byProgress(state: State, leader: LeaderRole): NodeId[] {
-  const others = voterIds(state.configurations.current).filter((id) => id !== state.id)
-  const rank = (id: NodeId) => leader.progress.get(id)?.lastContactTick ?? 0
-  const match = (id: NodeId) => quorumMatchIndex(leader.progress.get(id))
-  return others.sort((a, b) => match(b) - match(a) || rank(b) - rank(a) || a - b)
+  return voterIds(state.configurations.current)
+    .filter((id) => id !== state.id)
+    .sort((a, b) => rank(a) - rank(b) || match(b) - match(a) || contact(b) - contact(a) || a - b)
 }

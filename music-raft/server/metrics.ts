@@ -1,6 +1,6 @@
 import { Counter, Gauge, Registry } from 'prom-client'
 import { registerCertificateExpiry, registerProcessMetrics } from '../../common/process/metrics.ts'
-import { FOLLOWER_TROUBLES } from '../shell/stall.ts'
+import { FOLLOWER_TROUBLES } from '../shell/health/overdue.ts'
 import type { EventCounts, NodeStatus } from './status.ts'
 
 const ROLES = ['follower', 'preCandidate', 'candidate', 'leader'] as const

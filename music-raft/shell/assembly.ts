@@ -8,9 +8,10 @@ import { DivergenceGuard } from './divergence.ts'
 import { NodeEndpoint } from './endpoint.ts'
 import { entryKinds } from './entry-kinds.ts'
 import { EventLogger } from './event-logger.ts'
-import { FollowerLog } from './follower-log.ts'
 import { checkNoSecondCluster, Founding } from './founding.ts'
-import { Leadership, steppingDown } from './leadership.ts'
+import { LeaderMonitor } from './health/leader-monitor.ts'
+import { Readiness } from './health/readiness.ts'
+import { Leadership } from './leadership.ts'
 import { Lifetime } from './lifetime.ts'
 import { checkNotForked, LostWriteDetector } from './lost-writes.ts'
 import { ClusterMember } from './member.ts'
@@ -18,10 +19,8 @@ import { MemberChanges } from './member-changes.ts'
 import { Membership } from './membership.ts'
 import { MembershipTracker } from './membership-tracker.ts'
 import type { Observer } from './observer.ts'
-import { PauseHandOver } from './pause.ts'
 import type { Platform } from './platform.ts'
 import { Proposer } from './proposer.ts'
-import { type Queue, Readiness } from './readiness.ts'
 import type { Recording } from './recorded-core.ts'
 import { RemovalCheck } from './removal.ts'
 import { RollbackDetector } from './rollback-detector.ts'
@@ -56,8 +55,6 @@ export interface ReplicatedNode {
   observe(...observers: readonly Observer[]): void
   /** `listener` is called when the node becomes ready for clients, and when it no longer is. */
   onReady(listener: (ready: boolean) => void): void
-  /** The node is not ready while the calls in one of these queues wait too long (stall.ts). */
-  watchQueues(...queues: readonly Queue[]): void
   /** Joins the cluster in the background. */
   start(): void
   /** Works on any node. Resolves with the leader's response. See router.ts. */
@@ -144,7 +141,7 @@ async function assemble<Outcome>(
   // The checks of disks and states.
   const rollback = new RollbackDetector({ identity, storage, peers: transport, clock, fatal })
   const lostWrites = new LostWriteDetector({ member, identity, log, clock, fatal })
-  const diskSpace = new DiskSpaceMonitor(storage, log, steppingDown(member, clock), fatal, clock)
+  const diskSpace = new DiskSpaceMonitor(storage, log, fatal, clock)
   const logger = new EventLogger(log, settings.id, clock, (id) =>
     id === settings.id ? startup.hadEntries : (rollback.positionOf(id)?.index ?? 0) > 0,
   )
@@ -152,7 +149,8 @@ async function assemble<Outcome>(
 
   // The requests of clients, of other nodes and of operators.
   const proposer = new Proposer({ member, machine, diskSpace, log })
-  const router = new Router({ member, proposer, transport, settings, clock })
+  const forwardFailed = (): void => readiness.ticked()
+  const router = new Router({ member, proposer, transport, settings, clock, forwardFailed })
   const endpoint = new NodeEndpoint({
     member,
     disk,
@@ -164,16 +162,15 @@ async function assemble<Outcome>(
   })
   const autoJoin = new AutoJoin({ member, identity, transport, endpoint, settings, clock })
   const changes = new MemberChanges(member, autoJoin, clock)
-  const readiness = new Readiness({ member, check, router, settings, log, clock })
+  const readiness = new Readiness({ member, check, router, transport, settings, log })
 
   const observe = (...observers: readonly Observer[]): void => {
     for (const observer of observers) member.observers.add(observer)
   }
   observe(leadership, tracker, new ClusterIdProposer(member, platform.uuid), readiness, logger)
   observe(rollback, lostWrites, diskSpace, check, autoJoin)
-  observe(new FollowerLog(member, settings, log, clock))
+  observe(new LeaderMonitor({ member, diskSpace, log, clock }))
   observe(new RemovalCheck(member, transport, electionTimeoutMs(settings), clock))
-  if (machine.streamsSnapshots) observe(new PauseHandOver(member, settings, clock))
   const founding = settings.guardsFounding
     ? new Founding({ member, settings, disk, platform, log, fatal })
     : null
@@ -208,7 +205,6 @@ async function assemble<Outcome>(
     onReady: (listener) => {
       readiness.listener = listener
     },
-    watchQueues: (...queues) => void readiness.queues.push(...queues),
     start: lifetime.start.bind(lifetime),
     write: router.route.bind(router),
     read: member.read.bind(member),

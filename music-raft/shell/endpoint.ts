@@ -73,7 +73,7 @@ export class NodeEndpoint implements Endpoint {
 
   /**
    * A connection to the leader broke. Heartbeats come on one that the leader has opened, so they do not show whether the
-   * requests of this node still reach it. A read does: the core repeats it until the leader answers (stall.ts).
+   * requests of this node still reach it. A read does: the core repeats it until the leader answers.
    */
   #checkLink(): void {
     const { member } = this.#deps

@@ -13,7 +13,7 @@ const WHY_FOLLOWER: Record<RoleReason, string> = {
   higherTerm: '§3.3 a higher term began',
   leaderFound: '§3.4 there is a leader',
   quorumLost: '§6.2 no majority was heard for an election timeout',
-  diskStalled: 'the disk did not finish a save for an election timeout',
+  diskStalled: 'the disk did not finish a save in time',
   unreachable: 'the requests of too many followers do not reach it',
   commitStalled: 'no majority stored an entry in time',
   retired: 'it is stopping',

@@ -100,19 +100,3 @@ export async function transferLeadership(
     await Promise.race([lost, taken])
   }
 }
-
-/** A leader with a full disk tries to transfer leadership this often. */
-const STEP_DOWN_INTERVAL_MS = 5000
-
-/** Returns a function that makes a leader offer its leadership, however often it is called. */
-export function steppingDown(
-  member: Leader & { readonly leadership: Leadership },
-  clock: Clock,
-): () => void {
-  let nextAt = Number.NEGATIVE_INFINITY
-  return () => {
-    if (member.leadership.role !== 'leader' || clock.now() < nextAt) return
-    nextAt = clock.now() + STEP_DOWN_INTERVAL_MS
-    void transferLeadership(member, member.leadership, clock, STEP_DOWN_INTERVAL_MS)
-  }
-}

@@ -149,7 +149,7 @@ describe('the loop pays in order', () => {
     assert.equal(sent.length, 21)
   })
 
-  test('a leader whose disk stands still goes on beating for a while, then lets go', async () => {
+  test('a leader whose disk hangs still sends heartbeats, and can hand over', async () => {
     const { loop, disk, sent, events, finish } = opened()
     loop.start()
     try {
@@ -174,6 +174,8 @@ describe('the loop pays in order', () => {
           loop.submit({ kind: 'receive', message: reply })
         }
       }, 2)
+      await eventually('the write has hung for a while', () => loop.savingTicks > 40)
+      loop.submit({ kind: 'handOver', reason: 'diskStalled', abstainTicks: 0 })
       await eventually('it hands over', () => sent.some(({ type }) => type === 'TimeoutNow'))
       clearInterval(answering)
       assert(beats() > 4, 'heartbeats do not wait for the disk')

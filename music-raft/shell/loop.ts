@@ -91,7 +91,11 @@ export class ReadyLoop<Outcome> {
   /** Saves that have not started. */
   #pendingSaves: PendingSave[] = []
   /** The saves that are being written, as one write. */
-  #saving: { readonly group: readonly PendingSave[]; readonly since: number } | null = null
+  #saving: {
+    readonly group: readonly PendingSave[]
+    readonly since: number
+    readonly tick: number
+  } | null = null
   /** The next write begins as soon as the sockets have sent the messages before it. */
   #isSaveScheduled = false
   /** What remains to be applied, in order. It waits while a snapshot is restored, and during a pause. */
@@ -148,6 +152,11 @@ export class ReadyLoop<Outcome> {
   /** How long the current write to the disk has taken, in milliseconds. 0: there is none. */
   get savingForMs(): number {
     return this.#saving === null ? 0 : this.#clock.now() - this.#saving.since
+  }
+
+  /** The same in ticks, which leave out a pause of the process. */
+  get savingTicks(): number {
+    return this.#saving === null ? 0 : this.#core.tick - this.#saving.tick
   }
 
   /** A snapshot is being restored. Until it is complete, reads show the state before it. */
@@ -387,7 +396,7 @@ export class ReadyLoop<Outcome> {
     if (this.#isStopped) return
     const group = this.#pendingSaves
     this.#pendingSaves = []
-    this.#saving = { group, since: this.#clock.now() }
+    this.#saving = { group, since: this.#clock.now(), tick: this.#core.tick }
     this.#storage
       .save(group.map(({ save }) => save))
       .then(() => this.#saved(group))

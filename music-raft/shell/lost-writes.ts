@@ -95,7 +95,7 @@ export class LostWriteDetector implements Observer {
   /** Every message of the core passes here before it is sent. */
   outgoing(message: Message): Message {
     // The response to a repeated request may be the one to its first copy. An older request can come between the
-    // copies: one that announces a term (raft/role.ts) waits for the disk.
+    // copies: one by which an older release announces a term waits for the disk.
     if (message.type === 'ReadIndex' && message.sequence > this.#read.sequence) {
       this.#read = { sequence: message.sequence, committedIndex: this.#committed.index }
     }

@@ -6,6 +6,7 @@ import { type LogView, type Memory, RaftNode } from '../raft/node.ts'
 import type { Input, RequestId } from '../raft/ready.ts'
 import type { Status } from '../raft/status.ts'
 import { encodeEntry } from './entry-codec.ts'
+import { FactCollector, type Facts } from './health/facts.ts'
 import type { Leadership } from './leadership.ts'
 import type { ReadyLoop } from './loop.ts'
 import type { Membership } from './membership.ts'
@@ -28,6 +29,7 @@ export class ClusterMember<Outcome = unknown> {
   isDraining = false
   /** The node takes no requests any more. */
   isEnded = false
+  readonly #collector: FactCollector
   readonly #electionTimeoutMs: number
   /** Until the loop runs, this is a core with an empty log. */
   #core: RaftNode
@@ -44,6 +46,7 @@ export class ClusterMember<Outcome = unknown> {
     this.leadership = leadership
     this.requests = new PendingRequests(settings.requestTimeoutMs, settings.maxRequests, clock)
     this.#electionTimeoutMs = electionTimeoutMs(settings)
+    this.#collector = new FactCollector(settings)
     this.#core = new RaftNode(
       { id, random: () => 0, encodeEntry },
       { hardState: null, snapshot: null, entries: [], initialConfiguration },
@@ -53,6 +56,11 @@ export class ClusterMember<Outcome = unknown> {
   /** The core's own state. */
   get raft(): Status {
     return this.loop?.status ?? this.#core.status()
+  }
+
+  /** What the health policy judges by. */
+  facts(): Facts {
+    return this.#collector.collect(this.raft)
   }
 
   get log(): LogView {

@@ -51,6 +51,8 @@ export interface Transport {
     timeoutMs: number,
     own?: DiskLogPosition | null,
   ): Promise<PositionInfo | null>
+  /** The host names of members that do not resolve. */
+  unresolved?(): string[]
   /** Answers the writes that were forwarded to this node, for a few seconds at most. */
   drain(): Promise<void>
   /** Nothing is sent after this call. Calls in flight may end for `graceMs`. Never rejects. */

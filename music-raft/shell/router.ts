@@ -29,6 +29,8 @@ export interface RouterDependencies {
   readonly transport: Pick<Transport, 'forward'>
   readonly settings: Pick<NodeSettings, 'requestTimeoutMs' | 'maxRequests'>
   readonly clock: Pick<Clock, 'now'>
+  /** A forwarded write has failed. `forwardedTicks` still counts it. */
+  forwardFailed?(): void
 }
 
 /** Writes are refused during a leadership transfer. The router waits this long for the next leader. */
@@ -48,8 +50,6 @@ const TRANSIENT: readonly string[] = [...LEADER_CHANGED, 'starting', 'replaced',
 
 /** Routes a write to the leader: proposes it on this node, or forwards it (§6.2). */
 export class Router {
-  /** The tick at which a write was last refused, for example because of a full disk. */
-  refusedTick = 0
   readonly #deps: RouterDependencies
   /** The forwarded writes that wait for an answer, the oldest first. */
   readonly #forwarded = new Set<{ readonly leader: NodeId; readonly tick: number }>()
@@ -85,7 +85,6 @@ export class Router {
         if (error instanceof SessionExpired) throw error
         const isUnknown = error instanceof CodedError && error.code === 'OUTCOME_UNKNOWN'
         if (isUnknown) unknown = error
-        else this.refusedTick = member.loop?.tick ?? 0
         const again = isUnknown ? write.isIdempotent : isTransient(error, write)
         const waitMs = Math.min(until - clock.now(), retryAfterMs(write, attempt, unknown !== null))
         if (!again || waitMs <= 0) throw unknown ?? error
@@ -117,6 +116,9 @@ export class Router {
       const { code, detail, response } = await transport.forward(leader, write, timeoutMs)
       if (code === '') return response
       throw asSeenByClient(code, detail)
+    } catch (error) {
+      this.#deps.forwardFailed?.()
+      throw error
     } finally {
       this.#forwarded.delete(waiting)
     }

@@ -13,7 +13,6 @@ import type { Platform } from './platform.ts'
 import { type Recording, recordedCore } from './recorded-core.ts'
 import type { RollbackDetector } from './rollback-detector.ts'
 import type { NodeSettings } from './settings.ts'
-import { stallTicks } from './stall.ts'
 import type { StateMachine } from './state-machine.ts'
 import { Compactor, growthFor } from './storage/compaction.ts'
 import { type Disk, restartStateOf } from './storage/disk.ts'
@@ -125,7 +124,7 @@ export class Startup<Outcome> {
       heartbeatTicks: settings.heartbeatTicks,
       electionTimeoutMinTicks: settings.electionTimeoutMinTicks,
       electionTimeoutMaxTicks: settings.electionTimeoutMaxTicks,
-      stallTicks: stallTicks(settings),
+      readTimeoutTicks: Math.ceil(settings.requestTimeoutMs / settings.tickMs) + 1,
       trailingEntries: Math.floor(settings.snapshotEntries / TRAILING_DIVISOR),
       maxPendingReads: settings.maxRequests,
       maxLogBytes: settings.maxLogBytes,

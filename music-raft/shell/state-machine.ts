@@ -44,7 +44,7 @@ export interface StateMachine<Outcome> {
    * meanwhile must not change them. Reading them may throw StateNotSaved.
    */
   snapshot(): Iterable<Uint8Array>
-  /** Each chunk is made from the state itself when it is read, so no entry is applied until the last one (pause.ts). */
+  /** Each chunk is made from the state itself when it is read, so no entry is applied until the last one. */
   readonly streamsSnapshots?: boolean
   /** Replaces the state by that of a snapshot. Rejects with CorruptLog, or with the error of `chunks`. */
   restore(chunks: AsyncIterable<Uint8Array>): Promise<void>

@@ -1,9 +1,9 @@
 import type { LogIndex, LogPosition, NodeId } from '../raft/messages.ts'
 import type { Status } from '../raft/status.ts'
+import { deadlineMs, type Facts, type HealthSettings } from './health/facts.ts'
+import { type FollowerTrouble, troubleOf } from './health/overdue.ts'
+import type { Readiness } from './health/readiness.ts'
 import type { ClusterMember } from './member.ts'
-import type { Readiness } from './readiness.ts'
-import { electionTimeoutMs } from './settings.ts'
-import { type FollowerTrouble, type StallSettings, troubleOf } from './stall.ts'
 import type { StateMachine } from './state-machine.ts'
 import type { DiskSpaceMonitor } from './storage/disk-space-monitor.ts'
 import type { Identity } from './storage/identity.ts'
@@ -35,7 +35,7 @@ export interface ReplicaStatus {
   readonly diskTrouble: boolean
   /** How long the current write to the disk has taken. 0 if it only waits for free space. */
   readonly stalledForMs: number
-  /** That write has taken longer than an election timeout. */
+  /** That write is overdue. */
   readonly diskStalled: boolean
   readonly diverged: boolean
   /** It was removed, or has not learned yet that it was added. */
@@ -59,7 +59,7 @@ export interface DiskStatus {
 }
 
 export interface StatusSources {
-  readonly settings: StallSettings
+  readonly settings: HealthSettings
   readonly member: ClusterMember
   readonly machine: Pick<StateMachine<unknown>, 'stateHash'>
   readonly storage: RaftStorage
@@ -71,15 +71,16 @@ export interface StatusSources {
 export function replicaStatus(sources: StatusSources): ReplicaStatus {
   const { settings, member, machine, storage, identity, readiness, diskSpace } = sources
   const noMember = member.isOutside
-  const raft = noMember ? { ...member.raft, leaderId: null } : member.raft
+  const facts = member.facts()
+  const raft = noMember ? { ...facts.raft, leaderId: null } : facts.raft
   const { heard, awaited = [], predecessors = [], lostWrite = null, diverged } = identity.current
   const lastTerm = raft.terms.at(-1)?.term ?? raft.snapshot?.lastIncludedTerm ?? 0
   const stalledForMs = diskSpace.isFull ? 0 : (member.loop?.savingForMs ?? 0)
-  const diskStalled = stalledForMs > electionTimeoutMs(settings)
+  const diskStalled = stalledForMs > deadlineMs(settings)
   const { reason } = readiness
   return {
     raft,
-    members: membersOf(raft, settings),
+    members: membersOf(facts),
     stateHash: machine.stateHash(),
     clusterId: member.membership.clusterId(),
     logVersion: member.membership.logVersion,
@@ -98,20 +99,21 @@ export function replicaStatus(sources: StatusSources): ReplicaStatus {
 }
 
 /** The members of the cluster. On the leader, with the replication progress of each. */
-function membersOf(raft: Status, settings: StallSettings): MemberStatus[] {
+function membersOf(facts: Facts): MemberStatus[] {
+  const { raft, timing } = facts
   const { voters, learners } = raft.configuration
   const member = (voter: boolean) => (each: { id: NodeId; address: string }) => {
     const own = each.id === raft.id && raft.role === 'leader'
     const peer = raft.peers.find(({ id }) => id === each.id)
     const silentTicks = own ? 0 : (peer?.silentTicks ?? null)
-    const trouble = peer && troubleOf(peer, settings)
+    const trouble = peer && troubleOf(peer, facts)
     return {
       id: each.id,
       address: each.address,
       voter,
       matchIndex: own ? raft.savedIndex : (peer?.matchIndex ?? 0),
       state: peer?.state ?? '',
-      lastContactMs: silentTicks === null ? -1 : silentTicks * settings.tickMs,
+      lastContactMs: silentTicks === null ? -1 : silentTicks * timing.tickMs,
       ...(trouble && { trouble }),
     }
   }

@@ -23,6 +23,13 @@ test('a recording of 970b523b replays to its end, although that release took a c
   assert.match(repeated(openCommit(await ofRelease())).why, ALL)
 })
 
+test('a recording of c5c72d9b replays through the hand-overs that its core decided', async () => {
+  const file = await kept('../lab/test/recorded/c5c72d9b-hand-overs.recording')
+  const { why, recording } = repeated(openRaft(file))
+  assert.match(why, ALL)
+  assert.match(JSON.stringify(recording.events), /diskStalled.*unreachable.*commitStalled/)
+})
+
 test('a yes counts although its voter died right after it', async () => {
   const recording = await ofRelease()
   const first = recording.parts.find(({ node }) => node === 'grpc-node1') ?? assert.fail()

@@ -75,10 +75,10 @@ test('async_storage_writes_append_aba_race: the save of a replaced entry vouches
 test('SaveTracker: one confirmation stands for all before; an unknown one is an error', () => {
   const hardState = { currentTerm: 0, votedFor: null, recovering: 0 }
   const saves = new SaveTracker(0, hardState)
-  for (const last of [1, 2, 3]) saves.take(hardState, last, false, last)
-  assert.deepEqual([saves.savedIndex, saves.pendingSince], [0, 1])
+  for (const last of [1, 2, 3]) saves.take(hardState, last, false)
+  assert.equal(saves.savedIndex, 0)
   saves.confirm(2)
-  assert.deepEqual([saves.savedIndex, saves.pendingSince], [2, 3])
+  assert.equal(saves.savedIndex, 2)
   saves.confirm(1)
   assert.equal(saves.savedIndex, 2)
   assert.throws(() => saves.confirm(4), /never handed out/)

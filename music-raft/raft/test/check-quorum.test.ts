@@ -126,7 +126,7 @@ test('a partial partition does not change leaders for ever', () => {
   assert.deepEqual([cluster.leader?.id, cluster.leader?.status.currentTerm], [1, 1])
 })
 
-test('a leader whose save is stuck for an election timeout hands over and falls silent', () => {
+test('a leader whose save is stuck stays until it is told to hand over', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.tick(2)
@@ -135,9 +135,10 @@ test('a leader whose save is stuck for an election timeout hands over and falls 
   cluster.settle()
   assert.equal(cluster.server(1).status.commitIndex, 2, 'a majority without it commits')
   assert.deepEqual(cluster.server(1).commands, [], 'and it applies what its disk has')
-  cluster.tick(18)
+  cluster.tick(99)
   assert.equal(cluster.leader?.id, 1)
-  cluster.tick(2)
+  cluster.step(1, { kind: 'handOver', reason: 'diskStalled', abstainTicks: 0 })
+  cluster.tick()
   assert.notEqual(cluster.leader?.id, 1)
   assert(cluster.leader !== null, 'the next one leads at once')
   cluster.server(1).completeSaves()

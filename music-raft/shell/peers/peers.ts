@@ -1,4 +1,6 @@
 import type { Logger } from '../../../common/process/logger.ts'
+import { isUnresolved } from '../../../common/process/name-lookups.ts'
+import { hostOf } from '../../../common/rpc/client.ts'
 import type { LogFormatter } from '../../../common/rpc/logging.ts'
 import type { Certificates } from '../../../common/tls/certificates.ts'
 import type { Configuration, Member, Message, NodeId } from '../../raft/messages.ts'
@@ -90,6 +92,10 @@ export class Peers {
     const peer = new Peer({ ...this.#options, id, address, listener: this.listener })
     this.#peers.set(id, peer)
     return peer
+  }
+
+  unresolved(): string[] {
+    return [...this.#peers.values()].map(({ address }) => hostOf(address)).filter(isUnresolved)
   }
 
   leaderIs(id: NodeId): void {

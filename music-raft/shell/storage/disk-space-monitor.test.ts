@@ -4,30 +4,21 @@ import { createLogger } from '../../../common/process/logger.ts'
 import { eventually } from '../../../test/child.ts'
 import { DiskSpaceMonitor } from './disk-space-monitor.ts'
 
-test('a full disk is seen, leadership given away, and all is well again by itself', async () => {
+test('a full disk is noticed, and so is room that comes free', async () => {
   const lines: string[] = []
   const destination = { write: (line: string) => lines.push(line) }
   const { log } = createLogger({ node: '1', level: 'info', format: 'pretty', destination })
   let room = true
-  let gaveWay = 0
   const storage = {
     waitsForSpace: false,
     hasReserve: () => room,
     tryReserve: async () => room,
   }
-  const guard = new DiskSpaceMonitor(
-    storage,
-    log,
-    () => {
-      gaveWay += 1
-    },
-    assert.ifError,
-  )
+  const guard = new DiskSpaceMonitor(storage, log, assert.ifError)
   const ticks = setInterval(() => guard.ticked(), 50)
   try {
     room = false
     await eventually('it is full', () => guard.isFull)
-    await eventually('it goes on giving way', () => gaveWay > 1)
     room = true
     await eventually('it has room', () => !guard.isFull)
   } finally {
@@ -49,7 +40,7 @@ test('what is let in at once does not take what is kept free', async () => {
       return false
     },
   }
-  const guard = new DiskSpaceMonitor(storage, log, () => undefined, assert.ifError)
+  const guard = new DiskSpaceMonitor(storage, log, assert.ifError)
   const settle: (() => void)[] = []
   const write = () => guard.admit(100_000, () => new Promise<void>((done) => settle.push(done)))
   const ample = write()

@@ -19,7 +19,6 @@ type Space = Pick<RaftStorage, 'hasReserve' | 'tryReserve' | 'waitsForSpace'>
 export class DiskSpaceMonitor implements Observer {
   readonly #storage: Space
   readonly #log: Logger
-  readonly #stepDown: () => void
   readonly #fatal: (error: unknown) => void
   #full = false
   /**
@@ -30,17 +29,14 @@ export class DiskSpaceMonitor implements Observer {
   readonly #clock: Clock
   #checkAt = Number.NEGATIVE_INFINITY
 
-  /** `stepDown` is called again and again while the disk is full. */
   constructor(
     storage: Space,
     log: Logger,
-    stepDown: () => void,
     fatal: (error: unknown) => void,
     clock: Clock = systemClock,
   ) {
     this.#storage = storage
     this.#log = log
-    this.#stepDown = stepDown
     this.#fatal = fatal
     this.#clock = clock
   }
@@ -96,11 +92,9 @@ export class DiskSpaceMonitor implements Observer {
   }
 
   #setFull(full: boolean): void {
-    if (full !== this.#full) {
-      this.#full = full
-      if (full) this.#log.error('the disk is full: no writes are taken until space is free')
-      else this.#log.info('the disk has room again: writes are taken')
-    }
-    if (full) this.#stepDown()
+    if (full === this.#full) return
+    this.#full = full
+    if (full) this.#log.error('the disk is full: no writes are taken until space is free')
+    else this.#log.info('the disk has room again: writes are taken')
   }
 }

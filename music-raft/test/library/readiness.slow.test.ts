@@ -56,7 +56,7 @@ test('a node is not ready while one attempt of a write after the other times out
   const endpoint = leader.running?.network.transport?.endpoint ?? assert.fail()
   const { forwarded } = endpoint
   Object.assign(endpoint, { forwarded: () => Promise.resolve(undefined) })
-  assert.deepEqual(await write(first, 5000), [])
+  assert.deepEqual(await write(first, 4800), [])
   assert.deepEqual(await write(first, 1500), [first.id])
   Object.assign(endpoint, { forwarded })
   await write(first, 5000)

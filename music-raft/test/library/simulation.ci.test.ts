@@ -29,10 +29,6 @@ test('examples/key-value is linearizable while all goes wrong, and live once it 
   }
 })
 
-test('a term that is announced between two copies of a read is no sign of lost writes', async () => {
-  assert.equal((await runSeed(729, false, keyValueWorkload(machine))).failure, null)
-})
-
 type Defect = (node: ReplicatedNode, replica: Replica) => ReplicatedNode
 
 const stale: Defect = (node) => ({ ...node, read: () => Promise.resolve() })

@@ -7,6 +7,8 @@ import type { World } from './world.ts'
 
 /** One attempt is given up after this, in milliseconds. */
 const ATTEMPT_TIMEOUTS_MS = [500, 2_000, 6_000] as const
+/** Longer than a node lets a call wait. */
+const PATIENT_MS = 15_000
 /** A request without an answer is given up after so many attempts, while troubles last. */
 const MAX_ATTEMPTS = 8
 const RETRY_MS = 250
@@ -110,9 +112,7 @@ export class Client {
       over = true
       if (this.#pending === asking) this.#answered(asking, answer)
     }
-    const timeoutMs = asking.only
-      ? Math.max(...ATTEMPT_TIMEOUTS_MS)
-      : random.pick(ATTEMPT_TIMEOUTS_MS)
+    const timeoutMs = asking.only ? PATIENT_MS : random.pick(ATTEMPT_TIMEOUTS_MS)
     world.scheduler.after(timeoutMs, () => settle({ kind: 'unknown' }))
     const node = asking.only ?? random.any(world.reachable)
     if (node === undefined) return

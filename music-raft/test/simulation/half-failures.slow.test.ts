@@ -44,7 +44,7 @@ test('the queue under lasting faults: who is ready serves, and a sound majority 
   }
 })
 
-test('a leader whose links answer every read late hands over', async () => {
+test('a leader whose links answer every read late serves or hands over', async () => {
   for (const seed of [1878320965, 1851670346]) {
     assert.equal((await runHalfFailures(seed)).failure, null)
   }

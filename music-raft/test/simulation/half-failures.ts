@@ -1,35 +1,34 @@
 import { Random } from '../../../lab/world/random.ts'
 import { quorum } from '../../raft/quorum.ts'
 import { Client } from './client.ts'
-import type { Firewall } from './links.ts'
+import { LastingFaults } from './lasting-faults.ts'
 import type { NodeProcess } from './node-process.ts'
 import { ENTRY_WEIGHT, type HalfFailure, type HalfFailureModel } from './plan.ts'
 import { ELECTION_MS, PlannedTransfers } from './planned-transfers.ts'
 import type { World } from './world.ts'
 
-/** The rules hold once a fault has lasted this long. */
+/** One clear fault is overcome within this time. */
 const LASTING_MS = 15_000
-/** A node that only falls behind may cross the limit at any time. Then a new leader needs this long. */
-const HAND_OVER_MS = 10_000
+/** For slow nodes and for several faults, no time is promised. This allows for several of the longest backoffs. */
+const IN_THE_END_MS = 300_000
+/** A follower that the new leader does not reach follows the old one until its election timeout. */
+const NOTICE_MS = 3_100
 const START_MS = 60_000
 
 const GRADUAL: readonly HalfFailure[] = ['crawlingDisk', 'slowLinks', 'slowLink', 'lateLinks']
-const BITS_PER_SECOND = [64_000, 128_000, 128_000, 2_000_000] as const
 
 /** A phase with one or two faults that last. The rules are checked at its end, before anything is repaired. */
 export class HalfFailures {
   readonly #world: World
   readonly #model: HalfFailureModel
   readonly #random: Random
-  readonly #bitsPerSecond: number
-  /** The nodes whose disk or process does not work as it should. */
-  readonly #ill = new Set<NodeProcess>()
+  readonly #faults: LastingFaults
 
   constructor(world: World, model: HalfFailureModel) {
     this.#world = world
     this.#model = model
     this.#random = new Random(world.plan.seed, 'half failures')
-    this.#bitsPerSecond = this.#random.pick(BITS_PER_SECOND)
+    this.#faults = new LastingFaults(world, this.#random)
   }
 
   async run(): Promise<void> {
@@ -48,7 +47,7 @@ export class HalfFailures {
     const term = leader.server?.leadership.term
     const injectedAt = world.scheduler.now
     for (const fault of faults) {
-      this.#inject(fault, this.#random.chance(0.5) ? leader : this.#anyOther(leader))
+      this.#faults.inject(fault, this.#random.chance(0.5) ? leader : this.#faults.anyOther(leader))
     }
     await this.#until(LASTING_MS + this.#random.pick([0, 0, 5_000, 20_000]))
     await this.#checkMajorityIsReady(planned)
@@ -61,46 +60,37 @@ export class HalfFailures {
     world.count(this.#leader === leader ? 'leaders kept' : 'leaders replaced')
   }
 
-  #inject(fault: HalfFailure, victim: NodeProcess): void {
-    const { links, nodes } = this.#world
-    const others = nodes.filter((node) => node !== victim)
-    const one = this.#anyOther(victim)
-    const firewall = this.#random.pick<Firewall>(['all', 'all', 'new'])
-    const slow = { bytesPerSecond: this.#bitsPerSecond / 8, delayMs: 0 }
-    const latencyMs = this.#random.pick([200, 700, 1_400, 2_500, 4_000, 8_000])
-    const late = { bytesPerSecond: Number.POSITIVE_INFINITY, delayMs: latencyMs / 2 }
-    const actions: Record<HalfFailure, () => unknown> = {
-      hungDisk: () => this.#ill.add(victim) && victim.hangDisk(),
-      crawlingDisk: () => this.#ill.add(victim) && victim.crawl(latencyMs),
-      frozen: () => this.#ill.add(victim) && victim.pause(),
-      noWayIn: () => others.map((other) => this.#block(other, victim, firewall)),
-      noWayOut: () => others.map((other) => this.#block(victim, other, firewall)),
-      oneWayLink: () => this.#block(one, victim, firewall),
-      cutLink: () => [this.#block(one, victim, 'all'), this.#block(victim, one, 'all')],
-      slowLinks: () => others.map(({ id }) => links.slow(victim.id, id, slow)),
-      slowLink: () => links.slow(victim.id, one.id, slow),
-      lateLinks: () => others.map(({ id }) => links.slow(victim.id, id, late)),
-    }
-    actions[fault]()
-    this.#world.count(fault)
-    const drawn = `with n${one.id}, ${firewall}, ${this.#bitsPerSecond} bit/s, ${latencyMs} ms`
-    this.#world.trace(() => `lasting: ${fault} n${victim.id} (${drawn})`)
-  }
-
-  #block(opener: NodeProcess, other: NodeProcess, firewall: Firewall): void {
-    opener.running?.network.transport?.firewalled(other.id, firewall)
-    this.#world.links.block(opener.id, other.id, firewall)
-  }
-
-  /** Rule 2: a majority is ready whenever a majority has working disks and reaches each other both ways. */
+  /**
+   * Rule 2: a majority is ready whenever a majority has working disks and reaches each other both ways. But a leader
+   * that is slow may stay while it commits.
+   */
   async #checkMajorityIsReady(planned: PlannedTransfers): Promise<void> {
     const { nodes } = this.#world
     if (!nodes.some((node) => this.#hasSoundMajority(node))) return
     const holds = () => nodes.filter(isReady).length >= quorum(nodes.length)
     if (planned.isElecting && !holds()) await this.#until(ELECTION_MS, holds)
-    if (this.#isGradual && !holds()) await this.#until(HAND_OVER_MS, holds)
+    if ((this.#isGradual || this.#model.faults.length > 1) && !holds()) {
+      const serving = this.#serving()
+      await this.#until(IN_THE_END_MS, () => holds() || serving())
+      if (!holds() && serving()) return this.#world.count('slow leaders that serve')
+    }
     if (!holds()) this.#world.fail(`No majority is ready: ${this.#describe()}`)
     this.#world.count('majorities ready')
+  }
+
+  /** Returns a condition: a slow leader has stayed for the usual time of a hand-over, and has served a write since. */
+  #serving(): () => boolean {
+    const { scheduler, clients, workload } = this.#world
+    let known = { leader: this.#leader, since: scheduler.now }
+    return () => {
+      if (known.leader !== this.#leader) known = { leader: this.#leader, since: scheduler.now }
+      const { leader, since } = known
+      if (!this.#isGradual || leader === undefined || this.#hasSoundMajority(leader)) return false
+      const last = clients.flatMap(({ history }) => history.at(-1) ?? [])
+      return last.some(
+        (it) => it.call > since + LASTING_MS && it.output !== null && !workload.isRead(it.input),
+      )
+    }
   }
 
   /** Rule 1: a node that is ready serves a write and a read. */
@@ -120,7 +110,7 @@ export class HalfFailures {
       })
       client.askOnce(node, input, (isServed) => {
         if (isServed) world.count('served by a ready node')
-        else if (planned.electedSince(askedAt) && this.#saysItIsCutOff(node))
+        else if (planned.electedSince(askedAt - NOTICE_MS) && this.#saysItIsCutOff(node))
           world.count('cut off by a transfer')
         else if (!this.#isGradual || (wasAlwaysReady && isReady(node))) {
           world.fail(
@@ -150,7 +140,9 @@ export class HalfFailures {
     const { nodes, links, clients } = this.#world
     const isSlow = ({ id }: NodeProcess) =>
       !links.isSound(id, leader.id) && !links.isBlocked(id, leader.id)
-    const slow = nodes.filter((node) => node !== leader && !this.#ill.has(node) && isSlow(node))
+    const slow = nodes.filter(
+      (node) => node !== leader && !this.#faults.ill.has(node) && isSlow(node),
+    )
     if (slow.length === 0 || leader.server === null) return
     for (const client of clients) client.settle()
     await this.#until(LASTING_MS, () => clients.every(({ isSettled }) => isSettled))
@@ -161,7 +153,7 @@ export class HalfFailures {
     for (let index = from + 1; index <= raft.lastIndex; index += 1) {
       bytes += log.entry(index)?.encoded.length ?? 0
     }
-    const withinMs = 5_000 + (1.5 * 8_000 * ENTRY_WEIGHT * bytes) / this.#bitsPerSecond
+    const withinMs = 5_000 + (1.5 * 8_000 * ENTRY_WEIGHT * bytes) / this.#faults.bitsPerSecond
     const holds = () => slow.every(({ server }) => (server?.raft.lastIndex ?? 0) >= raft.lastIndex)
     if (!holds()) await this.#until(withinMs, holds)
     if (!holds()) this.#world.fail(`A slow follower has not caught up: ${this.#describe()}`)
@@ -178,8 +170,8 @@ export class HalfFailures {
           chosen.every(({ id }) => links.isSound(id, next.id)) &&
           grows([...chosen, next], rest.slice(at + 1)),
       )
-    const sound = nodes.filter((each) => each !== node && !this.#ill.has(each))
-    return !this.#ill.has(node) && grows([node], sound)
+    const sound = nodes.filter((each) => each !== node && !this.#faults.ill.has(each))
+    return !this.#faults.ill.has(node) && grows([node], sound)
   }
 
   get #isGradual(): boolean {
@@ -190,10 +182,6 @@ export class HalfFailures {
     return this.#world.nodes.find(
       ({ server, isRunning }) => isRunning && server?.leadership.role === 'leader',
     )
-  }
-
-  #anyOther(than: NodeProcess): NodeProcess {
-    return this.#random.any(this.#world.nodes.filter((node) => node !== than)) ?? than
   }
 
   async #until(ms: number, holds: () => boolean = () => false): Promise<void> {

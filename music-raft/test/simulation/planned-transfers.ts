@@ -4,7 +4,7 @@ import type { World } from './world.ts'
 export const ELECTION_MS = 250
 
 /**
- * The leadership transfers of leaders that pause for a snapshot (shell/pause.ts). No fault causes them, so they can come
+ * The leadership transfers of leaders that pause for a snapshot (shell/health/hand-over.ts). No fault causes them, so they can come
  * at any time, and each takes an election. A cluster without pauses has none.
  */
 export class PlannedTransfers {

@@ -1,16 +1,20 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { SingleNode } from '../raft/test/build.ts'
+import { SingleNode } from '../../raft/test/build.ts'
+import { inTicks } from '../settings.ts'
+import { FactCollector } from './facts.ts'
 import { Readiness, type ReadinessDependencies } from './readiness.ts'
-import { inTicks } from './settings.ts'
 
-test('a follower probes while its forwarded writes are late, so that its leader hears of it', async () => {
+test('a node is ready while its work is slow, not while it is overdue, and again after a probe', async () => {
   const { status } = new SingleNode().receive('AppendEntries', { from: 2, term: 1 })
-  const router = { forwardedTicks: 0, refusedTick: 0 }
+  const router = { forwardedTicks: 0 }
+  const settings = { ...inTicks(1000, 1500, 3000), requestTimeoutMs: 5000 }
+  const collector = new FactCollector(settings)
   let probes = 0
   const readiness = new Readiness({
     member: {
-      loop: { status, savingForMs: 0, tick: 0 },
+      loop: { status, savingTicks: 0, lastApplied: 0 },
+      facts: () => collector.collect(status),
       leadership: { leaderId: 2, term: 1 },
       membership: { clusterId: () => 'named' },
       read: async () => {
@@ -19,9 +23,9 @@ test('a follower probes while its forwarded writes are late, so that its leader 
     },
     check: { divergence: null },
     router,
-    settings: { ...inTicks(1000, 1500, 3000), requestTimeoutMs: 5000 },
-    log: { warn: () => undefined },
-    clock: { now: () => 0 },
+    transport: {},
+    settings,
+    log: { warn: () => undefined, info: () => undefined },
   } as unknown as ReadinessDependencies)
   const afterTick = async (forwardedTicks: number) => {
     router.forwardedTicks = forwardedTicks
@@ -31,8 +35,10 @@ test('a follower probes while its forwarded writes are late, so that its leader 
   }
 
   assert.deepEqual(await afterTick(0), [1, ''])
-  assert.deepEqual(await afterTick(79), [1, ''])
+  assert.deepEqual(await afterTick(97), [1, ''])
   const reason = 'Its leader, Node 2, or the link to it, is too slow for its writes.'
-  assert.deepEqual(await afterTick(80), [2, reason])
-  assert.deepEqual(await afterTick(81), [3, reason])
+  assert.deepEqual(await afterTick(100), [1, reason])
+  router.forwardedTicks = 0
+  assert.equal(readiness.reason, reason)
+  assert.deepEqual(await afterTick(0), [2, ''])
 })

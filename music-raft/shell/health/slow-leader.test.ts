@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { Message, NodeId } from '../messages.ts'
-import { DEFAULTS } from '../options.ts'
-import { ids } from './build.ts'
-import { Cluster } from './cluster.ts'
-import { seeded } from './random.ts'
+import type { Message, NodeId } from '../../raft/messages.ts'
+import { ids } from '../../raft/test/build.ts'
+import { seeded } from '../../raft/test/random.ts'
+import { JudgedCluster } from '../test/judged-cluster.ts'
 
 // The shipped timeouts, with ticks of 100 ms. A slow link carries about 128 kbit/s.
 const BYTES_PER_TICK = 1600
@@ -13,16 +12,15 @@ const TICKS_PER_SECOND = 10
 const SEEDS = 20
 
 /** Node 1 leads. On a slow link, messages wait behind each other, except for those of elections. */
-class ThrottledCluster extends Cluster {
+class ThrottledCluster extends JudgedCluster {
   #now = 0
   #late: { readonly message: Message; readonly arrives: number }[] = []
   readonly #random: () => number
 
   constructor(size: number, seed: number) {
     const perServer = Object.fromEntries(ids(size).map((id) => [id, { seed: 1000 * seed + id }]))
-    super({ ...DEFAULTS, size, perServer })
+    super({ size, perServer })
     this.#random = seeded(seed)
-    this.elect(1)
   }
 
   /** Slows the links between these nodes and the others, or all links. */
@@ -111,8 +109,8 @@ describe('a leader behind slow links', () => {
     [5, [1, 2], []],
   ] as const) {
     for (const [name, begin] of Object.entries(BEGINNINGS)) {
-      // Without TimeoutNow, the second slow node may win the election. Then it has to hand over too.
-      const seconds = side.length > 1 && name.includes('is lost') ? 25 : 15
+      // No time is promised for several faults. A second slow node may win, and then has to hand over too.
+      const seconds = side.length > 1 || name.includes('is lost') ? 45 : 15
       test(`${name}: the others serve after ${seconds} s (${size} nodes, ${side.length} slow, ${dead.length} dead)`, () => {
         for (const seed of ids(SEEDS)) {
           const cluster = new ThrottledCluster(size, seed)
@@ -136,7 +134,7 @@ describe('a leader behind slow links', () => {
     assert.equal(cluster.leader?.status.currentTerm, term)
   })
 
-  test('stays while it sends committed entries, which any other leader would have to send too', () => {
+  test('is followed by leaders that finish sending its committed entries', () => {
     const cluster = new ThrottledCluster(5, 1)
     cluster.isolate(4, 5)
     cluster.load()
@@ -145,8 +143,7 @@ describe('a leader behind slow links', () => {
     cluster.heal()
     cluster.restartAndElect()
     cluster.throttle('all')
-    cluster.pass(30)
+    cluster.pass(60)
     assert(cluster.serves())
-    assert.deepEqual([cluster.leader?.id, cluster.leader?.status.currentTerm], [1, 2])
   })
 })

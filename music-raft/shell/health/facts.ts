@@ -1,0 +1,115 @@
+import type { LogIndex } from '../../raft/messages.ts'
+import { quorum } from '../../raft/quorum.ts'
+import type { Status } from '../../raft/status.ts'
+import { electionTimeoutMs, type NodeSettings, type Timing } from '../settings.ts'
+
+// The health policy asks two questions: can this node serve (overdue.ts), and would another leader do better
+// (hand-over.ts)? Both are pure functions of the facts that this file collects. Times are ticks of the core, which
+// leave out a pause of the process. This code also runs in the lab.
+
+export type HealthSettings = Timing & Pick<NodeSettings, 'requestTimeoutMs'>
+
+/** A shorter request timeout does not make a node under load count as broken. */
+const MIN_DEADLINE_MS = 5000
+/** Both ends of a wait are rounded to ticks, and a request that times out must count as overdue. */
+const ROUNDING_TICKS = 2
+const MAX_BACKOFF_MS = 60_000
+
+export function deadlineMs(settings: HealthSettings): number {
+  return Math.max(MIN_DEADLINE_MS, settings.requestTimeoutMs, electionTimeoutMs(settings))
+}
+
+export interface Facts {
+  readonly raft: Status
+  readonly timing: Timing
+  /** The one deadline. Work that has waited this long under the present leader is overdue. */
+  readonly deadlineTicks: number
+  /** The deadline, doubled for each term in a row in which no work was served. */
+  readonly backoffTicks: number
+  /** The entries up to here are past their deadline. */
+  readonly dueIndex: LogIndex
+  /** How long the oldest read has waited under the present leader. */
+  readonly readTicks: number
+  /** For how long entries have waited, while none was committed before its deadline. */
+  readonly uncommittedTicks: number
+}
+
+/** Remembers what a single status of the core does not show: since when something has waited. */
+export class FactCollector {
+  readonly #timing: Timing
+  readonly #deadlineTicks: number
+  #backoffTicks: number
+  #wasServed = true
+  #last: Status | null = null
+  #leaderSinceTick = 0
+  /** At `tick`, the entries up to `index` were known. One for each tick at most, and only within the deadline. */
+  #arrivals: { readonly tick: number; index: LogIndex }[] = []
+  #dueIndex: LogIndex = 0
+  #committedTick = 0
+
+  constructor(settings: HealthSettings) {
+    this.#timing = settings
+    this.#deadlineTicks = Math.floor(deadlineMs(settings) / settings.tickMs) - ROUNDING_TICKS
+    this.#backoffTicks = this.#deadlineTicks
+  }
+
+  /** Call it at each tick at which there is work. */
+  collect(raft: Status): Facts {
+    const { tick, commitIndex } = raft
+    const last = this.#last ?? raft
+    this.#last = raft
+    if (raft.currentTerm !== last.currentTerm) this.#beginTerm()
+    if (raft.currentTerm !== last.currentTerm || raft.leaderId !== last.leaderId) {
+      this.#leaderSinceTick = tick
+      this.#committedTick = tick
+      this.#arrivals = []
+      this.#dueIndex = 0
+    }
+    this.#noteEntries(Math.max(raft.lastIndex, raft.leaderCommit), tick)
+    const wasIdle = last.commitIndex === last.lastIndex
+    if (wasIdle || commitIndex > Math.max(last.commitIndex, this.#dueIndex)) {
+      this.#committedTick = tick
+    }
+    this.#wasServed ||= isServed(raft)
+    if (this.#wasServed) this.#backoffTicks = this.#deadlineTicks
+    return {
+      raft,
+      timing: this.#timing,
+      deadlineTicks: this.#deadlineTicks,
+      backoffTicks: this.#backoffTicks,
+      dueIndex: this.#dueIndex,
+      readTicks: Math.min(raft.readTicks, tick - this.#leaderSinceTick),
+      uncommittedTicks: commitIndex < raft.lastIndex ? tick - this.#committedTick : 0,
+    }
+  }
+
+  #beginTerm(): void {
+    const maxTicks = Math.max(this.#deadlineTicks, MAX_BACKOFF_MS / this.#timing.tickMs)
+    if (!this.#wasServed) this.#backoffTicks = Math.min(2 * this.#backoffTicks, maxTicks)
+    this.#wasServed = false
+  }
+
+  #noteEntries(index: LogIndex, tick: number): void {
+    const arrivals = this.#arrivals
+    const newest = arrivals.at(-1)
+    if (newest?.tick === tick) newest.index = index
+    else if (index !== (newest?.index ?? this.#dueIndex)) arrivals.push({ tick, index })
+    while (tick - (arrivals[0]?.tick ?? tick) >= this.#deadlineTicks) {
+      this.#dueIndex = arrivals.shift()?.index ?? 0
+    }
+    this.#dueIndex = Math.min(this.#dueIndex, index) // the log may have been truncated
+  }
+}
+
+/**
+ * Every node probes each new leader with a read (readiness.ts), so there is work also without clients. A leader's own
+ * read proves little while no majority reaches it.
+ */
+function isServed(raft: Status): boolean {
+  const asking = raft.peers.filter(({ hasAsked }) => hasAsked)
+  return raft.readIndex !== null && (raft.role !== 'leader' || isMajority(raft, asking.length + 1))
+}
+
+export function isMajority({ configuration }: Status, count: number): boolean {
+  return count >= quorum(configuration.voters.length)
+}

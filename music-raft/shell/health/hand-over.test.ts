@@ -1,0 +1,161 @@
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import type { Message, NodeId } from '../../raft/messages.ts'
+import { ids } from '../../raft/test/build.ts'
+import type { Cluster } from '../../raft/test/cluster.ts'
+import { JudgedCluster } from '../test/judged-cluster.ts'
+import { transferOf } from './hand-over.ts'
+import { troubleOf } from './overdue.ts'
+
+/** Node 1 leads, and has served the probe of every node. */
+function led(size: number): JudgedCluster {
+  const cluster = new JudgedCluster({ size })
+  probe(cluster)
+  return cluster
+}
+
+function probe(cluster: Cluster): void {
+  cluster.tick()
+  for (const { id } of cluster.alive) cluster.read(id)
+  cluster.tick(2)
+}
+
+/** The requests of `cutOff` do not reach `targets`, and each of them has a read to answer. */
+function firewall(cluster: Cluster, cutOff: readonly NodeId[], targets: readonly NodeId[]): void {
+  cluster.filter = ({ type, from, to }) =>
+    type.endsWith('Response') || !cutOff.includes(from) || !targets.includes(to)
+  for (const id of cutOff) if (cluster.server(id).alive) cluster.read(id)
+}
+
+const leaderAndTerm = ({ leader }: Cluster) => [leader?.id, leader?.status.currentTerm]
+
+describe('a leader that cannot be reached', () => {
+  test('hands over to a follower that it did not serve, although one behind its own firewall has as long a log', () => {
+    const cluster = led(5)
+    firewall(cluster, [3, 4, 5], [1, 2])
+    cluster.tick(65)
+    assert.deepEqual(leaderAndTerm(cluster), [3, 2])
+  })
+
+  test('stays while a majority reaches it, and knows who does not', () => {
+    const cluster = led(5)
+    firewall(cluster, [4, 5], ids(5))
+    cluster.tick(200)
+    assert.deepEqual(leaderAndTerm(cluster), [1, 1])
+    const cutOff = () => {
+      const facts = cluster.facts(1)
+      return facts.raft.peers.filter((it) => troubleOf(it, facts) === 'cut_off').map(({ id }) => id)
+    }
+    assert.deepEqual(cutOff(), [4, 5])
+    cluster.heal()
+    cluster.tick(20)
+    assert.deepEqual([cutOff(), cluster.server(4).status.unansweredTicks], [[], 0])
+  })
+
+  test('offers its leadership to a sound follower, then to one that is cut off, then to a dead one', () => {
+    const cluster = led(3)
+    firewall(cluster, [2], ids(3))
+    cluster.tick(200)
+    assert.deepEqual(cluster.server(1).status.successors, [3, 2])
+    cluster.crash(3)
+    cluster.tick(200)
+    assert.deepEqual(cluster.server(1).status.successors, [2, 3])
+  })
+
+  test('stays if the others are too few to elect one', () => {
+    const cluster = led(3)
+    cluster.crash(3)
+    firewall(cluster, [2], [1])
+    cluster.tick(200)
+    assert.deepEqual(leaderAndTerm(cluster), [1, 1])
+  })
+
+  test('hands over if a node that it does not hear is looking for a leader', () => {
+    const cluster = led(3)
+    cluster.partition([1], [3])
+    firewall(cluster, [2], [1])
+    cluster.tick(100)
+    assert.equal(cluster.leader?.id, 2)
+  })
+})
+
+describe('a leader whose entries reach nobody', () => {
+  const withoutEntries = (message: Message) =>
+    message.type !== 'AppendEntries' || message.from !== 1 || message.entries.length === 0
+
+  test('hands over at the deadline, not before, and lets the others win', () => {
+    const cluster = led(3)
+    cluster.filter = withoutEntries
+    cluster.propose(1, 'stuck')
+    cluster.tick(47)
+    assert.deepEqual(leaderAndTerm(cluster), [1, 1])
+    cluster.tick(4)
+    assert.deepEqual(leaderAndTerm(cluster), [2, 2])
+  })
+
+  test('stays if its only follower is just catching up', () => {
+    const cluster = led(3)
+    cluster.crash(3)
+    cluster.filter = withoutEntries
+    cluster.propose(1, 'stuck')
+    cluster.tick(150)
+    assert.deepEqual(leaderAndTerm(cluster), [1, 1])
+  })
+})
+
+test('a leader stays while the requests of its followers arrive, however late its answers are', () => {
+  const cluster = led(3)
+  cluster.filter = ({ type }) => type !== 'ReadIndexResponse'
+  for (const id of [2, 3]) cluster.read(id)
+  cluster.tick(300)
+  assert.deepEqual(leaderAndTerm(cluster), [1, 1])
+})
+
+test('a leader hands over when one write to its disk is overdue, and not before', () => {
+  const cluster = led(3)
+  cluster.savingTicks.set(1, 47)
+  cluster.tick(100)
+  assert.deepEqual(leaderAndTerm(cluster), [1, 1])
+  cluster.savingTicks.set(1, 50)
+  cluster.tick()
+  assert.deepEqual(leaderAndTerm(cluster), [2, 2])
+})
+
+test('a leader transfers leadership with a full disk or after a long pause, and not otherwise', () => {
+  const facts = led(3).facts(1)
+  assert.equal(transferOf(facts, false, 999), null)
+  assert.deepEqual(transferOf(facts, false, 1000)?.except, [])
+  assert.deepEqual(transferOf(facts, true, 0)?.except, [])
+})
+
+describe('backoff, while no leader can commit', () => {
+  /** The seconds that each of the next terms lasts. */
+  const termSeconds = (cluster: Cluster, terms: number) => {
+    cluster.filter = (message) => message.type !== 'AppendEntries' || message.entries.length === 0
+    cluster.propose(cluster.waitForLeader().id, 'stuck')
+    return ids(terms).map(() => {
+      const leader = cluster.waitForLeader()
+      let ticks = 0
+      for (; leader.status.role === 'leader' && ticks < 1000; ticks += 1) cluster.tick()
+      return Math.round(ticks / 10)
+    })
+  }
+
+  test('doubles with each term without served work, up to a minute; served work resets it', () => {
+    const cluster = led(9)
+    assert.deepEqual(termSeconds(cluster, 7), [5, 5, 10, 19, 39, 60, 60])
+    cluster.heal()
+    cluster.tick(100)
+    probe(cluster)
+    assert.deepEqual(termSeconds(cluster, 1), [5])
+  })
+
+  test('does not delay the hand-over for a hung disk', () => {
+    const cluster = led(9)
+    termSeconds(cluster, 4)
+    const leader = cluster.waitForLeader()
+    cluster.savingTicks.set(leader.id, 50)
+    cluster.tick()
+    assert.equal(leader.status.role, 'follower')
+  })
+})

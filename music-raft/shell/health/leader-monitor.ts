@@ -1,0 +1,59 @@
+import type { Clock } from '../../../common/clock.ts'
+import type { Logger } from '../../../common/process/logger.ts'
+import type { NodeId } from '../../raft/messages.ts'
+import { transferLeadership } from '../leadership.ts'
+import type { ClusterMember } from '../member.ts'
+import type { Observer } from '../observer.ts'
+import { leaderInputs, transferOf } from './hand-over.ts'
+import { FOLLOWER_TROUBLES, type FollowerTrouble, troubleOf } from './overdue.ts'
+
+export interface LeaderMonitorDependencies {
+  readonly member: ClusterMember
+  readonly diskSpace: { readonly isFull: boolean }
+  readonly log: Logger
+  readonly clock: Clock
+}
+
+/** Makes a leader do what hand-over.ts decides, and logs when the trouble of a follower begins and ends. */
+export class LeaderMonitor implements Observer {
+  readonly #deps: LeaderMonitorDependencies
+  readonly #logged = new Map<NodeId, FollowerTrouble | null>()
+  #transferAt = Number.NEGATIVE_INFINITY
+
+  constructor(deps: LeaderMonitorDependencies) {
+    this.#deps = deps
+  }
+
+  leaderChanged(): void {
+    this.#logged.clear()
+    // The writes that a paused node has taken as the leader would wait until the pause ends. A retry is answered sooner.
+    const { loop, leadership, requests, log } = this.#deps.member
+    if (loop?.isPaused && leadership.role !== 'leader') requests.covered(log.lastIndex)
+  }
+
+  ticked(): void {
+    const { member, diskSpace, clock } = this.#deps
+    const { loop, leadership, requests } = member
+    if (loop === null || leadership.role !== 'leader') return
+    const facts = member.facts()
+    for (const input of leaderInputs(facts, loop.savingTicks)) loop.submit(input)
+    for (const peer of facts.raft.peers) this.#logChange(peer.id, troubleOf(peer, facts))
+    const transfer = transferOf(facts, diskSpace.isFull, requests.hasWrites ? loop.pausedForMs : 0)
+    if (transfer === null || clock.now() < this.#transferAt) return
+    this.#transferAt = Number.POSITIVE_INFINITY
+    const { timeoutMs, retryMs, except } = transfer
+    void transferLeadership(member, leadership, clock, timeoutMs, except).then(() => {
+      this.#transferAt = clock.now() + retryMs
+    })
+  }
+
+  #logChange(peer: NodeId, trouble: FollowerTrouble | null): void {
+    if (trouble === (this.#logged.get(peer) ?? null)) return
+    this.#logged.set(peer, trouble)
+    const { member, log } = this.#deps
+    const fields = { peer: String(peer), trouble }
+    const finds = `Node ${member.id} finds that Node ${peer}`
+    if (trouble === null) log.info(fields, `${finds} keeps up again`)
+    else log.warn(fields, `${finds} ${FOLLOWER_TROUBLES[trouble]}`)
+  }
+}
