@@ -1,4 +1,5 @@
 import { Comparison, type Preparation, type Task, withSystems } from './compare.ts'
+import { LIKED_NAME } from './load/client.ts'
 import type { TwoPhaseCommitOptions } from './options.ts'
 import type { Measured } from './raft.ts'
 import { Pictures } from './systems/pictures.ts'
@@ -6,6 +7,7 @@ import { Postgres } from './systems/postgres.ts'
 import type { PictureSystem } from './systems/system.ts'
 
 const ONE_DELETE: Task = { what: 'deletes', operation: 'delete', atATime: 1, warmUp: 180 }
+const LIKES: Task = { what: 'likes of one picture', operation: 'like', atATime: 32, warmUp: 100 }
 /** The calls in each pass of the warm-up, by the deletes at a time. */
 const WARM_UPS: Readonly<Record<number, number>> = { 1: ONE_DELETE.warmUp, 8: 250 }
 
@@ -14,14 +16,15 @@ function taskOf(atATime: number): Task {
 }
 
 /** Stores the pictures that a run deletes. */
-export const storePictures: Preparation<PictureSystem> = async (system, _, label, length) => {
+export const storePictures: Preparation<PictureSystem> = async (system, task, label, length) => {
+  if (task.operation === 'like') return [0]
   const calls = 'calls' in length ? length.calls : 0
   await system.store(Array.from({ length: calls }, (_, at) => `${label}-${at}`))
   return [0]
 }
 
 /**
- * Measures deletes by two-phase commit on three nodes. `versus`: beside three of `postgres`, or three that `record`
+ * Measures deletes and likes by two-phase commit on three nodes. `versus`: beside three of `postgres`, or three that `record`
  * what happens.
  */
 export async function benchTwoPhaseCommit(
@@ -29,6 +32,8 @@ export async function benchTwoPhaseCommit(
   reversed: boolean,
 ): Promise<Measured> {
   const tasks = onlyCold ? [] : concurrencies.map(taskOf)
+  // An earlier build may abort concurrent likes.
+  if (!onlyCold && before === undefined) tasks.push(LIKES)
   const starts: (() => Promise<PictureSystem>)[] = [() => Pictures.start()]
   if (versus === 'postgres') starts.push(() => Postgres.start())
   if (versus === 'record') starts.push(() => Pictures.start('recorded'))
@@ -37,6 +42,7 @@ export async function benchTwoPhaseCommit(
     const versions = Object.fromEntries(systems.map(({ name, version }) => [name, version]))
     const comparison = new Comparison(systems, storePictures)
     const cold = await comparison.cold(ONE_DELETE, 'deletes', reversed)
+    await Promise.all(systems.map((system) => system.store([LIKED_NAME])))
     await comparison.warm(tasks)
     const { rows, rounds } = await comparison.measure(tasks, effort)
     await comparison.stop()

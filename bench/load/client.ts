@@ -1,5 +1,5 @@
-/** `read` is a linearizable read of `READ_NAME`. */
-export type Operation = 'write' | 'read' | 'delete'
+/** `read` is a linearizable read of `READ_NAME`. Every `like` is for `LIKED_NAME`. */
+export type Operation = 'write' | 'read' | 'delete' | 'like'
 
 /** The connections of one load process to a system. */
 export interface LoadClient {
@@ -19,6 +19,7 @@ export const DEADLINE_MS = 30_000
 export const FIRST = 'first'
 /** What all reads ask for: the first thing that was written. */
 export const READ_NAME = `${FIRST}-0`
+export const LIKED_NAME = 'liked'
 
 /** The node at an index. */
 export function nodeAt<T>(nodes: readonly T[], at: number): T {

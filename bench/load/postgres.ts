@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { Client, type QueryResult } from 'pg'
 import { temporaryFolder } from '../../test/leftovers.ts'
-import type { LoadClient, Operation } from './client.ts'
+import { LIKED_NAME, type LoadClient, type Operation } from './client.ts'
 import { DecisionLog } from './decision-log.ts'
 
 /** The user and the database of the nodes. */
@@ -22,14 +22,20 @@ export class PostgresClient implements LoadClient {
     this.#addresses = addresses
   }
 
-  async call(_operation: Operation, _node: number, slot: number, name: string): Promise<void> {
+  async call(operation: Operation, _node: number, slot: number, name: string): Promise<void> {
     this.#sessions[slot] ??= Promise.all(this.#addresses.map(session))
     const sessions = await this.#sessions[slot]
     this.#last += 1
     const id = `${process.pid}-${this.#last}`
-    const prepare = `BEGIN; DELETE FROM pictures WHERE name = '${name}'; PREPARE TRANSACTION '${id}'`
-    const votes = await Promise.all(sessions.map((each) => each.query(prepare)))
-    if (!votes.every(deletedOne)) throw new Error(`${name}: not deleted by all`)
+    const isLike = operation === 'like'
+    const change = isLike ? 'UPDATE pictures SET likes = likes + 1' : 'DELETE FROM pictures'
+    const prepare = `BEGIN; ${change} WHERE name = '${isLike ? LIKED_NAME : name}'; PREPARE TRANSACTION '${id}'`
+    const ask = (some: readonly Client[]) => Promise.all(some.map((each) => each.query(prepare)))
+    // Likes wait for the row lock of the first node. Otherwise they would deadlock across the nodes.
+    const votes = isLike
+      ? [...(await ask(sessions.slice(0, 1))), ...(await ask(sessions.slice(1)))]
+      : await ask(sessions)
+    if (!votes.every(changedOne)) throw new Error(`${name}: not changed by all`)
     const decision = { type: 'commit', id, filename: name, participants: votes.length }
     await (await this.#decisions).force(decision)
     await Promise.all(sessions.map((each) => each.query(`COMMIT PREPARED '${id}'`)))
@@ -45,6 +51,6 @@ export async function session(address: string): Promise<Client> {
 }
 
 /** Several statements in one query have a result each, which the types of `pg` do not say. */
-function deletedOne(results: QueryResult | readonly QueryResult[]): boolean {
+function changedOne(results: QueryResult | readonly QueryResult[]): boolean {
   return Array.isArray(results) && results[1]?.rowCount === 1
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pictureService } from '../../picture-2pc/shell/wire.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
-import { DEADLINE_MS } from '../load/client.ts'
+import { DEADLINE_MS, LIKED_NAME } from '../load/client.ts'
 import { UnaryCalls } from '../load/unary-calls.ts'
 import { commit } from '../machine.ts'
 import { PICTURE, type PictureSystem, RECORDED } from './system.ts'
@@ -22,6 +22,8 @@ export class Pictures implements PictureSystem {
   readonly addresses: readonly string[]
   readonly #cluster: PictureCluster
   readonly #participants
+  /** The pictures that no run deletes. */
+  #kept = 0
 
   private constructor(cluster: PictureCluster, name: Name, checkout: string) {
     this.#cluster = cluster
@@ -46,6 +48,7 @@ export class Pictures implements PictureSystem {
   }
 
   async store(names: readonly string[]): Promise<void> {
+    if (names.includes(LIKED_NAME)) this.#kept = 1
     await Promise.all(
       this.#participants.map((participant) => {
         const left = names.values() // all uploaders take from the same list
@@ -61,7 +64,7 @@ export class Pictures implements PictureSystem {
   async finished(): Promise<void> {
     const until = performance.now() + DEADLINE_MS
     for (const { name } of this.#cluster.participants) {
-      while (readdirSync(join(this.#cluster.folder, name, 'pictures')).length > 0) {
+      while (readdirSync(join(this.#cluster.folder, name, 'pictures')).length > this.#kept) {
         if (performance.now() > until) throw new Error(`${name} keeps files of deleted pictures`)
         await sleep(2)
       }

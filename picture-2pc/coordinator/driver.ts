@@ -38,6 +38,7 @@ import { DiskSpaceMonitor } from '../shell/storage/disk-space-monitor.ts'
 import { detectStalls } from '../shell/storage/stalls.ts'
 import { type ParticipantLink, Refused } from './participant-link.ts'
 import { SlowParticipants } from './slow-participants.ts'
+import { Turns } from './turns.ts'
 
 const TICK_MS = 50
 /** Long, because a participant that has just started is busy, and a late answer is as good as an early one. */
@@ -93,6 +94,7 @@ export class Driver {
   >
   readonly #calls = new PendingCalls<Reply>()
   readonly #space: DiskSpaceMonitor
+  readonly #turns: Turns
   #stopping = false
 
   constructor(deps: DriverDependencies) {
@@ -101,6 +103,7 @@ export class Driver {
     const probe = (name: NodeName) =>
       deps.participants.probe(name, Math.max(HANDSHAKE_TIMEOUT_MS, voteTimeout))
     this.slow = new SlowParticipants({ clock, log, voteTimeout, probe })
+    this.#turns = new Turns(clock)
     this.disk = detectStalls(clock, log)
     // The clock of the core stands still during a slow write. Otherwise votes would time out before they are asked for.
     let slowWritesMs = 0
@@ -190,8 +193,8 @@ export class Driver {
   }
 
   /**
-   * Runs one transaction. Resolves when its client can be told the outcome. Rejects if it was not begun, or if the
-   * outcome cannot be told yet. In the second case it may be committed.
+   * Runs one transaction in its turn. Resolves when its client can be told the outcome. Rejects if it was not begun, or
+   * if the outcome cannot be told yet. In the second case it may be committed.
    */
   async transact(
     transactionId: TransactionId,
@@ -200,18 +203,21 @@ export class Driver {
     idempotencyKey: IdempotencyKey | null,
   ): Promise<Outcome> {
     this.#checkCanBegin()
-    const reply = await this.#calls.open((callId) =>
-      this.#loop.submit({
-        kind: 'begin',
-        callId,
-        transactionId,
-        filename,
-        operation,
-        requestKey: idempotencyKey,
-      }),
-    )
-    if ('outcome' in reply) return reply.outcome
-    throw new CodedError('INTERNAL', 'the core gave an answer instead of an outcome')
+    return this.#turns.take(filename, async () => {
+      this.#checkCanBegin()
+      const reply = await this.#calls.open((callId) =>
+        this.#loop.submit({
+          kind: 'begin',
+          callId,
+          transactionId,
+          filename,
+          operation,
+          requestKey: idempotencyKey,
+        }),
+      )
+      if ('outcome' in reply) return reply.outcome
+      throw new CodedError('INTERNAL', 'the core gave an answer instead of an outcome')
+    })
   }
 
   /**

@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { ManualClock } from '../../common/event-stream/test/world.ts'
+import type { Outcome } from '../protocol/coordinator-io.ts'
+import { MAX_WAIT_MS, MAX_WAITING, Turns } from './turns.ts'
+
+const COMMIT: Outcome = {
+  ...{ transactionId: 't', filename: 'a.png', decision: 'commit', likes: 0 },
+  details: ['ACK'],
+  votes: [['p', { vote: 'commit', likes: 0 }]],
+}
+
+/** So many transactions on one picture, numbered from 0. `begun` lists those that have begun. */
+async function line(count: number) {
+  const clock = new ManualClock()
+  const turns = new Turns(clock)
+  const begun: number[] = []
+  const ends: ((outcome: Outcome | Promise<never>) => void)[] = []
+  const add = (number: number, filename = 'a.png') => {
+    const transact = () =>
+      new Promise<Outcome>((resolve) => {
+        begun.push(number)
+        ends[number] = resolve
+      })
+    turns.take(filename, transact).catch(() => undefined)
+    return nextTurn()
+  }
+  const end = (number: number, outcome: Outcome | Error = COMMIT) => {
+    ends[number]?.(outcome instanceof Error ? Promise.reject(outcome) : outcome)
+    return nextTurn()
+  }
+  await Promise.all(Array.from({ length: count }, (_, number) => add(number)))
+  return { clock, begun, add, end }
+}
+
+test('transactions on one picture begin one by one, also after an abort; other pictures do not wait', async () => {
+  const { begun, add, end } = await line(4)
+  await add(9, 'b.png')
+  await end(0)
+  assert.deepEqual(begun, [0, 9, 1])
+  await end(1, { ...COMMIT, decision: 'abort', votes: [['p', { vote: 'abort', reason: 'no' }]] })
+  assert.deepEqual(begun, [0, 9, 1, 2])
+})
+
+for (const [what, outcome] of [
+  ['misses a vote', { ...COMMIT, votes: [['p', { vote: 'none', reason: 'late' }]] }],
+  ['misses an acknowledgement', { ...COMMIT, details: ['FAILED'] }],
+  ['fails', new Error('fenced')],
+] as const) {
+  test(`when a turn ${what}, all waiting transactions begin; a later one waits for them`, async () => {
+    const { begun, add, end } = await line(3)
+    await end(0, outcome)
+    await add(3)
+    await end(1)
+    assert.deepEqual(begun, [0, 1, 2])
+    await end(2)
+    assert.deepEqual(begun, [0, 1, 2, 3])
+  })
+}
+
+test('all begin when one has waited for MAX_WAIT_MS, and not before', async () => {
+  const { clock, begun } = await line(3)
+  for (const [ms, count] of [
+    [MAX_WAIT_MS - 1, 1],
+    [1, 3],
+  ] as const) {
+    clock.advance(ms)
+    await nextTurn()
+    assert.equal(begun.length, count)
+  }
+})
+
+test('all begin when more than MAX_WAITING wait, and not before', async () => {
+  const { begun, add } = await line(1 + MAX_WAITING)
+  assert.equal(begun.length, 1)
+  await add(1 + MAX_WAITING)
+  assert.equal(begun.length, 2 + MAX_WAITING)
+})
