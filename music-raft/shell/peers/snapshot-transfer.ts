@@ -3,6 +3,7 @@ import { CorruptLog, DiskFull } from '../../../common/disk/storage-errors.ts'
 import { CodedError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import type { RpcClient } from '../../../common/rpc/client.ts'
+import { growingWindow } from '../../../common/rpc/flow-control.ts'
 import type { SnapshotArgs, SnapshotArgs__Output } from '../../../protos/types/raft/SnapshotArgs.ts'
 import type {
   SnapshotReply,
@@ -151,7 +152,10 @@ export async function receiveSnapshot(
   const header = accept(first.value)
   const announced = decodeSnapshotMetadata(first.value.snapshot)
   try {
-    const received = await snapshot.receive(announced, chunksOf(messages, announced))
+    const received = await snapshot.receive(
+      announced,
+      chunksOf(messages, announced, growingWindow(call)),
+    )
     if (received !== null) return { ...header, snapshot: received }
   } catch (error) {
     throw error instanceof DiskFull ? new CodedError('DISK_FULL') : error
@@ -162,11 +166,13 @@ export async function receiveSnapshot(
 async function* chunksOf(
   messages: AsyncIterator<SnapshotArgs__Output>,
   { size }: SnapshotMetadata,
+  onBytes: (count: number) => void,
 ): AsyncGenerator<Uint8Array> {
   let received = 0
   for (let next = await messages.next(); next.done !== true; next = await messages.next()) {
     received += next.value.data.length
     if (received > size) invalid('the snapshot is longer than announced')
+    onBytes(next.value.data.length)
     yield next.value.data
   }
 }
