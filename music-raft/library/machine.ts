@@ -5,8 +5,18 @@ export type Commands<State> = Readonly<Record<string, (state: State, input: neve
 
 /** What a caller passes after the name of a command: its input, or nothing. Further parameters never get a value. */
 export type InputOf<Command> = Command extends (state: never, ...input: infer Input) => unknown
-  ? FirstOf<Input>
+  ? Inputs<Input>[[Input] extends [never] ? string : 'known']
   : never
+
+/**
+ * While the command is a type parameter, the compiler goes by the index signature. So a generic helper may infer its input
+ * in its own way: as all parameters after the state, or as the first of them.
+ */
+interface Inputs<List extends unknown[]> {
+  readonly known: FirstOf<List>
+  // biome-ignore lint/suspicious/noExplicitAny: it must be assignable to and from the type of the helper
+  readonly [generic: string]: any
+}
 
 type FirstOf<List extends unknown[]> = List extends []
   ? []

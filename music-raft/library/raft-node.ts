@@ -15,6 +15,12 @@ export interface ReadOptions {
   readonly stale?: boolean | undefined
 }
 
+/** `files.map(node.backup, node)` passes an index, which is ignored. One property in common lets a number compile. */
+interface OptionsOrIndex extends ReadOptions {
+  /** @deprecated This is no option. */
+  readonly toFixed?: unknown
+}
+
 /** A running node. Its calls reject with RaftError. */
 export interface RaftNode<State, C extends Commands<State>> {
   /** Resolves when this node has a leader and has caught up with it. Waits as long as that takes; `status()` says why. */
@@ -29,9 +35,10 @@ export interface RaftNode<State, C extends Commands<State>> {
   ): Promise<ReturnType<C[Name]>>
   /**
    * Calls `query` with a state that includes every write that was acknowledged before, on any node. `query` must not
-   * change the state. What it returns is not copied, and what it throws is passed on.
+   * change the state. What it returns is not copied, and what it throws is passed on. It runs in the AsyncLocalStorage
+   * context of this call.
    */
-  read<Value>(query: (state: State) => Value, options?: ReadOptions): Promise<Value>
+  read<Value>(query: (state: State) => Value, options?: OptionsOrIndex): Promise<Value>
   /** What this node knows now. It asks no other node. */
   status(): RaftStatus
   /**
@@ -46,7 +53,7 @@ export interface RaftNode<State, C extends Commands<State>> {
   /** On the leader: removes a node, which may be the leader itself. */
   removeMember(id: number): Promise<void>
   /** Writes the state, as `read` would see it, into a file for `restoreBackup`. With `stale`: all that this node holds. */
-  backup(file: string, options?: ReadOptions): Promise<void>
+  backup(file: string, options?: OptionsOrIndex): Promise<void>
   /** Gives writes under way a moment to finish, hands over leadership, and stops. Never rejects. */
   close(): Promise<void>
   /** Resolves after `close`. Rejects with the reason if the node stopped by itself, for example because its disk failed. */
