@@ -8,6 +8,8 @@ import { renameDurably, writeNewFile } from '../../common/disk/durable-file.ts'
 
 // A backup is a snapshot, packed with gzip, whose checksum finds a file that is damaged or cut off.
 
+export type WriteBackup = typeof writeBackup
+
 /** The file is replaced only when the new one is complete and on disk. */
 export async function writeBackup(
   file: string,

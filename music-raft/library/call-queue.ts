@@ -1,4 +1,5 @@
 import { type Clock, nextTurn, sleep } from '../../common/clock.ts'
+import { withoutContext } from './context.ts'
 import { RaftError } from './error.ts'
 import { explain } from './explain.ts'
 
@@ -17,7 +18,7 @@ export const MAX_WAITING_CALLS = 100_000
 export interface Call<Request> {
   readonly request: Request
   readonly bytes: number
-  readonly deadline: number
+  deadline: number
   resolve: (value: unknown) => void
   reject: (error: unknown) => void
 }
@@ -52,12 +53,16 @@ export type Serve<Request> = (batch: readonly Call<Request>[], until: number) =>
 export class CallQueue<Request> {
   readonly #clock: Clock
   readonly #serve: Serve<Request>
+  readonly #isPaused: () => boolean
   readonly #closing = new AbortController()
   #waiting: Call<Request>[] = []
   #bytes = 0
   #isRunning = false
+  /** When the last attempt ended. */
+  #lastAttemptAt = 0
 
-  constructor(clock: Clock, serve: Serve<Request>) {
+  constructor(clock: Clock, serve: Serve<Request>, isPaused: () => boolean) {
+    this.#isPaused = isPaused
     this.#clock = clock
     this.#serve = serve
   }
@@ -81,7 +86,7 @@ export class CallQueue<Request> {
       const deadline = this.#clock.now() + TIMEOUT_MS
       this.#waiting.push({ request, bytes, deadline, resolve, reject })
       this.#bytes += bytes
-      if (!this.#isRunning) void this.#run()
+      if (!this.#isRunning) void withoutContext(() => this.#run())
     })
   }
 
@@ -93,6 +98,7 @@ export class CallQueue<Request> {
 
   async #run(): Promise<void> {
     this.#isRunning = true
+    this.#lastAttemptAt = this.#clock.now()
     while (this.#waiting.length > 0) {
       // The callers that were just answered make their next calls first.
       await nextTurn(this.#clock)
@@ -102,7 +108,9 @@ export class CallQueue<Request> {
       try {
         await this.#serve(batch, Math.max(first.deadline, this.#clock.now() + MIN_ATTEMPT_MS))
         this.#bytes -= bytesOf(batch)
+        this.#lastAttemptAt = this.#clock.now()
       } catch (error) {
+        this.#discountPause(batch)
         if (error instanceof RaftError) this.#fail(batch, error)
         else await this.#putBack(batch, error)
       }
@@ -119,6 +127,17 @@ export class CallQueue<Request> {
       count += 1
     }
     return this.#waiting.splice(0, count)
+  }
+
+  /** The time of an attempt that fails while the node pauses does not count: the pause ends by itself. */
+  #discountPause(batch: readonly Call<Request>[]): void {
+    const now = this.#clock.now()
+    const spentMs = now - this.#lastAttemptAt
+    this.#lastAttemptAt = now
+    if (!this.#isPaused()) return
+    for (const call of batch.concat(this.#waiting)) {
+      call.deadline = Math.min(call.deadline + spentMs, now + TIMEOUT_MS)
+    }
   }
 
   async #putBack(batch: readonly Call<Request>[], cause: unknown): Promise<void> {

@@ -115,3 +115,17 @@ test('a machine of the wrong form is refused, with the name of what is wrong', (
   }
   check(() => 1, { name: 'n'.repeat(100) })
 })
+
+test('a command that changes the state and then throws passes with one warning, also after many clean throws', (context) => {
+  const { mock } = context.mock.method(process, 'emitWarning', () => undefined)
+  check(() => assert.fail('before any change'))
+  assert.equal(mock.callCount(), 0)
+  const store = (state: State, key: string) => {
+    if (Number(key.slice(1)) < 250) throw new Error('refused')
+    state.count += 1
+    throw new Error('too late')
+  }
+  check(() => 1, { commands: { store } }, 260)
+  assert.equal(mock.callCount(), 1)
+  assert.match(String(mock.calls[0]?.arguments[0]), /then throws at command 251.*state\.count is 1/)
+})

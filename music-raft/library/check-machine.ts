@@ -1,5 +1,5 @@
 import { messageOf } from '../../common/errors.ts'
-import { encodeInvocation, execute, type Invocation, type Result } from './command.ts'
+import { encodeInvocation, execute, hasThrown, type Invocation, type Result } from './command.ts'
 import { difference } from './difference.ts'
 import {
   type AnyMachine,
@@ -22,7 +22,8 @@ const INCOMPLETE = 'save and load do not keep the whole state'
 /**
  * For a test of your machine. Runs the commands as three nodes would: one, another one later, and one that keeps
  * restarting from snapshots. Throws an Error that says where they differ, or where the machine asks for the time or a
- * random value. It finds only what these commands reach.
+ * random value. It finds only what these commands reach. A command that changes the state and then throws passes, with a
+ * process warning.
  */
 export function checkMachine<State, C extends Commands<State>, Row>(
   machine: Machine<State, C, Row>,
@@ -37,9 +38,14 @@ export function checkMachine<State, C extends Commands<State>, Row>(
     () => check.run(texts),
     (source) => check.noteUse(source),
   )
+  for (const warning of check.warnings.values()) process.emitWarning(warning)
 }
 
 class Check {
+  /** By the name of the command. */
+  readonly warnings = new Map<string, string>()
+  /** For each command: how often it has thrown, and with which messages. */
+  readonly #throws = new Map<string, { count: number; readonly messages: Set<string> }>()
   readonly #machine: AnyMachine
   #step = 'the initial state'
   #used: string | null = null
@@ -70,11 +76,41 @@ class Check {
       const isCompared = (texts.length - 1 - at) % interval === 0
       this.#step = `command ${at + 1}, ${text.slice(0, 100)}`
       const expected = apply(first)
+      if (hasThrown(expected)) this.#checkUnchanged(text, expected, second, first)
       if (isCompared) lag()
       this.#expect(UNREPEATABLE, otherResult(expected, apply(second)))
       this.#expect(INCOMPLETE, otherResult(expected, apply(restarted)))
       if (isCompared) restarted = this.#compare(first, second, restarted)
     }
+  }
+
+  /** Looks at the first throws of each command, and at later ones that have a new message. */
+  #checkUnchanged(text: string, thrown: Result, before: unknown, after: unknown): void {
+    const [name] = JSON.parse(text) as Invocation
+    const seen = this.#throws.get(name) ?? { count: 0, messages: new Set<string>() }
+    this.#throws.set(name, seen)
+    const message = thrown.replace(/\d+/g, '')
+    const isNew = !seen.messages.has(message) && seen.messages.size < MAX_COMPARISONS
+    seen.messages.add(message)
+    if (this.warnings.has(name) || (++seen.count > MAX_COMPARISONS && !isNew)) return
+    const change = difference(before, after) ?? this.#changedRow(before, after)
+    if (change === null) return
+    this.warnings.set(
+      name,
+      `The machine "${this.#machine.name}" changes its state and then throws at ${this.#step}: ${change}. That change is not rolled back, so check the input first.`,
+    )
+  }
+
+  #changedRow(before: unknown, after: unknown): string | null {
+    try {
+      return difference(this.#rows(before), this.#rows(after), 'rows')
+    } catch {
+      return null // whether the machine fails is decided by `#compare`
+    }
+  }
+
+  #rows(state: unknown): string[] {
+    return [...rowsOf(this.#machine, state)].filter((row) => row !== null)
   }
 
   /** Returns the third state after another restart. */
@@ -84,7 +120,7 @@ class Check {
     const restarted = this.#saving(() => reloaded(this.#machine, third))
     this.#expect(INCOMPLETE, difference(first, restarted))
     // Private fields show only in the rows.
-    const rows = (state: unknown) => this.#saving(() => [...rowsOf(this.#machine, state)])
+    const rows = (state: unknown) => this.#saving(() => this.#rows(state))
     const expected = rows(first)
     this.#expect(UNREPEATABLE, difference(expected, rows(second), 'rows'))
     this.#expect(INCOMPLETE, difference(expected, rows(restarted), 'rows'))

@@ -2,6 +2,15 @@ const IDENTIFIER = /^[A-Za-z_$][\w$]*$/
 const MAX_PATH_LENGTH = 300
 const TOO_DEEP = 'the value is nested too deeply'
 
+/** An object whose content JSON leaves out. */
+export interface Opaque {
+  readonly value: object
+  /** Equal for the same place in two values. */
+  readonly path: string
+  /** `row[1].tags is a Set`. */
+  readonly finding: string
+}
+
 /**
  * Finds what `JSON.stringify` does not keep of values, which must have no cycle. Each finding is the first of its kind,
  * with its path: `row[1].tags is a Set`.
@@ -11,6 +20,8 @@ export class JsonCheck {
   dropped: string | null = null
   /** NaN or an infinity. It comes back as null. */
   nulled: string | null = null
+  /** If it is a list, all objects like that of `dropped` are added to it. */
+  opaque: Opaque[] | null = null
   readonly #name: string
   readonly #maxDepth: number
   readonly #path: (string | number)[] = []
@@ -32,6 +43,7 @@ export class JsonCheck {
       for (let at = 0; at < value.length; at += 1) this.#checkPart(at, value[at])
     } else if (isOpaque(value)) {
       this.dropped ??= this.#at(kindOf(value))
+      this.opaque?.push({ value, path: JSON.stringify(path), finding: this.#at(kindOf(value)) })
     } else if (!ArrayBuffer.isView(value)) {
       for (const key of Object.keys(value)) this.#checkPart(key, Reflect.get(value, key))
     }

@@ -6,13 +6,16 @@ const CHUNK_LENGTH = 256 * 1024
 const LINES_AT_A_TIME = 32
 const EMPTY = new Uint8Array()
 
-/** Joins lines of JSON, which contain no line break, into chunks. Each chunk is made when it is asked for. */
-export function* chunksOf(...parts: readonly Iterable<string>[]): Generator<Uint8Array> {
+/**
+ * Joins lines of JSON, which contain no line break, into chunks. Each chunk is made when it is asked for. null stands for
+ * a step of work that gives no line.
+ */
+export function* chunksOf(...parts: readonly Iterable<string | null>[]): Generator<Uint8Array> {
   let text = ''
   let count = 0
   for (const lines of parts) {
     for (const line of lines) {
-      text += `${line}\n`
+      if (line !== null) text += `${line}\n`
       if (++count % LINES_AT_A_TIME === 0) yield EMPTY
       if (text.length < CHUNK_LENGTH) continue
       yield Buffer.from(text)

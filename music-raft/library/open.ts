@@ -4,6 +4,7 @@ import { Certificates } from '../../common/tls/certificates.ts'
 import { openNode } from '../shell/assembly.ts'
 import { grpcNetwork } from '../shell/peers/grpc-network.ts'
 import { systemPlatform } from '../shell/system-platform.ts'
+import { withoutContext } from './context.ts'
 import { RaftError } from './error.ts'
 import { explain } from './explain.ts'
 import { loggerFor } from './logger.ts'
@@ -21,7 +22,13 @@ import { Warnings } from './warnings.ts'
  * Opens the data of a node and listens for its peers. The node finds its cluster in the background: see `ready`.
  * Rejects with RaftError, and leaves nothing open then.
  */
-export async function openRaft<State, C extends Commands<State>, Row>(
+export function openRaft<State, C extends Commands<State>, Row>(
+  options: RaftOptions<Machine<State, C, Row>>,
+): Promise<RaftNode<State, C>> {
+  return withoutContext(() => open(options))
+}
+
+async function open<State, C extends Commands<State>, Row>(
   options: RaftOptions<Machine<State, C, Row>>,
 ): Promise<RaftNode<State, C>> {
   const members = checkOptions(options)
@@ -31,7 +38,7 @@ export async function openRaft<State, C extends Commands<State>, Row>(
   const log = loggerFor(options.log)
   let data: DataDirectory | undefined
   try {
-    const warnings = new Warnings((text) => log.warn(text))
+    const warnings = new Warnings((text, level) => log[level](text))
     checkInitialState(machine, warnings, log)
     const certificates =
       tls === undefined

@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import { BATCH, encodeRegistration, encodeWrites, RETRY } from './batch.ts'
 import type { AnyMachine } from './machine.ts'
 import { MAX_SESSIONS, Replica } from './replica.ts'
+import { Warnings } from './warnings.ts'
 
 type Notes = Map<string, string[]>
 
@@ -133,4 +134,23 @@ test('the leader takes only batches that every node can read', () => {
   for (const text of [...wrong, `{${session},"writes":1,"node":1,"commands":[]}`]) {
     assert.throws(() => check(text), { code: 'INVALID_ARGUMENT' }, text)
   }
+})
+
+test('a version without a command that has run logs an error, also from its own snapshots and backups', async () => {
+  const told: string[] = []
+  const rolledBack = async (chunks: Iterable<Uint8Array>): Promise<Replica> => {
+    const warnings = new Warnings((text, level) => told.push(`${level} ${text.slice(0, 18)}`))
+    const older = new Replica({ ...machine, commands: { other: () => 1 } }, warnings)
+    await older.restore(Readable.from([...chunks]))
+    return older
+  }
+  const replica = registered()
+  await rolledBack(replica.snapshot())
+  assert.equal(told.length, 0, 'the command has not run yet')
+  apply(replica, notes(2, 'x'))
+  const older = await rolledBack(replica.snapshot())
+  await rolledBack(older.snapshot())
+  await rolledBack(older.backup())
+  assert.deepEqual(told, Array(3).fill('error The command "note"'))
+  assert.equal(older.stateHash(), replica.stateHash())
 })

@@ -44,6 +44,7 @@ export class Replica implements StateMachine<Outcome> {
   #state: unknown
   #sessions = new Sessions<readonly Result[]>()
   #commands = new Map<NodeId, readonly string[]>()
+  #used = new Set<string>()
   #hash = 0
 
   constructor(machine: AnyMachine, warnings = new Warnings()) {
@@ -111,6 +112,7 @@ export class Replica implements StateMachine<Outcome> {
       machine: this.machine.name,
       hash: this.#hash,
       commands: [...this.#commands],
+      used: [...this.#used],
       sessions: this.#sessions.list(),
     }
     return encodeSnapshot(books, rowsOf(this.machine, this.#state, this.warnings))
@@ -118,20 +120,40 @@ export class Replica implements StateMachine<Outcome> {
 
   /** A snapshot with which a new cluster can begin: it says nothing about the nodes of this one. */
   backup(): Iterable<Uint8Array> {
-    const books = { machine: this.machine.name, hash: 0, commands: [], sessions: [] }
+    const books = {
+      machine: this.machine.name,
+      hash: 0,
+      commands: [],
+      used: [...this.#used],
+      sessions: [],
+    }
     return encodeSnapshot(books, rowsOf(this.machine, this.#state, this.warnings))
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const { machine, hash, commands, sessions, rows } = await decodeSnapshot(chunks)
+    const { machine, hash, commands, used = [], sessions, rows } = await decodeSnapshot(chunks)
     if (machine !== this.machine.name) {
       throw new ConfigError([`It holds the machine "${machine}", not "${this.machine.name}".`])
     }
+    this.#reportMissing(used)
     this.#state = this.machine.load(rows)
+    this.#used = new Set(used)
     this.#sessions = new Sessions(sessions)
     this.#commands = new Map(commands)
     this.#hash = hash
     this.onChange()
+  }
+
+  /** The node goes on, as it did in older releases: `load` may well know all rows of such a command. */
+  #reportMissing(used: readonly string[]): void {
+    const { name, commands } = this.machine
+    for (const command of used.filter((each) => !Object.hasOwn(commands, each))) {
+      this.warnings.once(
+        `The command "${command}"`,
+        `has changed the state, but this version of "${name}" does not have it. If load passes over the rows of that command, this node loses them at its next snapshot. Start a version that has it`,
+        'error',
+      )
+    }
   }
 
   #execute(batch: Batch): readonly Result[] {
@@ -150,6 +172,7 @@ export class Replica implements StateMachine<Outcome> {
     own?.begin(batch.request)
     const kept = new KeptResults()
     for (const write of batch.writes) {
+      this.#used.add(write[0])
       const result = execute(machine, this.#state, write, own)
       // The text of an error can differ between versions of Node.js.
       this.#hash = crc32c(hasThrown(result) ? '"' : result, this.#hash)

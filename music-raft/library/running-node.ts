@@ -4,8 +4,10 @@ import type { ReplicatedNode } from '../shell/assembly.ts'
 import { INTERNAL_KINDS } from '../shell/entry-kinds.ts'
 import type { Platform } from '../shell/platform.ts'
 import { backUp, backUpAlone } from './backup.ts'
+import { type WriteBackup, writeBackup } from './backup-file.ts'
 import { CallQueue, MAX_BATCH_BYTES, rejectSoon, type Serve } from './call-queue.ts'
 import { encodeInvocation } from './command.ts'
+import { withoutContext, withThisContext } from './context.ts'
 import { finalError, RaftError } from './error.ts'
 import { explain, reworded } from './explain.ts'
 import { Listeners } from './listeners.ts'
@@ -21,12 +23,18 @@ const GRACE_MS = 3000
 const POLL_MS = 10
 const MAX_POLL_MS = 100
 
+interface Host extends Pick<Platform, 'clock' | 'uuid'> {
+  readonly log?: Pick<Logger, 'error'>
+  /** The simulation keeps its backups in memory. */
+  readonly writeBackup?: WriteBackup
+}
+
 /** The RaftNode that a user gets, without the types of the machine. It has no clock, disk or network of its own. */
 export class RunningNode {
   readonly stopped: Promise<void>
   readonly #node: ReplicatedNode
   readonly #replica: Replica
-  readonly #platform: Pick<Platform, 'clock' | 'uuid'>
+  readonly #platform: Host
   readonly #session: Session
   readonly #writes: CallQueue<Write | null>
   readonly #reads: CallQueue<Query>
@@ -42,7 +50,7 @@ export class RunningNode {
   constructor(
     node: ReplicatedNode,
     replica: Replica,
-    platform: Pick<Platform, 'clock' | 'uuid'> & { readonly log?: Pick<Logger, 'error'> },
+    platform: Host,
     release: () => Promise<void>,
   ) {
     const { clock } = platform
@@ -50,13 +58,18 @@ export class RunningNode {
     this.#replica = replica
     this.#platform = platform
     this.#session = new Session(node, replica, platform)
-    this.#writes = new CallQueue(clock, (batch, until) => this.#session.serve(batch, until))
+    const isPaused = (): boolean => node.member.loop?.isPaused === true
+    this.#writes = new CallQueue(
+      clock,
+      (batch, until) => this.#session.serve(batch, until),
+      isPaused,
+    )
     const serveReads: Serve<Query> = async (batch, until) => {
       await catchUpPatiently(node, clock, until)
       answerReads(batch, replica.state)
     }
-    this.#reads = new CallQueue(clock, serveReads)
-    this.#staleReads = new CallQueue(clock, staleReads(node, replica))
+    this.#reads = new CallQueue(clock, serveReads, isPaused)
+    this.#staleReads = new CallQueue(clock, staleReads(node, replica), isPaused)
     const onError = (message: string) => platform.log?.error(message)
     this.#changes = new Listeners('onChange', clock, onError)
     this.#statuses = new Listeners('onStatus', clock, onError)
@@ -108,7 +121,7 @@ export class RunningNode {
 
   read(query: Query, options?: ReadOptions): Promise<unknown> {
     if (this.#refusal === null && typeof query === 'function') {
-      return (options?.stale === true ? this.#staleReads : this.#reads).add(query)
+      return (options?.stale === true ? this.#staleReads : this.#reads).add(withThisContext(query))
     }
     const error = this.#refusal ?? finalError('read takes a function of the state.')
     return rejectSoon(this.#platform.clock, error)
@@ -165,11 +178,15 @@ export class RunningNode {
   }
 
   backup(file: string, options?: ReadOptions): Promise<void> {
-    const write = options?.stale === true ? backUpAlone : backUp
+    const take = options?.stale === true ? backUpAlone : backUp
+    const { clock, writeBackup: write = writeBackup } = this.#platform
     return this.#call(async () => {
       checkText('file', file)
       try {
-        await this.read(() => write(this.#node, this.#replica, this.#platform.clock, file), options)
+        await this.read(
+          () => take(this.#node, this.#replica, clock, (chunks) => write(file, chunks)),
+          options,
+        )
       } catch (cause) {
         const final = cause instanceof RaftError && cause.final
         throw new RaftError('NO_EFFECT', `No backup was written: ${explain(cause)}`, {
@@ -181,7 +198,7 @@ export class RunningNode {
   }
 
   close(): Promise<void> {
-    this.#closed ??= this.#close()
+    this.#closed ??= withoutContext(() => this.#close())
     return this.#closed
   }
 
@@ -229,7 +246,7 @@ export class RunningNode {
   async #call(work: () => Promise<void>): Promise<void> {
     try {
       this.#checkOpen()
-      await work()
+      await withoutContext(work)
     } catch (error) {
       await rejectSoon(this.#platform.clock, error)
     }

@@ -17,6 +17,8 @@ export interface Bookkeeping {
   readonly hash: number
   /** The commands that each node had when it last started. */
   readonly commands: readonly (readonly [NodeId, readonly string[]])[]
+  /** The commands that have run on this state. Older releases ignore the field, and leave it out. */
+  readonly used?: readonly string[]
   readonly sessions: readonly Session<readonly Result[]>[]
 }
 
@@ -26,7 +28,10 @@ interface Header extends Omit<Bookkeeping, 'sessions'> {
   readonly sessions: readonly Session<number>[]
 }
 
-export function encodeSnapshot(books: Bookkeeping, rows: Iterable<string>): Iterable<Uint8Array> {
+export function encodeSnapshot(
+  books: Bookkeeping,
+  rows: Iterable<string | null>,
+): Iterable<Uint8Array> {
   const sessions = books.sessions.map((session) => ({ ...session, answer: session.answer.length }))
   const header: Header = { format: FORMAT, ...books, sessions }
   return chunksOf([JSON.stringify(header)], ...books.sessions.map(({ answer }) => answer), rows)
@@ -69,5 +74,9 @@ function decodeHeader(line: string): Header {
   const header = JSON.parse(line) as Header | null
   if (typeof header?.format !== 'number') throw new SyntaxError('it has no header')
   if (header.format > FORMAT) throw newerBuildError(`a snapshot of format ${header.format}`)
+  const { used = [] } = header
+  if (!Array.isArray(used) || used.some((name) => typeof name !== 'string')) {
+    throw new SyntaxError('its header has no list of the used commands')
+  }
   return header
 }
