@@ -1,8 +1,9 @@
+import { simulateOperator } from '../../music-raft/test/library/operator/simulate.ts'
 import { simulateRaft } from '../../music-raft/test/simulation/simulate.ts'
 import { printMatrix, simulateTwoPhaseCommit } from '../../picture-2pc/test/simulation/simulate.ts'
 import { type LongRun, longRun } from './long-run.ts'
 
-// npm run simulate -- --minutes 1 [--only raft|2pc] [--seed S]
+// npm run simulate -- --minutes 1 [--only raft|2pc|operator] [--seed S]
 // npm run simulate -- matrix
 
 type Half = (command: LongRun) => Promise<void>
@@ -10,6 +11,7 @@ type Half = (command: LongRun) => Promise<void>
 const halves: Readonly<Record<string, Half>> = {
   raft: simulateRaft,
   '2pc': simulateTwoPhaseCommit,
+  operator: simulateOperator,
 }
 
 await longRun('simulate', async (command) => {
