@@ -120,11 +120,12 @@ export async function* readChunks(
   fs: FileSystem,
   fd: number,
   start: number,
+  chunkBytes = READ_BYTES,
 ): AsyncGenerator<Buffer, SizeAndChecksum, undefined> {
   let size = 0
   let checksum = 0
   for (;;) {
-    const buffer = Buffer.allocUnsafe(READ_BYTES)
+    const buffer = Buffer.allocUnsafe(chunkBytes)
     const count = await withStorageErrors('reading a file', () =>
       fs.readAt(fd, buffer, start + size),
     )

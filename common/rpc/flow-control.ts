@@ -41,3 +41,8 @@ export function growingWindow(
     next *= 2
   }
 }
+
+/** How many bytes the other end lets a call have in flight. 0: the call has no connection yet. */
+export function remoteWindow(call: object): number {
+  return streamOf(call)?.session?.remoteSettings.initialWindowSize ?? 0
+}

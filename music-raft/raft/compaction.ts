@@ -40,18 +40,24 @@ export function handleCompact(state: State, snapshot: SnapshotMetadata): void {
   state.output.events.push({ kind: 'compacted', index, firstIndex })
 }
 
-/** The last entry that is dropped. The entries that stay before a snapshot fill at most a quarter of `maxLogBytes`. */
+/**
+ * The last entry that is dropped. The entries that stay before a snapshot fill at most a quarter of `maxLogBytes`. That is
+ * less than lies between two snapshots, so a log without a limit keeps more for a follower that needs them.
+ */
 function lastDropped(state: State, snapshot: SnapshotMetadata): LogIndex {
   const { log, options, role } = state
   const snapshotIndex = snapshot.lastIncludedIndex
   const followers = role.kind === 'leader' ? [...role.progress.values()] : []
   const pins = followers.map((progress) => pinnedBy(state, progress, snapshot))
-  const wanted = Math.min(snapshotIndex - options.trailingEntries, ...pins)
+  const pinned = Math.min(snapshotIndex, ...pins)
+  const wanted = Math.min(snapshotIndex - options.trailingEntries, pinned)
+  const usualBytes = options.maxLogBytes / 4
+  const pinnedBytes = options.limitsLog ? usualBytes : options.maxLogBytes + 2 * snapshot.size
   let kept = snapshotIndex
   let bytes = 0
   while (kept > wanted && kept >= log.firstIndex) {
     bytes += log.entry(kept)?.encoded.length ?? 0
-    if (bytes > options.maxLogBytes / 4) break
+    if (bytes > (kept > pinned ? pinnedBytes : usualBytes)) break
     kept -= 1
   }
   return kept

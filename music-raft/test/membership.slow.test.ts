@@ -137,3 +137,20 @@ test('a node that is late on the first start is not said to have lost its disk',
   await eventually('the leader tells', () => /Node [12] hears that Node 3 caught up/.test(lines()))
   assert.doesNotMatch(lines(), /(lost|losing) its disk/)
 })
+
+test('a wiped first member rejoins with JOIN, before any snapshot or change of the members', async (context) => {
+  const cluster = await RaftCluster.start({ size: 3 })
+  context.after(() => cluster.stop())
+  const client = new Client(cluster)
+  await client.add('before')
+  const victim = cluster.node(3)
+  await victim.child.end('SIGKILL')
+  await rm(victim.dataDir, { recursive: true })
+  const from = victim.child.lines.length
+  victim.child.start({ JOIN: 'true' })
+  await victim.child.line(/Node 3 .*caught up.*votes/, { from })
+  await (await cluster.leader()).child.end('SIGKILL')
+  await cluster.leader()
+  await client.add('after')
+  for (const node of cluster.running) assert.deepEqual(await node.ids(), ['before', 'after'])
+})

@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { test } from 'node:test'
+import { type TestContext, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import * as current from '../../music-raft/library/index.ts'
+import { eventually } from '../child.ts'
 import { temporaryFolder } from '../leftovers.ts'
 import { freePorts } from '../ports.ts'
 import { build, folderOf } from './builds.ts'
 
-const RELEASE = '4277d271'
-const skip = build(RELEASE)
+const RELEASES = ['4277d271', 'c5c72d9b']
+const skip = RELEASES.map(build).find(Boolean) ?? false
 const IDS = [1, 2, 3]
 
 const machine = current.defineMachine({
@@ -25,10 +26,9 @@ const machine = current.defineMachine({
   load: (rows) => rows,
 })
 
-test('votelab/raft is upgraded and downgraded node by node, and the builds read each other', {
-  skip,
-}, async (context) => {
-  const url = pathToFileURL(join(folderOf(RELEASE), 'dist/music-raft/library/index.js'))
+/** Three nodes, each of which runs this build or the release. None is open yet. */
+async function mixedCluster(context: TestContext, release: string) {
+  const url = pathToFileURL(join(folderOf(release), 'dist/music-raft/library/index.js'))
   const released = (await import(url.href)) as typeof current
   const folder = temporaryFolder('mixed-')
   const ports = await freePorts(IDS.length)
@@ -38,10 +38,16 @@ test('votelab/raft is upgraded and downgraded node by node, and the builds read 
   const lines: string[] = []
   const closeAll = () => Promise.all([...nodes.values()].map((each) => each.close()))
   context.after(closeAll)
-  const open = async (id: number, library: typeof current, name = `${id}`) => {
+  const start = async (id: number, library: typeof current, name = `${id}`, joins = false) => {
     await nodes.get(id)?.close()
     const log = (_level: string, line: string) => lines.push(line)
-    nodes.set(id, await library.openRaft({ id, peers, dataDir: join(folder, name), machine, log }))
+    nodes.set(
+      id,
+      await library.openRaft({ id, peers, dataDir: join(folder, name), machine, log, join: joins }),
+    )
+  }
+  const open = async (id: number, library: typeof current, name?: string) => {
+    await start(id, library, name)
     await node(id).ready()
   }
   let length = 0
@@ -65,44 +71,83 @@ test('votelab/raft is upgraded and downgraded node by node, and the builds read 
       IDS.every((id) => lines.some((line) => line.startsWith(`Node ${id} took a snapshot`)))
     while (!hasAll()) await node(1).write('fill', 'f'.repeat(500_000))
   }
+  return { released, folder, peers, nodes, node, lines, start, open, work, snapshots, closeAll }
+}
 
-  await Promise.all(IDS.map((id) => open(id, released)))
-  await work()
-  await snapshots()
-  await open(1, current)
-  await work()
-  // The nodes compare their hashes every 1,024 entries.
-  while (node(1).status().appliedIndex < 1100) await node(2).write('repeat', 1)
-  await open(2, current, 'an empty disk')
-  await work()
-  await snapshots()
-  assert.deepEqual(
-    IDS.map((id) => node(id).status().diverged),
-    [false, false, false],
-  )
-  await node(3).backup(join(folder, 'released.gz'))
-  await open(3, current)
-  await node(3).backup(join(folder, 'current.gz'))
-  const backedUp = length
-  await work()
-  await open(1, released)
-  await open(3, released, 'another empty disk')
-  await work()
-  await closeAll()
+for (const release of RELEASES) {
+  test(`votelab/raft is upgraded from ${release} and downgraded node by node, and the builds read each other`, {
+    skip,
+  }, async (context) => {
+    const { released, folder, peers, nodes, node, open, work, snapshots, closeAll } =
+      await mixedCluster(context, release)
+    await Promise.all(IDS.map((id) => open(id, released)))
+    await work()
+    await snapshots()
+    await open(1, current)
+    await work()
+    // The nodes compare their hashes every 1,024 entries.
+    while (node(1).status().appliedIndex < 1100) await node(2).write('repeat', 1)
+    await open(2, current, 'an empty disk')
+    await work()
+    await snapshots()
+    assert.deepEqual(
+      IDS.map((id) => node(id).status().diverged),
+      [false, false, false],
+    )
+    await node(3).backup(join(folder, 'released.gz'))
+    await open(3, current)
+    await node(3).backup(join(folder, 'current.gz'))
+    const backedUp = await node(3).read((items) => items.length)
+    await work()
+    await open(1, released)
+    await open(3, released, 'another empty disk')
+    await work()
+    await closeAll()
 
-  for (const [library, file] of [
-    [current, 'released.gz'],
-    [released, 'current.gz'],
-  ] as const) {
-    const options = {
-      id: 1,
-      peers: { 1: peers[1] ?? '' },
-      dataDir: join(folder, `${file}.data`),
-      machine,
+    for (const [library, file] of [
+      [current, 'released.gz'],
+      [released, 'current.gz'],
+    ] as const) {
+      const options = {
+        id: 1,
+        peers: { 1: peers[1] ?? '' },
+        dataDir: join(folder, `${file}.data`),
+        machine,
+      }
+      await library.restoreBackup(join(folder, file), options)
+      nodes.set(1, await library.openRaft(options))
+      assert.equal(await node(1).read((items) => items.length), backedUp)
+      await node(1).close()
     }
-    await library.restoreBackup(join(folder, file), options)
-    nodes.set(1, await library.openRaft(options))
-    assert.equal(await node(1).read((items) => items.length), backedUp)
-    await node(1).close()
+  })
+}
+
+for (const isUpgraded of [false, true]) {
+  for (const hasSnapshots of [false, true]) {
+    test(`a leader of this build frees a node that c5c72d9b left without members: ${isUpgraded ? 'upgraded' : 'not upgraded'}, ${hasSnapshots ? 'after' : 'before'} a snapshot`, {
+      skip,
+      timeout: 300_000,
+    }, async (context) => {
+      const { released, nodes, node, lines, start, open, work, snapshots } = await mixedCluster(
+        context,
+        'c5c72d9b',
+      )
+      await Promise.all(IDS.map((id) => open(id, released)))
+      await work()
+      lines.length = 0
+      await start(3, released, 'empty', true)
+      await eventually('it votes', () =>
+        lines.some((line) => /Node 3 .*caught up.*votes/.test(line)),
+      )
+      if (hasSnapshots) await snapshots()
+      assert.deepEqual(node(3).status().members, [])
+      if (isUpgraded) await start(3, current, 'empty', true)
+      for (const id of [1, 2]) await open(id, current)
+      await node(3).ready()
+      const leader = node(3).status().leader ?? 1
+      await node(leader).close()
+      nodes.delete(leader)
+      await work()
+    })
   }
-})
+}

@@ -245,6 +245,21 @@ describe('sending', () => {
     assert(logBytes <= 10 * length)
   })
 
+  test('a log without a limit keeps more than that for a snapshot on its way, but not any amount', () => {
+    const { length } = entry(1, 10, 'ADD', bytes('song 10')).encoded
+    const keepsAll = (entries: number): boolean => {
+      const cluster = behind({ maxLogBytes: 40 * length, limitsLog: false })
+      cluster.filter = (m) => m.type !== 'InstallSnapshot'
+      cluster.restart(3)
+      cluster.tick(3)
+      for (let i = 0; i < entries; i += 1) cluster.propose(1, `more ${10 + i}`)
+      cluster.tick(2)
+      cluster.server(1).step({ kind: 'compact', snapshot: at(21 + entries) })
+      return cluster.server(1).status.firstIndex === 22
+    }
+    assert.deepEqual([39, 45].map(keepsAll), [true, false])
+  })
+
   test('the log after a snapshot on its way stays, while its follower answers', () => {
     const cluster = behind()
     cluster.filter = (m) => m.type !== 'InstallSnapshot'

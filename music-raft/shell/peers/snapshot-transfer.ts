@@ -3,7 +3,7 @@ import { CorruptLog, DiskFull } from '../../../common/disk/storage-errors.ts'
 import { CodedError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import type { RpcClient } from '../../../common/rpc/client.ts'
-import { growingWindow } from '../../../common/rpc/flow-control.ts'
+import { growingWindow, remoteWindow } from '../../../common/rpc/flow-control.ts'
 import type { SnapshotArgs, SnapshotArgs__Output } from '../../../protos/types/raft/SnapshotArgs.ts'
 import type {
   SnapshotReply,
@@ -25,6 +25,7 @@ type ReceivingStream = ServerDuplexStream<SnapshotArgs__Output, SnapshotReply>
 
 /** A transfer without progress for this long is aborted. The core then begins another. */
 const IDLE_TIMEOUT_MS = 30_000
+const MIN_MESSAGE_BYTES = 64 * 1024
 
 export interface SnapshotSenderDependencies {
   readonly client: RpcClient<RaftDefinition>
@@ -42,6 +43,8 @@ export interface SnapshotSenderDependencies {
 export class SnapshotSender {
   readonly #deps: SnapshotSenderDependencies
   #sending: AbortController | null = null
+  /** The last transfer has failed, so the link may be slower than its window says. */
+  #hasFailed = false
 
   constructor(deps: SnapshotSenderDependencies) {
     this.#deps = deps
@@ -96,18 +99,34 @@ export class SnapshotSender {
     })
     try {
       await withIdleTimeout(over, written(stream, encodeSnapshotHeader(message, sender)))
-      for await (const data of chunks) {
+      for await (const data of this.#messages(chunks, stream)) {
         if (isOver) return
         await withIdleTimeout(over, written(stream, { data: data as Buffer }))
       }
       stream.end()
       await withIdleTimeout(over)
+      this.#hasFailed = false
     } finally {
       stream.cancel()
     }
   }
 
+  /** A message takes a turn of the event loop, so small ones would be slower than the writes of a busy leader. */
+  async *#messages(
+    chunks: AsyncIterable<Uint8Array>,
+    stream: SendingStream,
+  ): AsyncGenerator<Uint8Array> {
+    for await (let rest of chunks) {
+      while (rest.length > 0) {
+        const bytes = Math.max(MIN_MESSAGE_BYTES, this.#hasFailed ? 0 : remoteWindow(stream) >> 2)
+        yield rest.subarray(0, bytes)
+        rest = rest.subarray(bytes)
+      }
+    }
+  }
+
   #failed(error: unknown): void {
+    this.#hasFailed = true
     const { log, damaged, unavailable } = this.#deps
     if (error instanceof CorruptLog) {
       log.error({ err: error }, 'the snapshot on this disk is damaged: a new one takes its place')

@@ -36,6 +36,8 @@ const TEMPORARY = /^snapshot\.\d+\.tmp$/
 const PREFIX_BYTES = 8
 /** Enough for the metadata of any cluster. */
 const MAX_METADATA_BYTES = 1024 * 1024
+/** Each read takes a turn of the event loop, in which a busy leader may append this much to its log. */
+const TRANSFER_CHUNK_BYTES = 1024 * 1024
 
 interface OpenFile {
   readonly fd: number
@@ -171,13 +173,14 @@ export class SnapshotFile {
       this.#current === snapshot ? this.#open() : null,
     )
     if (file === null) return null
+    const chunkBytes = Math.min(TRANSFER_CHUNK_BYTES, snapshot.size + 1)
     try {
-      for await (const _ of this.#chunks(file));
+      for await (const _ of this.#chunks(file, chunkBytes));
     } catch (error) {
       await this.#fs.close(file.fd)
       throw error
     }
-    return { chunks: this.#chunks(file), close: () => this.#fs.close(file.fd) }
+    return { chunks: this.#chunks(file, chunkBytes), close: () => this.#fs.close(file.fd) }
   }
 
   async *#readOnce(opening: Promise<OpenFile | null>): AsyncGenerator<Uint8Array, void, undefined> {
@@ -190,8 +193,11 @@ export class SnapshotFile {
     }
   }
 
-  async *#chunks({ fd, start, snapshot }: OpenFile): AsyncGenerator<Uint8Array, void, undefined> {
-    const { size, checksum } = yield* readChunks(this.#fs, fd, start)
+  async *#chunks(
+    { fd, start, snapshot }: OpenFile,
+    chunkBytes?: number,
+  ): AsyncGenerator<Uint8Array, void, undefined> {
+    const { size, checksum } = yield* readChunks(this.#fs, fd, start, chunkBytes)
     if (size !== snapshot.size) throw this.#damaged('its length does not match its description')
     if (checksum !== snapshot.checksum) throw this.#damaged('its checksum does not match')
   }
