@@ -128,7 +128,11 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
       'So many entries stay in the log after a snapshot that it remains full: every write is refused for ever.',
     rule: 'At most a quarter of the log’s budget stays behind a snapshot.',
     edits: [
-      edit('music-raft/raft/compaction.ts', 'if (bytes > (kept > pinned ? pinnedBytes : usualBytes)) break;', ''),
+      edit(
+        'music-raft/raft/compaction.ts',
+        'if (bytes > (kept > pinned ? pinnedBytes : usualBytes)) break;',
+        '',
+      ),
     ],
     killer: killedBy(`${tests}/snapshots.test.ts`, 'at most a quarter of the log’s budget'),
     also: seenBy(/not settled|requests are not answered/),

@@ -148,7 +148,7 @@ test('a wiped first member rejoins with JOIN, before any snapshot or change of t
   await rm(victim.dataDir, { recursive: true })
   const from = victim.child.lines.length
   victim.child.start({ JOIN: 'true' })
-  await victim.child.line(/Node 3 .*caught up.*votes/, { from })
+  await victim.child.line(/Node 3 hears that Node 3 caught up/, { from })
   await (await cluster.leader()).child.end('SIGKILL')
   await cluster.leader()
   await client.add('after')

@@ -137,7 +137,7 @@ for (const isUpgraded of [false, true]) {
       lines.length = 0
       await start(3, released, 'empty', true)
       await eventually('it votes', () =>
-        lines.some((line) => /Node 3 .*caught up.*votes/.test(line)),
+        lines.some((line) => /Node 3 hears that Node 3 caught up/.test(line)),
       )
       if (hasSnapshots) await snapshots()
       assert.deepEqual(node(3).status().members, [])

@@ -254,7 +254,9 @@ describe('sending', () => {
       cluster.tick(3)
       for (let i = 0; i < entries; i += 1) cluster.propose(1, `more ${10 + i}`)
       cluster.tick(2)
-      cluster.server(1).step({ kind: 'compact', snapshot: at(21 + entries) })
+      const snapshot = at(21 + entries)
+      cluster.server(1).disk.keep(snapshot, bytes('file'))
+      cluster.server(1).step({ kind: 'compact', snapshot })
       return cluster.server(1).status.firstIndex === 22
     }
     assert.deepEqual([39, 45].map(keepsAll), [true, false])
