@@ -1,15 +1,20 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type Coming, guard, type Holding, lossesOf, NOTHING } from './guard.ts'
+import { type DataSummary, guard, lossesOf, NOTHING, type ReplacementSummary } from './guard.ts'
 
-function at(history: string, term: number, index: number, more: Partial<Coming> = {}): Coming {
+function at(
+  history: string,
+  term: number,
+  index: number,
+  more: Partial<ReplacementSummary> = {},
+): ReplacementSummary {
   const text = `${history} ${term}/${index}`
   return { history, position: [term, index], hasWrites: true, isMemory: false, text, ...more }
 }
 
 test('only what is further, or gives way to a memory or an empty cluster, is a loss', () => {
   const old = at('a', 2, 5)
-  const cases: [Holding | null, Coming, boolean][] = [
+  const cases: [DataSummary | null, ReplacementSummary, boolean][] = [
     [old, at('a', 2, 4), true],
     [old, at('a', 1, 9), true],
     [old, at('a', 2, 5), false],
@@ -21,8 +26,12 @@ test('only what is further, or gives way to a memory or an empty cluster, is a l
     [{ ...old, hasWrites: false }, NOTHING, false],
     [null, NOTHING, false],
   ]
-  for (const [before, coming, isLoss] of cases) {
-    assert.equal(lossesOf('n', before, coming).length > 0, isLoss, JSON.stringify([before, coming]))
+  for (const [before, replacement, isLoss] of cases) {
+    assert.equal(
+      lossesOf('n', before, replacement).length > 0,
+      isLoss,
+      JSON.stringify([before, replacement]),
+    )
   }
 })
 

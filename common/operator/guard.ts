@@ -6,7 +6,7 @@ import { RESTORE_MARKER, Refusal } from './maintenance.ts'
  */
 
 /** What a disk or a memory holds, in terms that fit both halves. */
-export interface Holding {
+export interface DataSummary {
   /** Only positions in the same history can be compared. */
   readonly history: string
   /** The first number that differs decides. */
@@ -18,12 +18,12 @@ export interface Holding {
 }
 
 /** What a node will hold once it has caught up. */
-export interface Coming extends Holding {
+export interface ReplacementSummary extends DataSummary {
   /** Whether it is the memory of a node that has lost its files. That node may have started on the wrong disk. */
   readonly isMemory: boolean
 }
 
-export const NOTHING: Coming = {
+export const NOTHING: ReplacementSummary = {
   history: '',
   position: [],
   hasWrites: false,
@@ -31,22 +31,26 @@ export const NOTHING: Coming = {
   text: 'nothing',
 }
 
-function isFurther(a: Holding, b: Holding): boolean {
+function isFurther(a: DataSummary, b: DataSummary): boolean {
   const lead = a.position.map((each, at) => each - (b.position[at] ?? 0)).find(Boolean) ?? 0
   return a.history === b.history && lead > 0
 }
 
 /** Whether `disk` has writes that `memory` lacks, and `memory` has none that `disk` lacks. */
-export function outranks(disk: Holding | null, memory: Holding): boolean {
+export function outranks(disk: DataSummary | null, memory: DataSummary): boolean {
   if (disk === null || !disk.hasWrites) return false
   return disk.history === memory.history ? isFurther(disk, memory) : !memory.hasWrites
 }
 
-/** The loss if `coming` takes the place of `old`: a sentence, or none. Null stands for a disk without readable data. */
-export function lossesOf(node: string, old: Holding | null, coming: Coming): readonly string[] {
+/** The loss if `replacement` takes the place of `old`: a sentence, or none. Null stands for a disk without readable data. */
+export function lossesOf(
+  node: string,
+  old: DataSummary | null,
+  replacement: ReplacementSummary,
+): readonly string[] {
   if (old === null) return []
-  const givesWay = old.hasWrites && old.history !== coming.history && coming.isMemory
-  if (!givesWay && !outranks(old, coming)) return []
+  const givesWay = old.hasWrites && old.history !== replacement.history && replacement.isMemory
+  if (!givesWay && !outranks(old, replacement)) return []
   return [`The disk of ${node} holds data that its new content lacks: ${old.text}.`]
 }
 
@@ -65,18 +69,20 @@ export interface Guard {
  */
 export async function guard(
   node: string,
-  read: () => Promise<Holding | null>,
-  planned: Coming,
+  read: () => Promise<DataSummary | null>,
+  planned: ReplacementSummary,
   isInUse: boolean,
 ): Promise<Guard> {
-  const coming = isInUse ? { ...planned, position: [Number.POSITIVE_INFINITY] } : planned
+  const replacement = isInUse ? { ...planned, position: [Number.POSITIVE_INFINITY] } : planned
   const old = await read()
-  const losses = lossesOf(node, old, coming)
+  const losses = lossesOf(node, old, replacement)
   return {
-    comparison: `On the disk of ${node} now: ${old?.text ?? 'no readable data'}. Afterwards: ${coming.text}.`,
+    comparison: `On the disk of ${node} now: ${old?.text ?? 'no readable data'}. Afterwards: ${replacement.text}.`,
     losses,
     async check() {
-      const [unseen] = lossesOf(node, await read(), coming).filter((it) => !losses.includes(it))
+      const [unseen] = lossesOf(node, await read(), replacement).filter(
+        (it) => !losses.includes(it),
+      )
       if (unseen === undefined) return
       const why = `Nothing was replaced, because the disk has changed since the plan was shown. ${unseen}`
       throw new Refusal(why, [{ do: 'inspect', node }])
@@ -90,7 +96,7 @@ export async function guard(
  */
 export function guardLeftovers(
   directory: string,
-  old: Holding | null,
+  old: DataSummary | null,
   restored: readonly number[],
 ): void {
   if (old === null || !outranks(old, { ...old, position: restored })) return

@@ -2,8 +2,8 @@ import { outranks } from '../../common/operator/guard.ts'
 import type { NodeId } from '../raft/messages.ts'
 import { quorum } from '../raft/quorum.ts'
 import { isBefore, UNKNOWN_DISK } from '../shell/rollback-detector.ts'
+import { summarize } from './data-summary.ts'
 import type { Description, NodeDescription, ReplicaFacts } from './description.ts'
-import { holdingOf } from './holdings.ts'
 import { counted } from './report.ts'
 
 /** A node whose data are known. */
@@ -136,7 +136,7 @@ export function hasLostFiles({ status, disk }: NodeDescription): boolean {
 
 /** It answers, and a disk that holds more than its memory has taken the place of its files. It only needs a restart. */
 export function isOutranked({ replacedBy, facts }: NodeDescription): boolean {
-  return outranks(replacedBy, holdingOf(facts))
+  return outranks(replacedBy, summarize(facts))
 }
 
 /** Whether a majority keeps its data on disk without this node. Every acknowledged write is then on one of these disks. */

@@ -1,4 +1,4 @@
-import type { Holding } from '../../common/operator/guard.ts'
+import type { DataSummary } from '../../common/operator/guard.ts'
 import type { LogIndex, LogPosition, NodeId, Term } from '../raft/messages.ts'
 import type { Identity } from '../shell/storage/identity.ts'
 
@@ -30,7 +30,7 @@ export interface NodeDescription {
   readonly status: RunningStatus | null
   readonly disk: DiskContent
   /** What lies in the place of the files of a node that answers. null: no readable data, or its own files. */
-  readonly replacedBy: Holding | null
+  readonly replacedBy: DataSummary | null
   readonly isReadOnly: boolean
   /** On the file system of its data directory. null: it is not local. */
   readonly freeBytes: number | null

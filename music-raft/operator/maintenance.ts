@@ -18,7 +18,7 @@ import { findingsOf } from './diagnosis.ts'
 import { replaceDisk, saveStates } from './execute.ts'
 import { mayPass } from './findings.ts'
 import { planOf, replacedIn } from './plan.ts'
-import { examineDirectory, readHolding } from './read-disk.ts'
+import { examineDirectory, readDataSummary } from './read-disk.ts'
 import { checkRestore, restore } from './restore.ts'
 import { directoryOf, survey, verified } from './survey.ts'
 
@@ -75,12 +75,15 @@ export async function guardedPlan(
   }
   const { change, stop, next } = plan
   const guards = new Map<string, Guard>()
-  for (const [each, coming] of replacedIn(state, node, change)) {
+  for (const [each, replacement] of replacedIn(state, node, change)) {
     const directory = directoryOf(inventory, each.name)
     if (directory === null) continue
     const isInUse =
       each.disk.kind !== 'deleted' && (await examineDirectory(directory)).isLocked === true
-    guards.set(each.name, await guard(each.name, () => readHolding(directory), coming, isInUse))
+    guards.set(
+      each.name,
+      await guard(each.name, () => readDataSummary(directory), replacement, isInUse),
+    )
   }
   const comparisons = [...guards.values()].map(({ comparison }) => comparison)
   const losses = [...plan.losses, ...[...guards.values()].flatMap((each) => each.losses)]

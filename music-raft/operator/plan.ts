@@ -1,4 +1,4 @@
-import { type Coming, NOTHING } from '../../common/operator/guard.ts'
+import { NOTHING, type ReplacementSummary } from '../../common/operator/guard.ts'
 import type { Step } from '../../common/operator/maintenance.ts'
 import { quorum } from '../raft/quorum.ts'
 import { isBefore } from '../shell/rollback-detector.ts'
@@ -18,9 +18,9 @@ import {
   rivalsOf,
   takesPart,
 } from './assessment.ts'
+import { replacementFrom } from './data-summary.ts'
 import { type NodeDescription, namesOf, type ReplicaFacts } from './description.ts'
 import { inspectOf, startOf } from './findings.ts'
-import { comingFrom } from './holdings.ts'
 import { counted, joined } from './report.ts'
 
 /** What `repair` does with a node. */
@@ -103,13 +103,13 @@ export function replacedIn(
   { unsaved, cluster }: Assessment,
   node: NodeDescription,
   { kind }: Change,
-): (readonly [NodeDescription, Coming])[] {
-  if (kind === 'save') return unsaved.map((each) => [each, comingFrom(each.facts, true)])
+): (readonly [NodeDescription, ReplacementSummary])[] {
+  if (kind === 'save') return unsaved.map((each) => [each, replacementFrom(each.facts, true)])
   if (kind === 'empty') return [[node, NOTHING]]
-  if (kind === 'recover') return [[node, comingFrom(node.facts, false)]]
+  if (kind === 'recover') return [[node, replacementFrom(node.facts, false)]]
   const others = cluster?.holders.filter(({ id }) => id !== node.id) ?? []
   const [best] = others.sort((a, b) => Number(isBehind(a, b)) - Number(isBehind(b, a)))
-  return [[node, comingFrom(best?.facts ?? null, false)]]
+  return [[node, replacementFrom(best?.facts ?? null, false)]]
 }
 
 function usualPlan(state: Assessment, node: NodeDescription): Plan {

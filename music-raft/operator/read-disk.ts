@@ -5,7 +5,7 @@ import { tryLock } from '../../common/disk/file-lock.ts'
 import { nodeFileSystem } from '../../common/disk/file-system.ts'
 import { freeSpace, nearestExisting } from '../../common/disk/free-space.ts'
 import { CorruptLog, errnoOf, StorageFailure } from '../../common/disk/storage-errors.ts'
-import type { Holding } from '../../common/operator/guard.ts'
+import type { DataSummary } from '../../common/operator/guard.ts'
 import { ConfigError } from '../../common/process/config-error.ts'
 import { voterIds } from '../raft/configuration.ts'
 import type { LogIndex } from '../raft/messages.ts'
@@ -13,8 +13,8 @@ import { dataFolder } from '../shell/storage/data-folder.ts'
 import { readIdentity } from '../shell/storage/identity.ts'
 import { readOnlyFileSystem } from '../shell/storage/read-only.ts'
 import { damageOf, findDamage } from '../shell/storage/verify.ts'
+import { summarizeDisk } from './data-summary.ts'
 import type { NodeDescription, ReplicaFacts } from './description.ts'
-import { holdingOn } from './holdings.ts'
 import { readSurvivor, type Survivor } from './survivor.ts'
 
 /** The hash of a state to which no client has written. */
@@ -78,8 +78,8 @@ export async function examineDisk(
 }
 
 /** What a data directory holds now. null: no readable data. */
-export async function readHolding(directory: string): Promise<Holding | null> {
-  return holdingOn(await examineDisk(directory))
+export async function readDataSummary(directory: string): Promise<DataSummary | null> {
+  return summarizeDisk(await examineDisk(directory))
 }
 
 /** What is damaged in the files of a running node that has applied this entry, or ''. */

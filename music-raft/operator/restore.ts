@@ -10,7 +10,7 @@ import { BackupCheck } from './backup-check.ts'
 import { namesOf } from './description.ts'
 import { type DiskOptions, type NewCluster, type Origin, writeNewCluster } from './new-cluster.ts'
 import { restoreRefusal } from './plan.ts'
-import { readHolding } from './read-disk.ts'
+import { readDataSummary } from './read-disk.ts'
 import { survey } from './survey.ts'
 
 /** A restored cluster begins with a snapshot at this position. */
@@ -30,7 +30,10 @@ export async function checkRestore(inventory: Inventory): Promise<void> {
   // What an interrupted restore has left is no data.
   const interrupted = local.filter(({ DATA_DIR }) => isMarkedByOther(DATA_DIR))
   for (const { DATA_DIR } of interrupted) {
-    guardLeftovers(DATA_DIR, await readHolding(DATA_DIR), [RESTORED.last.term, RESTORED.last.index])
+    guardLeftovers(DATA_DIR, await readDataSummary(DATA_DIR), [
+      RESTORED.last.term,
+      RESTORED.last.index,
+    ])
   }
   const marked = namesOf(interrupted)
   const { nodes } = await survey(inventory)

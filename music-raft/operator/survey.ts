@@ -8,7 +8,13 @@ import { adminService } from '../client/cluster.ts'
 import { failureOf } from '../client/verdict.ts'
 import { readRaftConfig } from '../server/config.ts'
 import type { Contact, Description, NodeDescription, ReplicaFacts } from './description.ts'
-import { damageUnder, examineDirectory, examineDisk, NO_WRITES, readHolding } from './read-disk.ts'
+import {
+  damageUnder,
+  examineDirectory,
+  examineDisk,
+  NO_WRITES,
+  readDataSummary,
+} from './read-disk.ts'
 
 /** A node that misses the first deadline is asked again: this process may have been the slow one. */
 const STATUS_TIMEOUTS_MS = [2000, 8000] as const
@@ -193,7 +199,7 @@ async function withDisk(inventory: Inventory, node: NodeDescription): Promise<No
     // This program may run as a user that the node's files do not belong to, so only the node knows if it can write.
     if (node.disk.kind !== 'deleted' && !isGone && !isOther) return { ...node, freeBytes }
     inventory.progress(`reading the disk of ${node.name}`)
-    const replacedBy = await readHolding(directory)
+    const replacedBy = await readDataSummary(directory)
     return { ...node, disk: { kind: 'deleted' }, replacedBy, freeBytes }
   }
   inventory.progress(`reading the disk of ${node.name}`)

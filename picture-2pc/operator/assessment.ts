@@ -1,4 +1,4 @@
-import { type Holding, outranks } from '../../common/operator/guard.ts'
+import { type DataSummary, outranks } from '../../common/operator/guard.ts'
 import {
   areComparable,
   commitsOf,
@@ -6,6 +6,7 @@ import {
   type IncompleteReason,
   whyIncomplete,
 } from '../shell/completeness.ts'
+import { summarizeContent, summarizeLog } from './data-summary.ts'
 import {
   type ClusterDescription,
   type Content,
@@ -16,7 +17,6 @@ import {
   runs,
 } from './description.ts'
 import { isOutdated, wouldBeFenced } from './handshake.ts'
-import { holdingOfContent, holdingOfLog } from './holdings.ts'
 import { count } from './words.ts'
 
 /** What follows from a description: which disks are right, and which one has the most. */
@@ -163,11 +163,11 @@ export function mayHideDisk({ directory, disk }: NodeDescription): boolean {
 
 /** The nodes whose files were replaced by a disk that holds more than their memory. They only need a restart. */
 export function outrankedIn({ coordinator, participants }: Assessment): readonly Assessed[] {
-  const those = (node: Assessed, memory: Holding | null) =>
+  const those = (node: Assessed, memory: DataSummary | null) =>
     memory !== null && outranks(node.replacedBy ?? null, memory) ? [node] : []
   return [
-    ...those(coordinator, coordinator.log && holdingOfLog(coordinator.log)),
-    ...participants.flatMap((it) => those(it, it.content && holdingOfContent(it.content))),
+    ...those(coordinator, coordinator.log && summarizeLog(coordinator.log)),
+    ...participants.flatMap((it) => those(it, it.content && summarizeContent(it.content))),
   ]
 }
 

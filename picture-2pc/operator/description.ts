@@ -1,4 +1,4 @@
-import type { Holding } from '../../common/operator/guard.ts'
+import type { DataSummary } from '../../common/operator/guard.ts'
 import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
 import type { CoordinatorState } from '../protocol/coordinator-io.ts'
 import type { LogPosition } from '../protocol/lineage.ts'
@@ -65,7 +65,7 @@ export interface NodeDescription {
   /** Its disk was to be verified, and neither the node nor this program could do that. */
   readonly isUnverified?: true
   /** What lies in the place of the files of a node that answers. Absent: no readable data, or its own files. */
-  readonly replacedBy?: Holding
+  readonly replacedBy?: DataSummary
   /** Whether its disk has no room for most pictures. */
   readonly isFull: boolean
   /** Its version; '': an earlier release. Null: it does not answer. */

@@ -2,7 +2,7 @@ import { lossesOf } from '../../common/operator/guard.ts'
 import type { Alternative, Finding, Step } from '../../common/operator/maintenance.ts'
 import { type Assessed, type Assessment, isBlank, orphansIn, outrankedIn } from './assessment.ts'
 import { runs } from './description.ts'
-import { comingAfter, obstacleOf, planRepair } from './plan.ts'
+import { obstacleOf, planRepair, replacementAfter } from './plan.ts'
 import { damagedPicturesOf, replaceByHand } from './plan-participant.ts'
 import { hiddenNodes, ifGoneForGood, NO_ROOM, type Repair, stepsToHearFrom } from './plan-parts.ts'
 import { fault, freeSpaceOn, upkeep } from './upkeep.ts'
@@ -187,8 +187,8 @@ function otherDisk(
   { name, replacedBy }: Assessed,
   { work }: Repair,
 ): readonly Alternative[] {
-  const coming = comingAfter(cluster, work)
-  if (!replacedBy || !coming || lossesOf(name, replacedBy, coming).length === 0) return []
+  const replacement = replacementAfter(cluster, work)
+  if (!replacedBy || !replacement || lossesOf(name, replacedBy, replacement).length === 0) return []
   const when = `If the disk that is there now (${replacedBy.text}) is the right one, and the memory of ${name} may be lost`
   return [{ when, steps: [{ do: 'restart', nodes: [name] }] }]
 }

@@ -15,10 +15,10 @@ import type { Assessment } from './assessment.ts'
 import { coordinatorState } from './coordinator-api.ts'
 import { type ClusterDescription, runs } from './description.ts'
 import { copyParticipant, mendPictures } from './execute-participant.ts'
-import { directoryOf, readCoordinatorDisk, readHolding } from './local-disk.ts'
+import { directoryOf, readCoordinatorDisk, readDataSummary } from './local-disk.ts'
 import { replaceDecisionLog } from './new-coordinator.ts'
 import { snapshotOf, withParticipants } from './peers.ts'
-import { comingAfter } from './plan.ts'
+import { replacementAfter } from './plan.ts'
 import type { Plan, Work } from './plan-parts.ts'
 import { settle } from './settle.ts'
 import { count, some } from './words.ts'
@@ -33,13 +33,13 @@ export async function executable(
   if (plan.kind === 'refusal') throw new Refusal(plan.text, plan.next, plan.alternatives)
   const { work, actions, losses, stops, savesState } = plan
   const { name } = node
-  const coming = comingAfter(cluster, work)
+  const replacement = replacementAfter(cluster, work)
   const guarded =
-    coming &&
+    replacement &&
     (await guard(
       name,
-      () => readHolding(inventory, directoryOf(node)),
-      coming,
+      () => readDataSummary(inventory, directoryOf(node)),
+      replacement,
       await isInUse(directoryOf(node)),
     ))
   const saveState = async () => {

@@ -8,7 +8,7 @@ import {
   TooManyOpenFiles,
   toStorageError,
 } from '../../common/disk/storage-errors.ts'
-import { type Holding, outranks } from '../../common/operator/guard.ts'
+import { type DataSummary, outranks } from '../../common/operator/guard.ts'
 import type { Inventory, LocalNode } from '../../common/operator/maintenance.ts'
 import { ConfigError } from '../../common/process/config-error.ts'
 import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
@@ -21,6 +21,7 @@ import { migrateDecisionLog, migrateVoteLog } from '../shell/storage/legacy-form
 import { interruptionIn } from '../shell/storage/replacement.ts'
 import { readSavedState } from '../shell/storage/saved-state.ts'
 import { readWal, type WalContent } from '../shell/storage/write-ahead-log.ts'
+import { MUSIC_DISK, summarizeContent, summarizeLog } from './data-summary.ts'
 import {
   ContentCounter,
   type DiskCondition,
@@ -29,7 +30,6 @@ import {
   diskReportedAs,
 } from './description.ts'
 import { recover } from './handshake.ts'
-import { holdingOfContent, holdingOfLog, MUSIC_DISK } from './holdings.ts'
 
 /** What is on the disk of a node that does not answer. */
 export interface LocalDisk<State> {
@@ -42,7 +42,7 @@ export interface LocalDisk<State> {
 interface Reader<State> {
   /** Null: it is empty. */
   read(identity: { hasBegun: boolean; disk: string }): Promise<State | null>
-  holdingOf(state: State): Holding
+  summarize(state: State): DataSummary
 }
 
 const NEW_DISK = { hasBegun: false, disk: '' }
@@ -73,7 +73,7 @@ function voteLogIn(directory: string): Reader<ParticipantSnapshot> {
     for (const record of log.records) state.apply(record)
     return state.snapshot()
   }
-  return { read, holdingOf: (state) => holdingOfContent(new ContentCounter().describe('', state)) }
+  return { read, summarize: (state) => summarizeContent(new ContentCounter().describe('', state)) }
 }
 
 /** Changes nothing. */
@@ -98,7 +98,7 @@ function decisionLogIn(
     const core = recover(name, participants, log.snapshot?.core ?? null, log.records).snapshot()
     return { core, requests: log.snapshot?.requests ?? [] }
   }
-  return { read, holdingOf: (state) => holdingOfLog(describeLog(state)) }
+  return { read, summarize: (state) => summarizeLog(describeLog(state)) }
 }
 
 /** What a running node of this release would say about its disk. With `verify`, its whole log is read. */
@@ -121,14 +121,14 @@ export async function checkRunning(
 }
 
 /** What the log in a data directory holds now, whichever node wrote it. Null: no readable data. */
-export async function readHolding(
+export async function readDataSummary(
   { nodes }: Inventory,
   directory: string,
-): Promise<Holding | null> {
+): Promise<DataSummary | null> {
   const [coordinator = '', ...participants] = nodes.map(({ name }) => name)
   const ofLog = async <State>(reader: Reader<State>) => {
     const state = await stateInLog(directory, reader)
-    return state && reader.holdingOf(state)
+    return state && reader.summarize(state)
   }
   return (
     (await ofLog(voteLogIn(directory))) ??
@@ -172,7 +172,7 @@ async function readDisk<State>(
     if (saved !== null) {
       // The memory may be that of a node that started before its disk was there.
       const logged = await stateInLog(directory, reader)
-      const isBetter = outranks(logged && reader.holdingOf(logged), reader.holdingOf(saved))
+      const isBetter = outranks(logged && reader.summarize(logged), reader.summarize(saved))
       return found('saved', '', isBetter ? logged : saved)
     }
     if (interruption !== null) return found('damaged', 'a repair was interrupted')

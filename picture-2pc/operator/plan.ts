@@ -1,7 +1,7 @@
-import { type Coming, NOTHING } from '../../common/operator/guard.ts'
+import { NOTHING, type ReplacementSummary } from '../../common/operator/guard.ts'
 import type { Step } from '../../common/operator/maintenance.ts'
 import { type Assessed, type Assessment, livesOnMemory, outrankedIn } from './assessment.ts'
-import { holdingOfContent, holdingOfLog } from './holdings.ts'
+import { summarizeContent, summarizeLog } from './data-summary.ts'
 import { planCoordinator } from './plan-coordinator.ts'
 import { planParticipant } from './plan-participant.ts'
 import { type Plan, refusal, repair, type Work } from './plan-parts.ts'
@@ -30,16 +30,19 @@ export function planRepair(cluster: Assessment, name: string, from: string | nul
 }
 
 /** What a node will hold after this work. Null: its content is not replaced. */
-export function comingAfter({ coordinator, sources }: Assessment, work: Work): Coming | null {
+export function replacementAfter(
+  { coordinator, sources }: Assessment,
+  work: Work,
+): ReplacementSummary | null {
   if (work.do === 'new-log') return { ...NOTHING, text: 'a new log' }
   if (work.do === 'continue-log') {
-    return coordinator.log && { ...holdingOfLog(coordinator.log), isMemory: true }
+    return coordinator.log && { ...summarizeLog(coordinator.log), isMemory: true }
   }
   if (work.do !== 'copy') return null
   const source = sources.find(({ name }) => name === work.source)
   if (source === undefined) return NOTHING
   const isMemory = livesOnMemory(source) || source.disk?.condition === 'saved'
-  return { ...holdingOfContent(source.content, { inDoubt: true }), isMemory }
+  return { ...summarizeContent(source.content, { inDoubt: true }), isMemory }
 }
 
 /** Why the node can neither start nor be repaired. Null: nothing is in the way. */

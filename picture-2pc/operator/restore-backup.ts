@@ -25,7 +25,7 @@ import { nodesWithData } from './assessment.ts'
 import { coordinatorOf } from './coordinator-api.ts'
 import { MAX_STORED_BYTES } from './copy.ts'
 import { runs } from './description.ts'
-import { directoryOf, readHolding } from './local-disk.ts'
+import { directoryOf, readDataSummary } from './local-disk.ts'
 import { pathOfBlob } from './local-pictures.ts'
 import { replaceDecisionLog } from './new-coordinator.ts'
 import { connect } from './peers.ts'
@@ -48,7 +48,7 @@ export async function checkRestore(inventory: Inventory): Promise<void> {
   }
   for (const { directory, disk } of [coordinator, ...participants]) {
     if (directory === null || disk?.condition !== 'restoring') continue
-    guardLeftovers(directory, await readHolding(inventory, directory), [0])
+    guardLeftovers(directory, await readDataSummary(inventory, directory), [0])
   }
   const used = nodesWithData({ coordinator, participants }).map(({ name }) => name)
   if (used.length > 0)

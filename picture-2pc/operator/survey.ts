@@ -26,7 +26,7 @@ import {
   directoryOf,
   type LocalDisk,
   readCoordinatorDisk,
-  readHolding,
+  readDataSummary,
   readParticipantDisk,
 } from './local-disk.ts'
 import { snapshotOf, statusOf, withParticipants } from './peers.ts'
@@ -110,7 +110,7 @@ async function withReplacement<Node extends NodeDescription>(
 ): Promise<Node> {
   if (node.directory === null || !livesOnMemory(node) || (await isInUse(node.directory)))
     return node
-  const replacedBy = await readHolding(inventory, node.directory)
+  const replacedBy = await readDataSummary(inventory, node.directory)
   return replacedBy === null ? node : { ...node, replacedBy }
 }
 

@@ -12,11 +12,11 @@
 // - `hangs`: it is paused when all starts have settled.
 // - `late`: it works in its cluster, but no answer reaches the operator in time.
 import assert from 'node:assert/strict'
-import type { Holding } from '../../../common/operator/guard.ts'
+import type { DataSummary } from '../../../common/operator/guard.ts'
 import type { Situation } from '../../../test/situations.ts'
 import { assess, defectOf } from '../assessment.ts'
+import { summarize } from '../data-summary.ts'
 import type { Contact, Description, NodeDescription, ReplicaFacts } from '../description.ts'
-import { holdingOf } from '../holdings.ts'
 import { type Copy, listedIn, type ModelNode, onDiskOf, type World, worldOf } from './model.ts'
 import { POSITIONS } from './real-checks.ts'
 
@@ -29,9 +29,9 @@ export function describeWorld(world: World, place: Place, verify: boolean): Desc
 }
 
 /** What the guard reads. */
-export function holdingIn(world: World, node: ModelNode): Holding | null {
+export function summarizeModelDisk(world: World, node: ModelNode): DataSummary | null {
   const copy = onDiskOf(node)
-  return copy && holdingOf(factsOf(world, node.id, copy, false))
+  return copy && summarize(factsOf(world, node.id, copy, false))
 }
 
 function contactOf(world: World, { id, runs, link }: ModelNode, place: Place): Contact {
@@ -73,7 +73,7 @@ function describeNode(
     hasProcess: answers || place === null || hasLock ? runs : null,
     exitCode: place === null ? node.exitCode : null,
     disk,
-    replacedBy: isLocal && answers && files === 'deleted' ? holdingIn(world, node) : null,
+    replacedBy: isLocal && answers && files === 'deleted' ? summarizeModelDisk(world, node) : null,
     isReadOnly: isLocal && space === 'read-only',
     freeBytes: isLocal ? (space === 'full' ? 0 : 1e9) : null,
     facts: isSeen && copy !== null ? factsOf(world, id, copy, answers) : null,

@@ -13,7 +13,7 @@ import { type Assessment, assess } from '../assessment.ts'
 import type { Description } from '../description.ts'
 import { findingsOf } from '../diagnosis.ts'
 import { type Plan, planOf, type Repair, replacedIn, restoreRefusal } from '../plan.ts'
-import { describeWorld, holdingIn, type Place } from './expected.ts'
+import { describeWorld, type Place, summarizeModelDisk } from './expected.ts'
 import {
   clone,
   end,
@@ -267,9 +267,10 @@ export class Enumeration {
   #guarded({ world, place }: Visit, node: ModelNode, { change, losses }: Repair): ModelNode[] {
     const state = this.#advisor.assess(describeWorld(world, place, true))
     const replaced = replacedIn(state, state.nodes[node.id - 1] ?? assert.fail(), change)
-    return replaced.flatMap(([{ name }, coming]) => {
+    return replaced.flatMap(([{ name }, replacement]) => {
       const each = nodeOf(world, name)
-      if (this.#advisor.guard(name, holdingIn(world, each), coming).length === 0) return []
+      if (this.#advisor.guard(name, summarizeModelDisk(world, each), replacement).length === 0)
+        return []
       this.#count('guard')
       assert(
         losses.length > 0 || each.under !== null || isBestDisk(world, each),

@@ -6,7 +6,7 @@ import { describeSituation, PICTURE_NODES, type Situation } from '../../../test/
 import { type Assessment, assess, nodesWithData } from '../assessment.ts'
 import type { ClusterDescription } from '../description.ts'
 import { diagnose } from '../diagnosis.ts'
-import { comingAfter, planRepair } from '../plan.ts'
+import { planRepair, replacementAfter } from '../plan.ts'
 import { NEW_LOG_BYTES, NO_ROOM, type Plan, type Repair } from '../plan-parts.ts'
 import { COORDINATOR, PARTICIPANTS } from './cores.ts'
 import { CURRENT, FOREIGN, MB } from './disks.ts'
@@ -26,7 +26,7 @@ import {
   worldOf,
 } from './model.ts'
 import { carryOut, obey, restore } from './model-steps.ts'
-import { holdingIn, type Place, surveyOf } from './model-survey.ts'
+import { type Place, summarizeModelDisk, surveyOf } from './model-survey.ts'
 
 const MAX_LINES = 200
 /** A position that was followed to its end is not followed again. At most about this many are remembered. */
@@ -274,11 +274,11 @@ export class Checker {
       assess(survey(world, place, [node])),
     )
     const plan = planRepair(cluster, node, from)
-    const coming = plan.kind === 'repair' ? comingAfter(cluster, plan.work) : null
-    if (plan.kind !== 'repair' || coming === null) return plan
+    const replacement = plan.kind === 'repair' ? replacementAfter(cluster, plan.work) : null
+    if (plan.kind !== 'repair' || replacement === null) return plan
     const own = nodeOf(world, node)
-    const guarded = this.#product.guard(node, holdingIn(own), coming)
-    const isHarmless = plan.losses.length === 0 && !coming.isMemory && coming.hasWrites
+    const guarded = this.#product.guard(node, summarizeModelDisk(own), replacement)
+    const isHarmless = plan.losses.length === 0 && !replacement.isMemory && replacement.hasWrites
     assert(
       guarded.length === 0 || !isHarmless || own.under !== null,
       'the guard stops a harmless repair',

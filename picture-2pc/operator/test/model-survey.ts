@@ -1,7 +1,8 @@
-import type { Holding } from '../../../common/operator/guard.ts'
+import type { DataSummary } from '../../../common/operator/guard.ts'
 import type { CoordinatorSnapshot } from '../../coordinator/driver.ts'
 import { MIN_FREE_BYTES } from '../../participant/status.ts'
 import type { ParticipantSnapshot } from '../../protocol/participant-state.ts'
+import { summarizeContent, summarizeLog } from '../data-summary.ts'
 import {
   type ClusterDescription,
   ContentCounter,
@@ -12,7 +13,6 @@ import {
   type ParticipantDescription,
   type ProcessState,
 } from '../description.ts'
-import { holdingOfContent, holdingOfLog } from '../holdings.ts'
 import { COORDINATOR } from './cores.ts'
 import { loggedBy, type ModelNode, picturesIn, reachable, remembered, type World } from './model.ts'
 
@@ -81,12 +81,12 @@ function canSeeState(
 }
 
 /** What the guard reads. */
-export function holdingIn(node: ModelNode): Holding | null {
+export function summarizeModelDisk(node: ModelNode): DataSummary | null {
   const state = loggedBy(node)?.value
   if (state === undefined) return null
   return node.name === COORDINATOR
-    ? holdingOfLog(describeLog(state as CoordinatorSnapshot))
-    : holdingOfContent(new ContentCounter().describe(node.name, state as ParticipantSnapshot))
+    ? summarizeLog(describeLog(state as CoordinatorSnapshot))
+    : summarizeContent(new ContentCounter().describe(node.name, state as ParticipantSnapshot))
 }
 
 function processOf({ name, process, network }: ModelNode, isLocal: boolean): ProcessState {
@@ -106,7 +106,7 @@ function describeNode(node: ModelNode, place: Place, verifies: boolean): NodeDes
   if (answers && condition === 'damaged' && !verifies) condition = 'sound'
   if (!answers && node.isSaved) condition = 'saved'
   const disk = answers || isLocal ? { condition, detail: '', isWritable, freeBytes } : null
-  const replacedBy = isLocal && answers && node.under !== null ? holdingIn(node) : null
+  const replacedBy = isLocal && answers && node.under !== null ? summarizeModelDisk(node) : null
   return {
     name,
     ...(replacedBy && { replacedBy }),

@@ -1,10 +1,10 @@
 // What the guard (common/operator/guard.ts) compares, for the pictures.
-import type { Holding } from '../../common/operator/guard.ts'
+import type { DataSummary } from '../../common/operator/guard.ts'
 import type { Content, DecisionLogDescription } from './description.ts'
 import { count } from './words.ts'
 
 /** With `inDoubt`, the transactions in doubt count as commits: a copy learns their decisions when it runs. */
-export function holdingOfContent(content: Content, { inDoubt = false } = {}): Holding {
+export function summarizeContent(content: Content, { inDoubt = false } = {}): DataSummary {
   const { history, lacksPictures, pictures, state } = content
   const commits = history?.commits ?? 0
   const cluster = history === null ? 'a cluster of an earlier release' : `cluster ${history.id}`
@@ -19,12 +19,12 @@ export function holdingOfContent(content: Content, { inDoubt = false } = {}): Ho
   }
 }
 
-export function holdingOfLog({
+export function summarizeLog({
   id,
   state,
   lastCommits,
   hasRequests,
-}: DecisionLogDescription): Holding {
+}: DecisionLogDescription): DataSummary {
   const position = state?.lineage.position ?? 0
   const commits = lastCommits.size > 0 ? 'with commits' : 'without a commit'
   return {
@@ -35,7 +35,7 @@ export function holdingOfLog({
   }
 }
 
-export const MUSIC_DISK: Holding = {
+export const MUSIC_DISK: DataSummary = {
   history: 'music',
   position: [],
   hasWrites: true,

@@ -1,11 +1,11 @@
 // What the guard (common/operator/guard.ts) compares, for the music.
-import { type Coming, type Holding, NOTHING } from '../../common/operator/guard.ts'
+import { type DataSummary, NOTHING, type ReplacementSummary } from '../../common/operator/guard.ts'
 import type { NodeDescription, ReplicaFacts } from './description.ts'
 import { counted } from './report.ts'
 
 type Facts = Pick<ReplicaFacts, 'clusterId' | 'last' | 'tracks' | 'hasWrites'>
 
-export function holdingOf(facts: Facts | null): Holding {
+export function summarize(facts: Facts | null): DataSummary {
   if (facts === null) return NOTHING
   const { clusterId, last, tracks, hasWrites } = facts
   const text = `cluster ${clusterId}, entry ${last.index} of term ${last.term}, ${counted(tracks, 'track')}`
@@ -13,15 +13,15 @@ export function holdingOf(facts: Facts | null): Holding {
 }
 
 /** Null: it has no readable data. */
-export function holdingOn({
+export function summarizeDisk({
   disk,
   facts,
-}: Pick<NodeDescription, 'disk' | 'facts'>): Holding | null {
-  if (disk.kind !== 'pictures') return facts && holdingOf(facts)
+}: Pick<NodeDescription, 'disk' | 'facts'>): DataSummary | null {
+  if (disk.kind !== 'pictures') return facts && summarize(facts)
   return { history: 'pictures', position: [], hasWrites: true, text: 'a disk of the pictures' }
 }
 
 /** For a node that gets these data, from a disk or from a memory. */
-export function comingFrom(facts: Facts | null, isMemory: boolean): Coming {
-  return { ...holdingOf(facts), isMemory }
+export function replacementFrom(facts: Facts | null, isMemory: boolean): ReplacementSummary {
+  return { ...summarize(facts), isMemory }
 }
