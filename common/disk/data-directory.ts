@@ -4,8 +4,11 @@ import { constants as system } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { messageOf } from '../errors.ts'
 import { ConfigError } from '../process/config-error.ts'
+import { DirectoryGuard, type HeldLock } from './directory-guard.ts'
 import { syncDirectory } from './durable-file.ts'
 import { tryLock as tryToLock } from './file-lock.ts'
+import { type FileSystem, nodeFileSystem } from './file-system.ts'
+import { LOCK_FILE } from './in-use.ts'
 import { isMarkedByOther } from './restore-marker.ts'
 import {
   DataDirectoryInUse,
@@ -21,12 +24,16 @@ export interface DirectoryOptions {
   warn?(text: string): void
   syncDirectory?(path: string): Promise<void>
   tryLock?(fd: number): boolean
+  readonly fileSystem?: FileSystem | undefined
 }
 
 /** A data directory. No other process can use it until `close` is called. */
 export interface DataDirectory extends AsyncDisposable {
   /** The absolute path. */
   readonly path: string
+  /** A node creates, replaces and deletes files only through `fileSystem`, or after `guard.check`. */
+  readonly fileSystem: FileSystem
+  readonly guard: DirectoryGuard
   close(): Promise<void>
 }
 
@@ -46,13 +53,17 @@ export async function openDataDirectory(
   const directory = resolve(path)
   await checkPathSpelling(path, directory, warn)
   let file: FileHandle | undefined
+  let guard: DirectoryGuard
   try {
     await refuseLegacyFormat(directory)
     if (isMarkedByOther(directory)) throw new RestoreUnfinished(directory)
     await createDurably(directory)
     await sync(directory)
-    file = await open(join(directory, 'LOCK'), constants.O_RDWR | constants.O_CREAT, 0o600)
-    await lock(file, directory, owner, options.tryLock)
+    file = await open(join(directory, LOCK_FILE), constants.O_RDWR | constants.O_CREAT, 0o600)
+    guard = await DirectoryGuard.open(
+      directory,
+      await lock(file, directory, owner, options.tryLock),
+    )
   } catch (error) {
     await file?.close()
     if (error instanceof ConfigError) throw error
@@ -61,10 +72,12 @@ export async function openDataDirectory(
   const held = file
   let closed: Promise<void> | undefined
   const close = (): Promise<void> => {
+    guard.release()
     closed ??= held.close()
     return closed
   }
-  return { path: directory, close, [Symbol.asyncDispose]: close }
+  const fileSystem = guard.protect(options.fileSystem ?? nodeFileSystem)
+  return { path: directory, fileSystem, guard, close, [Symbol.asyncDispose]: close }
 }
 
 /**
@@ -153,7 +166,7 @@ async function lock(
   directory: string,
   owner: string,
   tryLock = tryToLock,
-): Promise<void> {
+): Promise<HeldLock> {
   if (!tryLock(file.fd)) {
     const holder = (await file.readFile('utf8')).trim() || 'another process'
     throw new DataDirectoryInUse(
@@ -161,5 +174,7 @@ async function lock(
     )
   }
   await file.truncate(0)
-  await file.write(`${owner} (process ${process.pid})\n`, 0)
+  const signature = `${owner} (process ${process.pid})\n`
+  await file.write(signature, 0)
+  return { file: await file.stat({ bigint: true }), signature }
 }

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32c } from '@node-rs/crc32'
 import * as z from 'zod'
@@ -21,7 +22,7 @@ import { CorruptLog, newerBuildError } from './storage-errors.ts'
  * A stale copy (a rolled-back disk) has the same `disk`. The peers detect it, because they remember its last log
  * position.
  */
-const FILE = 'identity.json'
+export const IDENTITY_FILE = 'identity.json'
 
 /** The format of everything in a data directory. 1 is that of commit 520a455, 2 that of d9225b2. */
 export const FORMAT_VERSION = 2
@@ -62,7 +63,7 @@ export async function readIdentity<Own extends z.ZodRawShape>(
   own: Own,
   fileSystem?: FileSystem,
 ): Promise<Identity<Own> | null> {
-  const path = join(directory, FILE)
+  const path = join(directory, IDENTITY_FILE)
   const bytes = await readIfExists(path, fileSystem)
   if (bytes === null) return null
   const value = parsed(path, bytes)
@@ -80,6 +81,18 @@ export async function readIdentity<Own extends z.ZodRawShape>(
   return result.data as Identity<Own>
 }
 
+/** The disk id alone, without the fsync and the retries of `readIdentity`. Null: the file is missing, unreadable or damaged. */
+export async function readDiskId(directory: string): Promise<string | null> {
+  const path = join(directory, IDENTITY_FILE)
+  try {
+    const { checksum, ...fields } = parsed(path, await readFile(path))
+    const isSound = checksum === undefined ? !('disk' in fields) : checksum === checksumOf(fields)
+    return isSound ? common.disk.parse(fields['disk']) : null
+  } catch {
+    return null
+  }
+}
+
 /** Rejects with DiskFull (nothing changed) or StorageFailure. */
 export async function writeIdentity<I extends Identity>(
   directory: string,
@@ -88,7 +101,7 @@ export async function writeIdentity<I extends Identity>(
 ): Promise<void> {
   const checksum = checksumOf(identity)
   const text = JSON.stringify({ ...identity, checksum }, null, 2)
-  await replaceFile(join(directory, FILE), Buffer.from(text), fileSystem)
+  await replaceFile(join(directory, IDENTITY_FILE), Buffer.from(text), fileSystem)
 }
 
 function parsed(path: string, bytes: Uint8Array): Record<string, unknown> {

@@ -69,6 +69,9 @@ export class DiskFull extends Error {
   override readonly name = 'DiskFull'
 }
 
+/** Another directory is at the path of the locked one (directory-guard.ts). As on a full disk, the node waits. */
+export class DirectoryNotLocked extends DiskFull {}
+
 /** The batch is larger than a segment. Nothing was written. */
 export class BatchTooLarge extends Error {
   readonly code = 'BATCH_TOO_LARGE'
@@ -88,7 +91,7 @@ export function errnoOf(error: unknown): string {
 
 /** Whether the reason is that there is no space, or that a quota is used up. */
 export function isOutOfSpace(error: unknown): boolean {
-  return ['ENOSPC', 'EDQUOT'].includes(errnoOf(error))
+  return error instanceof DiskFull || ['ENOSPC', 'EDQUOT'].includes(errnoOf(error))
 }
 
 /** Whether the reason is that too many files are open, in this process or on the whole machine. */

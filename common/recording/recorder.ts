@@ -1,6 +1,7 @@
 import { write, writeSync } from 'node:fs'
 import { type FileHandle, mkdir, open, readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { DirectoryGuard } from '../disk/directory-guard.ts'
 import { freeSpace } from '../disk/free-space.ts'
 import { messageOf } from '../errors.ts'
 import type { Logger } from '../process/logger.ts'
@@ -11,6 +12,7 @@ import { type EndMarker, type PartHeader, stopped, type Turn } from './format.ts
 export interface RecorderOptions {
   /** The data directory of the node. */
   readonly directory: string
+  readonly guard?: Pick<DirectoryGuard, 'check'>
   readonly node: string
   readonly config: {
     readonly RECORD?: string | undefined
@@ -68,6 +70,7 @@ export class Recorder {
     if (config.RECORD === undefined) return null
     try {
       const folder = join(all, config.RECORD)
+      await options.guard?.check(all)
       await mkdir(folder, { recursive: true })
       for (const name of await readdir(all)) {
         if (name !== config.RECORD) await rm(join(all, name), { recursive: true })

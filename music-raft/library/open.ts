@@ -46,12 +46,13 @@ async function open<State, C extends Commands<State>, Row>(
         : new Certificates({ TLS_CERT: tls.certFile, TLS_KEY: tls.keyFile, TLS_CA: tls.caFile })
     data = await openDataDirectory(dataDir, `node ${id}`, { warn: (text) => log.warn(text) })
     const platform = systemPlatform(
-      { directory: data.path },
+      { directory: data.path, fileSystem: data.fileSystem },
       grpcNetwork({ ...address, certificates }),
     )
     const settings = settingsOf(id, members, join === true)
     const replica = new Replica(machine, warnings)
     const node = await openNode({ machine: replica, platform, settings, log })
+    data.guard.onForeignDisk(node.fail)
     const stopWatching = certificates?.watch(log)
     node.observe(new MemberWarnings(node, members, log, platform.clock))
     const running = new RunningNode(node, replica, { ...platform, log }, async () => {

@@ -1,9 +1,9 @@
 import { constants, existsSync } from 'node:fs'
-import { access, open, readdir } from 'node:fs/promises'
+import { access, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { tryLock } from '../../common/disk/file-lock.ts'
 import { nodeFileSystem } from '../../common/disk/file-system.ts'
 import { freeSpace, nearestExisting } from '../../common/disk/free-space.ts'
+import { isLockHeld } from '../../common/disk/in-use.ts'
 import { CorruptLog, errnoOf, StorageFailure } from '../../common/disk/storage-errors.ts'
 import type { DataSummary } from '../../common/operator/guard.ts'
 import { ConfigError } from '../../common/process/config-error.ts'
@@ -36,14 +36,12 @@ export async function examineDirectory(directory: string): Promise<DirectoryStat
   const existing = nearestExisting(directory)
   const folder = await dataFolder(directory, untouched()).catch(() => existing)
   const written = [existing, join(directory, 'LOCK'), folder]
-  await using lock = await open(join(directory, 'LOCK'), 'r').catch(() => null)
   return {
     isReadOnly: (await Promise.all(written.map(isReadOnly))).includes(true),
     freeBytes: (await freeSpace(existing).catch(() => null))?.bytes ?? null,
     hasFiles: existsSync(join(directory, 'current')) && existsSync(join(folder, 'identity.json')),
     clusterId: (await readIdentity(folder, untouched()).catch(() => null))?.cluster ?? '',
-    // Last, because a node that starts while this process holds the lock ends.
-    isLocked: lock === null ? null : !tryLock(lock.fd, { shared: true }),
+    isLocked: await isLockHeld(directory),
   }
 }
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
+import { nodeFileSystem } from '../../common/disk/file-system.ts'
 import { ManualClock } from '../../common/event-stream/test/world.ts'
 import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
 import type { Entry } from '../raft/messages.ts'
@@ -16,7 +17,7 @@ async function start(clusterId: string, moment: Moment, directory = folder) {
   const times = new AppliedTimes(new ManualClock())
   const file = await keepInFile(
     times,
-    directory,
+    { path: directory, fileSystem: nodeFileSystem },
     () => clusterId,
     () => moment,
   )

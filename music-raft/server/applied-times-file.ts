@@ -1,7 +1,9 @@
-import { readFile, rename, writeFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { uptime } from 'node:os'
 import { join } from 'node:path'
 import * as z from 'zod'
+import type { DataDirectory } from '../../common/disk/data-directory.ts'
+import { writeAll } from '../../common/disk/file-system.ts'
 import type { Observer } from '../shell/observer.ts'
 import type { AppliedTimes } from './applied-times.ts'
 
@@ -35,7 +37,7 @@ const systemMoment = (): Moment => ({ wallMs: Date.now(), uptimeMs: uptime() * 1
  */
 export async function keepInFile(
   times: AppliedTimes,
-  directory: string,
+  { path: directory, fileSystem: fs }: Pick<DataDirectory, 'path' | 'fileSystem'>,
   clusterId: () => string,
   moment: () => Moment = systemMoment,
 ): Promise<Observer & { close(): Promise<void> }> {
@@ -48,8 +50,10 @@ export async function keepInFile(
   }
   const write = async () => {
     const samples = times.summary()
-    await writeFile(`${path}.new`, JSON.stringify({ clusterId: clusterId(), ...moment(), samples }))
-    await rename(`${path}.new`, path)
+    const text = JSON.stringify({ clusterId: clusterId(), ...moment(), samples })
+    const fd = await fs.open(`${path}.new`, 'create')
+    await writeAll(fs, fd, Buffer.from(text), 0).finally(() => fs.close(fd))
+    await fs.rename(`${path}.new`, path)
   }
   let timer: NodeJS.Timeout | null = null
   let saving = Promise.resolve()

@@ -55,10 +55,10 @@ export async function openRaftNode(
   { fileSystem }: { readonly fileSystem?: FileSystem } = {},
 ): Promise<RunningNode> {
   const { id, HOST: host } = config
-  const files = fileSystem === undefined ? {} : { fileSystem }
   const faults = config.FAULTS === 'true' ? new FaultInjector(() => node.campaign()) : null
   const data = await openDataDirectory(config.DATA_DIR, `Node ${id}`, {
     warn: (text) => log.warn(text),
+    fileSystem,
   })
   const replica = new Replica()
   const status = (): NodeStatus => statusOf(node, replica)
@@ -78,22 +78,29 @@ export async function openRaftNode(
   })
   const node: ReplicatedNode = await openNode({
     machine: replica,
-    platform: systemPlatform({ directory: data.path, ...files }, network),
+    platform: systemPlatform({ directory: data.path, fileSystem: data.fileSystem }, network),
     settings: config,
     log,
     openRecording: async () => {
-      const recorder = await Recorder.open({ directory: data.path, node: String(id), config, log })
+      const recorder = await Recorder.open({
+        directory: data.path,
+        guard: data.guard,
+        node: String(id),
+        config,
+        log,
+      })
       recording.recorder = recorder
       return recorder && { recorder, textOf, detailsOf }
     },
   })
   node.stopped.catch(fatal)
+  data.guard.onForeignDisk(node.fail)
   const { member, disk } = node
   const { recorder } = recording
 
   const counts = new EventCounts()
   const applied = new AppliedTimes()
-  const appliedFile = await keepInFile(applied, data.path, () => member.membership.clusterId())
+  const appliedFile = await keepInFile(applied, data, () => member.membership.clusterId())
   node.observe(counts, eventStreams.events, applied, appliedFile)
   if (config.GATEWAY_PAGE !== undefined) node.observe(pageHint(config.GATEWAY_PAGE, log))
   const verifyDisk = () => findDamage(disk.directory, () => member.raft.savedIndex, fileSystem)

@@ -77,6 +77,8 @@ export interface ReplicatedNode {
    * and the disk. Never rejects, and does not wait for a dead disk.
    */
   stop(drain?: () => Promise<unknown>): Promise<void>
+  /** Ends the node at once with this failure, unless it has ended or halted. */
+  fail(error: unknown): void
   /**
    * Resolves after `stop`. If the node fails, it sends and applies nothing more, ends all requests, closes the network
    * and the disk, and this rejects with the failure.
@@ -214,6 +216,7 @@ async function assemble<Outcome>(
     status: () => replicaStatus(sources),
     halt: lifetime.halt.bind(lifetime),
     stop: lifetime.stop.bind(lifetime),
+    fail: fatal,
     stopped: lifetime.stopped,
   }
 }

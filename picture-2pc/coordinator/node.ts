@@ -26,8 +26,8 @@ import { openDisk } from '../shell/storage/disk.ts'
 import { diskChecker } from '../shell/storage/disk-check.ts'
 import { migrateDecisionLog } from '../shell/storage/legacy-format.ts'
 import { checkFinished } from '../shell/storage/replacement.ts'
-import { hasSavedState, writeSavedState } from '../shell/storage/saved-state.ts'
-import { type OpenedWal, WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
+import { readSavedState, writeSavedState } from '../shell/storage/saved-state.ts'
+import { type OpenedWal, type WalOptions, WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
 import { decisionService, decodeDecisionRequest, encodeDecisionReply } from '../shell/wire.ts'
 import type { CoordinatorEnvironment } from './config.ts'
 import { type CoordinatorSnapshot, Driver } from './driver.ts'
@@ -55,7 +55,7 @@ type DecisionLog = OpenedWal<CoordinatorRecord, CoordinatorSnapshot>
 
 /** What a test can replace. */
 export interface CoordinatorSeams {
-  openWal?(directory: string): Promise<DecisionLog>
+  openWal?(directory: string, options: WalOptions): Promise<DecisionLog>
 }
 
 /** Opens the data directory, recovers, and serves. */
@@ -63,16 +63,22 @@ export async function openCoordinator(
   config: CoordinatorEnvironment,
   log: Logger,
   fatal: FatalHandler,
-  { openWal = (directory) => WriteAheadLog.open(directory) }: CoordinatorSeams = {},
+  { openWal = WriteAheadLog.open }: CoordinatorSeams = {},
 ): Promise<RunningNode & { readonly port: number; readonly grpcPort: number }> {
   const node = config.NODE_NAME
   const faults = config.FAULTS === 'true' ? new FaultInjector() : null
   const data = await openDataDirectory(config.DATA_DIR, node, { warn: (text) => log.warn(text) })
+  const { fileSystem, guard } = data
+  guard.onForeignDisk(fatal)
   await checkFinished(data.path)
-  const opened = await openDisk(data.path, node, COORDINATOR_RECORDS, async (directory, disk) =>
-    migrateDecisionLog(await openWal(directory), disk),
+  const opened = await openDisk(
+    data.path,
+    node,
+    COORDINATOR_RECORDS,
+    async (directory, disk) => migrateDecisionLog(await openWal(directory, { fileSystem }), disk),
+    fileSystem,
   )
-  const recorder = await Recorder.open({ directory: data.path, node, config, log })
+  const recorder = await Recorder.open({ directory: data.path, guard, node, config, log })
   const { core, history } = recover(config, opened, recorder)
   const keys = new IdempotencyCache(
     [...(opened.snapshot?.requests ?? []), ...opened.records],
@@ -218,15 +224,32 @@ export async function openCoordinator(
       await http.close(GRACE_MS)
       await rpc.close(GRACE_MS / 2)
       await driver.stop()
-      // A repair has saved the memory of this node a moment ago. Clients may have committed more since.
-      if (hasSavedState(data.path)) {
-        await writeSavedState(data.path, { core: core.snapshot(), requests: keys.records() })
-      }
       participants.close()
       await recorder?.close()
       await data.close()
+      await updateSavedState(data.path, node, () => ({
+        core: core.snapshot(),
+        requests: keys.records(),
+      }))
     },
   }
+}
+
+/**
+ * A repair may have saved the memory of this node a moment ago, and clients may have committed more since. That can be in
+ * another directory than the node had locked, so it is locked anew. The saved state of another log stays as it is.
+ */
+async function updateSavedState(
+  directory: string,
+  node: string,
+  memory: () => CoordinatorSnapshot,
+): Promise<void> {
+  const saved = await readSavedState<Partial<CoordinatorSnapshot>>(directory).catch(() => null)
+  if (saved === null) return
+  const state = memory()
+  if (saved.core?.lineage.log !== state.core.lineage.log) return
+  await using data = await openDataDirectory(directory, node)
+  await writeSavedState(data.path, state, data.fileSystem)
 }
 
 function deliveryTiming(config: CoordinatorEnvironment): DeliveryTiming {

@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util'
+import { isInUse } from '../../common/disk/in-use.ts'
 import { loadConfigOrExit } from '../../common/process/lifecycle.ts'
 import { createLogger } from '../../common/process/logger.ts'
 import { limitNameLookups } from '../../common/process/name-lookups.ts'
 import { settle } from '../operator/settle.ts'
-import { isInUse } from '../shell/storage/in-use.ts'
 import { readCoordinatorConfig } from './config.ts'
 import { Participants } from './participants.ts'
 

@@ -1,4 +1,5 @@
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
+import { isInUse } from '../../common/disk/in-use.ts'
 import { type Guard, guard } from '../../common/operator/guard.ts'
 import {
   type Inventory,
@@ -8,7 +9,6 @@ import {
   type RepairResult,
   type Step,
 } from '../../common/operator/maintenance.ts'
-import { isInUse } from '../shell/storage/in-use.ts'
 import { beginReplacement, finishReplacement, writeNewLog } from '../shell/storage/replacement.ts'
 import { writeSavedState } from '../shell/storage/saved-state.ts'
 import type { Assessment } from './assessment.ts'

@@ -1,9 +1,9 @@
 import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isInUse } from '../../common/disk/in-use.ts'
 import { catalogue } from '../../common/errors.ts'
 import { type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
 import { reasonOf } from '../shell/reason.ts'
-import { isInUse } from '../shell/storage/in-use.ts'
 import type { ProcessState } from './description.ts'
 import { directoryOf } from './local-disk.ts'
 

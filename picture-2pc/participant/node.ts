@@ -22,7 +22,7 @@ import { diskChecker } from '../shell/storage/disk-check.ts'
 import { migrateVoteLog } from '../shell/storage/legacy-format.ts'
 import { checkFinished } from '../shell/storage/replacement.ts'
 import { detectStalls } from '../shell/storage/stalls.ts'
-import { type OpenedWal, WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
+import { type OpenedWal, type WalOptions, WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
 import type { ParticipantEnvironment } from './config.ts'
 import { DecisionClients } from './decision-clients.ts'
 import { Driver } from './driver.ts'
@@ -47,7 +47,11 @@ type VoteLog = OpenedWal<ParticipantRecord, ParticipantSnapshot>
 
 /** What a test can replace. */
 export interface ParticipantSeams {
-  openWal?(directory: string, consumers: ElementConsumers<ParticipantSnapshot>): Promise<VoteLog>
+  openWal?(
+    directory: string,
+    options: WalOptions,
+    consumers: ElementConsumers<ParticipantSnapshot>,
+  ): Promise<VoteLog>
   /** Idle timeout of a streamed request, milliseconds. */
   readonly streamIdleMs?: number
 }
@@ -57,27 +61,30 @@ export async function openParticipant(
   config: ParticipantEnvironment,
   log: Logger,
   fatal: FatalHandler,
-  {
-    openWal = (directory, consumers) => WriteAheadLog.open(directory, {}, consumers),
-    streamIdleMs = STREAM_IDLE_MS,
-  }: ParticipantSeams = {},
+  { openWal = WriteAheadLog.open, streamIdleMs = STREAM_IDLE_MS }: ParticipantSeams = {},
 ): Promise<RunningNode & { readonly port: number }> {
   const node = config.NODE_NAME
   const faults = config.FAULTS === 'true' ? new FaultInjector() : null
   const data = await openDataDirectory(config.DATA_DIR, node, { warn: (text) => log.warn(text) })
+  const { fileSystem, guard } = data
+  guard.onForeignDisk(fatal)
   await checkFinished(data.path)
   const pictures = new Map<string, Picture>()
   const consumers = {
     pictures: ([filename, picture]: readonly [string, Picture]) =>
       void pictures.set(filename, picture),
   }
-  const disk = await openDisk(data.path, node, PARTICIPANT_RECORDS, async (directory) =>
-    migrateVoteLog(await openWal(directory, consumers)),
+  const disk = await openDisk(
+    data.path,
+    node,
+    PARTICIPANT_RECORDS,
+    async (directory) => migrateVoteLog(await openWal(directory, { fileSystem }, consumers)),
+    fileSystem,
   )
   const { wal, snapshot, records } = disk
   const coordinators = config.COORDINATORS.map(({ name }) => name)
   const peers = config.PEERS.filter(({ name }) => name !== node)
-  const recorder = await Recorder.open({ directory: data.path, node, config, log })
+  const recorder = await Recorder.open({ directory: data.path, guard, node, config, log })
   const core = participantCore(
     recorder,
     {
@@ -93,7 +100,7 @@ export async function openParticipant(
     pictures,
   )
   const stalls = detectStalls(systemClock, log)
-  const blobs = await BlobStore.open(data.path, stalls)
+  const blobs = await BlobStore.open(data.path, stalls, guard)
   if (snapshot === null && records.length === 0 && !(await blobs.isEmpty())) {
     throw new CorruptLog(data.path, null, 'it has pictures but no log')
   }

@@ -1,6 +1,6 @@
 import type { FileSystem } from '../../../common/disk/file-system.ts'
-import { readIdentity, writeIdentity } from '../../../common/disk/identity.ts'
-import { DiskFull, StorageFailure, TooManyOpenFiles } from '../../../common/disk/storage-errors.ts'
+import { writeIdentity } from '../../../common/disk/identity.ts'
+import { DiskFull, TooManyOpenFiles } from '../../../common/disk/storage-errors.ts'
 import type { Disk } from './disk.ts'
 import type { Identity } from './identity.ts'
 
@@ -48,7 +48,6 @@ export class IdentityFile {
       const identity = this.current
       const text = JSON.stringify(identity)
       if (text === this.#saved) return
-      await this.#checkOwnDisk()
       await writeIdentity(this.#disk.directory, identity, this.#fileSystem)
       this.#saved = text
     }
@@ -56,14 +55,6 @@ export class IdentityFile {
       if (!(error instanceof DiskFull || error instanceof TooManyOpenFiles)) this.#fatal(error)
     })
     return this.#saving
-  }
-
-  /** If another disk was mounted or moved to this path, its identity must not be overwritten. */
-  async #checkOwnDisk(): Promise<void> {
-    const { directory, identity } = this.#disk
-    const found = await readIdentity(directory, {}, this.#fileSystem).catch(() => null)
-    if (!found?.disk || found.disk === identity.disk) return
-    throw new StorageFailure(`another disk has taken the place of ${directory} while the node ran`)
   }
 
   /** No write begins from now on. Resolves when the one in flight has ended. */

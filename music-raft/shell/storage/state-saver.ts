@@ -1,5 +1,5 @@
 import { constants } from 'node:fs'
-import { access, mkdir, readdir, rm, stat } from 'node:fs/promises'
+import { access, readdir, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { type DataDirectory, openDataDirectory } from '../../../common/disk/data-directory.ts'
 import { writeIdentity } from '../../../common/disk/identity.ts'
@@ -48,12 +48,12 @@ export class StateSaver {
     return new StateSaver(data, folder, await fingerprintOf(folder), node)
   }
 
-  /** Looks only at the names of the files. Never rejects. */
+  /** Reads neither the log nor the snapshot. Never rejects. */
   async diskState(): Promise<DiskState> {
     if (this.#phase === 'halted' || !(await this.#hasFiles())) return 'lost'
     if (this.#phase === 'saved') return 'saved'
     return access(this.#folder, constants.W_OK).then(
-      () => 'in-use',
+      async () => ((await this.#data.guard.isDisplaced()) ? 'lost' : 'in-use'),
       () => 'read-only',
     )
   }
@@ -94,11 +94,12 @@ export class StateSaver {
     // The lock was on a file that may be gone.
     await this.#data.close()
     this.#data = await openDataDirectory(this.#data.path, `Node ${memory.identity.nodeId}`)
+    const { path, fileSystem } = this.#data
     // Writes in flight still go to the old folder, so the new one must have another name.
-    await mkdir(this.#folder, { recursive: true })
-    const folder = await unusedDataFolder(this.#data.path)
-    await writeMemory(folder, memory, this.#node.snapshot())
-    await switchDataFolder(folder)
+    await fileSystem.makeDirectory(this.#folder)
+    const folder = await unusedDataFolder(path, fileSystem)
+    await writeMemory(this.#data, folder, memory, this.#node.snapshot())
+    await switchDataFolder(folder, fileSystem)
     this.#folder = folder
     this.#fingerprint = await fingerprintOf(folder)
     this.#phase = 'saved'
@@ -130,12 +131,13 @@ async function fingerprintOf(folder: string): Promise<string> {
 
 /** Rejects with DiskFull or StorageFailure, and leaves no files then. */
 async function writeMemory(
+  { fileSystem, guard }: DataDirectory,
   directory: string,
   { point, hardState, entries, identity }: Memory & { readonly identity: Identity },
   state: Iterable<Uint8Array>,
 ): Promise<void> {
   try {
-    const { storage } = await RaftStorage.open({ directory })
+    const { storage } = await RaftStorage.open({ directory, fileSystem })
     try {
       storage.adoptCluster(identity.cluster)
       const discardLog = point.lastIncludedIndex > 0
@@ -145,11 +147,12 @@ async function writeMemory(
     } finally {
       await storage.close()
     }
-    await writeIdentity(directory, identity)
+    await writeIdentity(directory, identity, fileSystem)
     const last = entries.at(-1)?.index ?? point.lastIncludedIndex
     const damage = await findDamage(directory, () => last)
     if (damage !== '') throw new StorageFailure(damage)
   } catch (error) {
+    await guard.check(directory)
     await rm(directory, { recursive: true, force: true })
     throw error
   }

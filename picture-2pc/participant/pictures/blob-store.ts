@@ -1,12 +1,13 @@
 import { createHash, randomUUID } from 'node:crypto'
-import { rmSync, unlink } from 'node:fs'
-import { type FileHandle, link, mkdir, open, opendir, readdir, rm } from 'node:fs/promises'
+import { type FileHandle, link, mkdir, open, opendir, readdir, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { DirectoryGuard } from '../../../common/disk/directory-guard.ts'
 import { syncDirectory } from '../../../common/disk/durable-file.ts'
 import { type FreeSpace, freeSpace } from '../../../common/disk/free-space.ts'
 import type { StallDetector } from '../../../common/disk/stall-detector.ts'
 import {
   DiskFull,
+  errnoOf,
   isOutOfFiles,
   TooManyOpenFiles,
   toStorageError,
@@ -14,20 +15,14 @@ import {
 import { CodedError } from '../../../common/errors.ts'
 import type { Staged } from '../../protocol/resource.ts'
 
-/** At most this many files wait to be removed. The process removes the others itself, and does nothing else meanwhile. */
+/** At most this many files wait to be removed. The others go to the thread pool at once, which slows down new requests. */
 const MAX_WAITING = 1000
 
 /** A large file is fsynced in steps of this size. So a slow disk shows progress, and a vote never waits for a whole file. */
 const SYNC_EVERY_BYTES = 1024 * 1024
 
 type DiskWatcher = Pick<StallDetector, 'watch'>
-
-/** A file that has to be removed. */
-interface Removal {
-  readonly path: string
-  gone(): void
-  failed(error: Error): void
-}
+type Guard = Pick<DirectoryGuard, 'check'>
 
 /**
  * The bytes of the pictures, each in a file of its own. A file gets a random name, is written once and never
@@ -38,13 +33,16 @@ export class BlobStore {
   /** It must hear of all work on the files. */
   readonly disk: DiskWatcher
   readonly #folder: string
+  readonly #guard: Guard
   /** The files that a reading has found damaged. */
   readonly damaged = new Set<string>()
-  readonly #removals: Removal[] = []
+  /** The number of files that have to be removed. */
+  #removals = 0
   /** Settles when the last of them is gone. */
   #removed: Promise<void> = Promise.resolve()
 
-  private constructor(folder: string, disk: DiskWatcher) {
+  private constructor(folder: string, disk: DiskWatcher, guard: Guard) {
+    this.#guard = guard
     this.disk = disk
     this.#folder = folder
   }
@@ -52,15 +50,17 @@ export class BlobStore {
   static async open(
     dataDirectory: string,
     disk: DiskWatcher = { watch: (_kind, work) => work },
+    guard: Guard = { check: async () => undefined },
   ): Promise<BlobStore> {
     const folder = join(dataDirectory, 'pictures')
     try {
+      await guard.check(folder)
       await mkdir(folder, { recursive: true })
       await syncDirectory(dataDirectory)
     } catch (error) {
       throw toStorageError(error, `opening ${folder}`)
     }
-    return new BlobStore(folder, disk)
+    return new BlobStore(folder, disk, guard)
   }
 
   /**
@@ -73,12 +73,12 @@ export class BlobStore {
     // Pictures that were deleted a moment ago may still take the space that this one needs. Wait until they are gone.
     await this.removed()
     try {
-      const { size, sha256 } = await writeNew(path, chunks, maxBytes, this.disk)
+      const { size, sha256 } = await writeNew(path, chunks, maxBytes, this.disk, this.#guard)
       if (size === 0) throw new CodedError('EMPTY_PICTURE')
       await this.sync()
       return { blob, size, sha256 }
     } catch (error) {
-      await rm(path, { force: true }).catch(() => undefined)
+      await this.#unlink(path).catch(() => undefined)
       if (error instanceof DiskFull) throw new CodedError('DISK_FULL')
       throw error instanceof TooManyOpenFiles ? new CodedError('OVERLOADED') : error
     }
@@ -88,7 +88,7 @@ export class BlobStore {
   async tryWrite(): Promise<void> {
     const blob = newBlobName()
     try {
-      await writeNew(this.#path(blob), [Uint8Array.of(0)], 1, this.disk)
+      await writeNew(this.#path(blob), [Uint8Array.of(0)], 1, this.disk, this.#guard)
     } catch (error) {
       if (!(error instanceof DiskFull || error instanceof TooManyOpenFiles)) throw error
     } finally {
@@ -123,26 +123,26 @@ export class BlobStore {
   async remove(blob: string): Promise<void> {
     const path = this.#path(blob)
     this.damaged.delete(blob)
-    if (this.#removals.length >= MAX_WAITING) {
-      rmSync(path, { force: true })
-      return this.#removed
-    }
-    this.#removed = new Promise((gone, failed) => {
-      this.#removals.push({ path, gone, failed })
-    })
-    if (this.#removals.length === 1) this.#removeNext()
+    this.#removed = this.#removeAfter(this.removed(), path)
     return this.disk.watch('write', this.#removed)
   }
 
   /** Files are removed one by one, so that other work on the disk finds a free thread. */
-  #removeNext(): void {
-    const next = this.#removals[0]
-    if (next === undefined) return
-    unlink(next.path, (error) => {
-      if (error === null || error.code === 'ENOENT') next.gone()
-      else next.failed(error)
-      this.#removals.shift()
-      this.#removeNext()
+  async #removeAfter(earlier: Promise<void>, path: string): Promise<void> {
+    this.#removals += 1
+    try {
+      if (this.#removals <= MAX_WAITING) await earlier
+      await this.#unlink(path)
+    } finally {
+      this.#removals -= 1
+      await earlier
+    }
+  }
+
+  async #unlink(path: string): Promise<void> {
+    await this.#guard.check(path)
+    await unlink(path).catch((error: unknown) => {
+      if (errnoOf(error) !== 'ENOENT') throw error
     })
   }
 
@@ -178,7 +178,7 @@ export class BlobStore {
     for await (const { name } of await opendir(this.#folder, { bufferSize: 1000 })) {
       if (!missing.delete(name)) orphans.push(name)
     }
-    await Promise.all(orphans.map((name) => this.remove(name)))
+    for (const name of orphans) await this.remove(name)
     return { removed: orphans.length, missing }
   }
 
@@ -196,11 +196,13 @@ async function writeNew(
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   maxBytes: number,
   disk: DiskWatcher,
+  guard: Guard,
 ) {
   const hash = createHash('sha256')
   let size = 0
   let synced = 0
-  const file = await withStorageErrors(path, disk.watch('write', open(path, 'wx', 0o600)))
+  const created = guard.check(path).then(() => open(path, 'wx', 0o600))
+  const file = await withStorageErrors(path, disk.watch('write', created))
   const sync = () => withStorageErrors(path, disk.watch('sync', file.sync()))
   try {
     for await (const chunk of chunks) {

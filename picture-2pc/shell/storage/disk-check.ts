@@ -3,9 +3,9 @@ import { access, readdir } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freeSpace } from '../../../common/disk/free-space.ts'
+import { isInUse } from '../../../common/disk/in-use.ts'
 import { TooManyOpenFiles, toStorageError } from '../../../common/disk/storage-errors.ts'
 import { readOwner } from './disk.ts'
-import { isInUse } from './in-use.ts'
 import type { WriteAheadLog } from './write-ahead-log.ts'
 
 /** A log that is read while it is written can look damaged. So it counts as damaged only after this many readings. */

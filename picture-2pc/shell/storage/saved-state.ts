@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
-import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { type FileSystem, nodeFileSystem } from '../../../common/disk/file-system.ts'
+import { StorageFailure } from '../../../common/disk/storage-errors.ts'
 import { readCheckpoint, writeCheckpoint } from './checkpoint.ts'
 
 /**
@@ -13,11 +14,16 @@ export function hasSavedState(directory: string): boolean {
   return existsSync(join(directory, SAVED_STATE))
 }
 
-/** Returns the path of the file. */
-export async function writeSavedState<S>(directory: string, state: S): Promise<string> {
+/** Returns the path of the file, once that has been read back. */
+export async function writeSavedState<S>(
+  directory: string,
+  state: S,
+  fs: FileSystem = nodeFileSystem,
+): Promise<string> {
   const path = join(directory, SAVED_STATE)
-  await mkdir(directory, { recursive: true })
-  await writeCheckpoint(path, { sequence: 0, state })
+  await fs.makeDirectory(directory)
+  await writeCheckpoint(path, { sequence: 0, state }, fs)
+  if ((await readSavedState(directory)) === null) throw new StorageFailure(`${path} is gone`)
   return path
 }
 

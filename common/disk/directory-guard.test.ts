@@ -1,0 +1,113 @@
+import assert from 'node:assert/strict'
+import { cp, mkdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, type TestContext, test } from 'node:test'
+import { filesBelow } from '../../test/files-below.ts'
+import { temporaryFolder } from '../../test/leftovers.ts'
+import { needsShell } from '../../test/needs.ts'
+import { type DataDirectory, openDataDirectory } from './data-directory.ts'
+import { DirectoryGuard } from './directory-guard.ts'
+import { replaceFile } from './durable-file.ts'
+import { newIdentity, writeIdentity } from './identity.ts'
+import { DirectoryNotLocked, StorageFailure } from './storage-errors.ts'
+
+for (const inner of ['.', 'data-1']) {
+  const write = ({ path, fileSystem }: DataDirectory): Promise<unknown> =>
+    replaceFile(join(path, inner, 'state'), Buffer.from(String(Math.random())), fileSystem)
+
+  async function newDisk(
+    context: TestContext,
+    path = join(temporaryFolder('guard-'), 'data'),
+  ): Promise<DataDirectory> {
+    const data = await openDataDirectory(path, 'the test')
+    context.after(() => data.close())
+    await mkdir(join(path, inner), { recursive: true })
+    if (inner !== '.') await writeFile(join(path, 'current'), `${inner}\n`)
+    await writeIdentity(join(path, inner), newIdentity(), data.fileSystem)
+    await write(data)
+    return data
+  }
+
+  async function assertRefused(
+    { path, guard, fileSystem: fs }: DataDirectory,
+    error: typeof StorageFailure | typeof DirectoryNotLocked,
+  ): Promise<void> {
+    let isFatal = false
+    guard.onForeignDisk(() => {
+      isFatal = true
+    })
+    const before = filesBelow(path)
+    const [old, added] = [join(path, inner, 'state'), join(path, inner, 'new')]
+    for (const mode of ['create', 'createNew', 'forced', 'update'] as const) {
+      await assert.rejects(fs.open(old, mode), error)
+    }
+    await assert.rejects(fs.makeDirectory(added), error)
+    await assert.rejects(fs.rename(old, added), error)
+    await assert.rejects(fs.remove(old), error)
+    assert.deepEqual(filesBelow(path), before)
+    assert.equal(isFatal, error === StorageFailure)
+  }
+
+  describe(`a locked directory with ${inner}/identity.json`, { skip: needsShell }, () => {
+    test('another disk at its path is fatal and stays unchanged, also if that is locked', async (context) => {
+      const [data, other] = [await newDisk(context), await newDisk(context)]
+      await rename(data.path, `${data.path}-away`)
+      await rename(other.path, data.path)
+      await assertRefused(data, StorageFailure)
+    })
+
+    test('another identity that is copied over its own is fatal', async (context) => {
+      const data = await newDisk(context)
+      await writeIdentity(join(data.path, inner), newIdentity())
+      await assertRefused(data, StorageFailure)
+    })
+
+    test('a copy at its path stays unchanged, and writes succeed when the original is back', async (context) => {
+      const data = await newDisk(context)
+      await rename(data.path, `${data.path}-away`)
+      await cp(`${data.path}-away`, data.path, { recursive: true })
+      await assertRefused(data, DirectoryNotLocked)
+      await rm(join(data.path, 'LOCK'))
+      await assertRefused(data, DirectoryNotLocked)
+      await rm(data.path, { recursive: true })
+      await rename(`${data.path}-away`, data.path)
+      await write(data)
+    })
+
+    test('if it is deleted, a write gets the error of the system, and the guard ends no node', async (context) => {
+      const data = await newDisk(context)
+      data.guard.onForeignDisk(() => assert.fail('fatal'))
+      await rm(data.path, { recursive: true })
+      await assert.rejects(write(data), /ENOENT/)
+    })
+
+    test('writes succeed with a damaged disk id, and without the lock file', async (context) => {
+      const data = await newDisk(context)
+      const path = join(data.path, inner, 'identity.json')
+      await writeFile(path, (await readFile(path, 'utf8')).replace('"disk": "', '$&x'))
+      await write(data)
+      await rm(join(data.path, 'LOCK'))
+      await write(data)
+    })
+
+    test('writes succeed when it is moved and a link takes its place', async (context) => {
+      const data = await newDisk(context)
+      await rename(data.path, `${data.path}-away`)
+      await symlink(`${data.path}-away`, data.path)
+      await write(data)
+    })
+
+    test('it is recognized by its lock if the inode numbers have changed', async (context) => {
+      const { path } = await newDisk(context)
+      const file = await stat(import.meta.filename, { bigint: true })
+      const signature = await readFile(join(path, 'LOCK'), 'utf8')
+      await (await DirectoryGuard.open(path, { file, signature })).check(join(path, 'new'))
+    })
+
+    test('no write succeeds after the lock is released', async (context) => {
+      const data = await newDisk(context)
+      await data.close()
+      await assert.rejects(write(data), /no longer locked/)
+    })
+  })
+}

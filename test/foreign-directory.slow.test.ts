@@ -1,0 +1,139 @@
+// Another cluster's directory is put under each kind of running node. The node ends at its first change of a file, so
+// each cause of such a change has a run of its own.
+import assert from 'node:assert/strict'
+import { cpSync, existsSync, renameSync } from 'node:fs'
+import { join } from 'node:path'
+import { before, describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { openDataDirectory } from '../common/disk/data-directory.ts'
+import { exampleMachine } from '../music-raft/library/test/example.ts'
+import { RaftCluster } from '../music-raft/test/cluster.ts'
+import { Cluster } from '../music-raft/test/library/cluster.ts'
+import { writeSavedState } from '../picture-2pc/shell/storage/saved-state.ts'
+import { WriteAheadLog } from '../picture-2pc/shell/storage/write-ahead-log.ts'
+import { PictureCluster } from '../picture-2pc/test/cluster.ts'
+import { type Child, eventually } from './child.ts'
+import { filesBelow } from './files-below.ts'
+import { temporaryFolder } from './leftovers.ts'
+import { needsShell } from './needs.ts'
+
+const NOTICED = /another disk has taken the place of/
+const foreign = temporaryFolder('foreign-')
+const directoryOf = (child: Child): string => child.environment['DATA_DIR'] ?? assert.fail()
+
+/** Puts a copy of `other` at `path`, runs `provoke`, and finds the copy unchanged. */
+async function underForeign(
+  path: string,
+  other: string,
+  provoke: () => Promise<unknown>,
+): Promise<void> {
+  cpSync(other, `${path}-foreign`, { recursive: true })
+  renameSync(path, `${path}-own`)
+  renameSync(`${path}-foreign`, path)
+  await provoke()
+  assert.deepEqual(filesBelow(path), filesBelow(other))
+}
+
+/** `request` is repeated until the node has ended. */
+function assertExits(child: Child, request: () => Promise<unknown>): Promise<void> {
+  return underForeign(directoryOf(child), join(foreign, child.name), async () => {
+    await eventually(
+      `${child.name} ends`,
+      async () => {
+        await request().catch(() => undefined)
+        return !child.running
+      },
+      180_000,
+    )
+    assert.equal((await child.exit).code, 74)
+    assert.match(child.lines.join('\n'), NOTICED)
+  })
+}
+
+describe('the directory of another cluster stays unchanged', { skip: needsShell }, () => {
+  before(async () => {
+    await using music = await RaftCluster.start({ size: 1, env: { SNAPSHOT_ENTRIES: '2' } })
+    for (const id of 'abcde') await music.node(1).add(id)
+    await using pictures = await PictureCluster.start({ participants: 1 })
+    await pictures.upload('a', 'bytes')
+    for (const child of [music.node(1).child, ...pictures.all]) {
+      await child.end()
+      cpSync(directoryOf(child), join(foreign, child.name), { recursive: true })
+    }
+    // A coordinator that stops brings its own saved state up to date.
+    await writeSavedState(join(foreign, 'http-node1'), { core: { lineage: { log: 'other' } } })
+  })
+
+  test('under a music node that gets requests', async () => {
+    await using cluster = await RaftCluster.start({ size: 1 })
+    await assertExits(cluster.node(1).child, () => cluster.node(1).add(`${Math.random()}`))
+  })
+
+  test('under an idle music node whose snapshot is due', async () => {
+    await using cluster = await RaftCluster.start({
+      size: 1,
+      env: { SNAPSHOT_INTERVAL_MS: '15000' },
+    })
+    await sleep(5000) // it has saved its identity
+    await assertExits(cluster.node(1).child, async () => undefined)
+  })
+
+  test('under a participant that gets a picture', async () => {
+    await using cluster = await PictureCluster.start({ participants: 1 })
+    await assertExits(cluster.participant('grpc-node1'), () => cluster.upload('a', 'bytes'))
+  })
+
+  test('under a participant that removes a picture', async () => {
+    await using cluster = await PictureCluster.start({ participants: 1 })
+    await cluster.upload('a', 'bytes')
+    await assertExits(cluster.participant('grpc-node1'), () => cluster.deleteEverywhere('a'))
+  })
+
+  for (const node of ['http-node1', 'grpc-node1']) {
+    test(`under ${node}, whose log grows`, async () => {
+      await using cluster = await PictureCluster.start({ participants: 1 })
+      const names = Array.from({ length: 40 }, (_, at) => `${at}`.padEnd(255, 'x'))
+      for (const name of names) await cluster.upload(name, 'bytes')
+      const child = cluster.all.find(({ name }) => name === node) ?? assert.fail()
+      await assertExits(child, () => Promise.all(names.map((name) => cluster.like(name))))
+    })
+  }
+
+  // A process would end at the new segment that comes before these.
+  test('under a log that writes a checkpoint and deletes its old segments', async () => {
+    await using data = await openDataDirectory(join(temporaryFolder('own-'), 'data'), 'the test')
+    const options = { fileSystem: data.fileSystem, segmentBytes: 1024 }
+    const { wal } = await WriteAheadLog.open<string, object>(data.path, options)
+    for (const letter of 'abc') await wal.append([letter.repeat(600)])
+    await underForeign(data.path, join(foreign, 'grpc-node1'), async () => {
+      await assert.rejects(wal.checkpoint({}), NOTICED)
+      await wal.close()
+    })
+  })
+
+  test('under each kind of process that shuts down', async () => {
+    await using pictures = await PictureCluster.start({ participants: 1 })
+    await pictures.upload('a', 'bytes')
+    await using music = await RaftCluster.start({ size: 1 })
+    await music.node(1).add('a')
+    for (const child of [music.node(1).child, ...pictures.all]) {
+      await underForeign(directoryOf(child), join(foreign, child.name), () => child.end())
+    }
+  })
+
+  test('under a node of the library, which stops', async (context) => {
+    const machine = await exampleMachine()
+    const other = await Cluster.start(context, machine, 1)
+    await other.close()
+    const cluster = await Cluster.start(context, machine, 1)
+    const [node, { dataDir }] = [cluster.node(1), cluster.options(1)]
+    await eventually('the log has a spare', () => existsSync(join(dataDir, 'data-1/spare.tmp')))
+    await underForeign(dataDir, other.options(1).dataDir, async () => {
+      const value = 'x'.repeat(500_000)
+      await assert.rejects(async () => {
+        for (let count = 0; count < 100; count += 1) await node.write('put', { key: 'a', value })
+      })
+      await assert.rejects(node.stopped, NOTICED)
+    })
+  })
+})
