@@ -1,14 +1,17 @@
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
+import { isLockHeld } from '../common/disk/in-use.ts'
 import { errnoOf } from '../common/disk/storage-errors.ts'
 import { messageOf } from '../common/errors.ts'
+import { escapeControls } from '../common/escape-controls.ts'
 import { partsIn, readParts, recordingsIn } from '../common/recording/folder.ts'
 import { COMMANDS, type Failure, type NodeProcess } from './node-process.ts'
+import { locationHeader, locationIn, stampOf } from './run-location.ts'
 
 /** Where a running `start` can be reached while it runs this cluster. */
 export interface ControlAddress {
@@ -51,7 +54,7 @@ const PROBE_TIMEOUT_MS = 2000
  * Each request must contain the secret in the data folder, which neither web pages nor other users of this machine can
  * read. Every `start` makes a new secret. It writes the file after it has got the port, so an old file that a
  * killed `start` has left does no harm. If somebody deletes the data folder, the nodes' memory is all that is left, so a
- * request without the secret makes `start` write the file again.
+ * request without the secret makes `start` write the file again. The response to a GET says where `start` runs.
  */
 export async function serveControl(
   address: ControlAddress,
@@ -71,7 +74,14 @@ export async function serveControl(
     if (!isAuthorized) await writeSecret().catch(() => undefined)
     if (isAuthorized && (await sendParts(request, response, address, controlled))) return
     const { status, body } = isAuthorized ? await answer(request, controlled) : UNAUTHORIZED
-    response.writeHead(status, { 'content-type': 'application/json', connection: 'close' })
+    const location =
+      request.method === 'GET' &&
+      locationHeader({ folder: address.dataFolder, secretFile: await stampOf(secretFile(address)) })
+    response.writeHead(status, {
+      'content-type': 'application/json',
+      connection: 'close',
+      ...location,
+    })
     response.end(JSON.stringify(body))
   })
   server.listen(address.port, '127.0.0.1')
@@ -135,6 +145,73 @@ async function answer(
   }
 }
 
+/** The `start` that listens at the control port of a data folder. */
+export interface FoundStart {
+  /** Null: they do not run on this folder. */
+  readonly nodes: readonly NodeStatus[] | null
+  /** Its nodes have locked their directories in this folder, but its path no longer leads here. */
+  readonly isMoved: boolean
+  /** The path that it was given. Null: it does not say. */
+  readonly folder: string | null
+}
+
+/** The results of `writesSecretHere`, by file and secret. Two calls at once would disturb each other. */
+const earlierReleases = new Map<string, Promise<boolean>>()
+
+/** Null: nobody answers there. */
+export async function findStart(address: ControlAddress): Promise<FoundStart | null> {
+  const secret = await readSecret(address)
+  const response = await (secret === null
+    ? probe(address)
+    : send(address, 'GET', '/nodes', secret, RESPONSE_TIMEOUT_MS))
+  if (response === null) return null
+  const location = locationIn(response.headers)
+  const elsewhere = { nodes: null, isMoved: false, folder: location?.folder ?? null }
+  const nodes = secret === null ? null : await nodesIn(response)
+  if (nodes === null) return elsewhere
+  const here = { ...elsewhere, nodes }
+  const own = await stampOf(secretFile(address))
+  const hasSameTime = own.changedAt === location?.secretFile.changedAt
+  // A snapshot of a file system has the same times, on another device.
+  if (hasSameTime && own.device === location?.secretFile.device) return here
+  // A node that starts would end if its lock were being tested.
+  const serving = nodes.filter(({ state }) => state === 'running' || state === 'paused')
+  const locks = await Promise.all(
+    serving.map(({ name }) => isLockHeld(join(address.dataFolder, name))),
+  )
+  if (locks.includes(true)) return { ...here, isMoved: location !== null && !hasSameTime }
+  if (location !== null) return elsewhere
+  const key = `${secretFile(address)} ${secret}`
+  const answer = earlierReleases.get(key) ?? writesSecretHere(address)
+  earlierReleases.set(key, answer)
+  return (await answer) ? here : elsewhere
+}
+
+/** An earlier release does not say where it runs. But it writes a missing secret again, and only into its own folder. */
+async function writesSecretHere(address: ControlAddress): Promise<boolean> {
+  const path = secretFile(address)
+  const aside = `${path}.${process.pid}.tmp`
+  try {
+    await rename(path, aside)
+  } catch {
+    return false
+  }
+  await probe(address)
+  const isWritten = existsSync(path)
+  await rename(aside, path)
+  return isWritten
+}
+
+/** A sentence about the folder of a `start` whose nodes do not run at the path of this one. '': it does not say. */
+export function whereItRuns({ dataFolder }: ControlAddress, found: FoundStart | null): string {
+  if (!found?.folder) return ''
+  const started = `It was started on ${escapeControls(found.folder)}`
+  if (found.isMoved) return `${started}, and its data have since been moved to ${dataFolder}.`
+  return found.folder === dataFolder
+    ? `${started}, but another folder has taken that place since.`
+    : `${started}.`
+}
+
 /**
  * Sends a command to the `start` that runs a cluster. Resolves with the state of its nodes afterwards, or with null
  * if no `start` of this folder runs the cluster. If the command is refused, the error says why.
@@ -144,10 +221,21 @@ export async function askControl(
   method: 'GET' | 'POST',
   path: string,
 ): Promise<readonly NodeStatus[] | null> {
-  const secret = await readSecret(address)
-  if (secret === null) return null
+  const found = await findStart(address)
+  if (!found?.nodes) return null
+  if (method === 'GET' && path === '/nodes') return found.nodes
+  if (found.isMoved && path.endsWith('/start')) {
+    throw new Error(
+      `${address.cluster} must be restarted as a whole. ${whereItRuns(address, found)}`,
+    )
+  }
+  const secret = (await readSecret(address)) ?? ''
   const response = await send(address, method, path, secret, RESPONSE_TIMEOUT_MS)
-  if (response === null) return null
+  return response && nodesIn(response)
+}
+
+/** Null: the secret is wrong. */
+async function nodesIn(response: IncomingMessage): Promise<readonly NodeStatus[] | null> {
   const body = (await json(response)) as ControlResponse['body']
   if (response.statusCode === 401) return null
   if ('error' in body) throw new Error(body.error)
@@ -155,11 +243,14 @@ export async function askControl(
 }
 
 async function readSecret(address: ControlAddress): Promise<string | null> {
-  if (!existsSync(secretFile(address))) {
-    const refusal = await send(address, 'GET', '/nodes', '', PROBE_TIMEOUT_MS).catch(() => null)
-    refusal?.destroy()
-  }
+  if (!existsSync(secretFile(address))) await probe(address)
   return readFile(secretFile(address), 'utf8').catch(() => null)
+}
+
+/** A request without the secret. Only the headers of the response can be read. */
+async function probe(address: ControlAddress): Promise<IncomingMessage | null> {
+  const refusal = await send(address, 'GET', '/nodes', '', PROBE_TIMEOUT_MS).catch(() => null)
+  return refusal?.destroy() ?? null
 }
 
 /** Null: nobody listens. */

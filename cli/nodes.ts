@@ -1,6 +1,6 @@
 import { type Cluster, clusters } from './clusters.ts'
 import type { CommandFormatter } from './command-formatter.ts'
-import { askControl } from './control.ts'
+import { askControl, findStart, whereItRuns } from './control.ts'
 import { COMMANDS } from './node-process.ts'
 import { listens } from './ports.ts'
 
@@ -38,7 +38,12 @@ NAME: ${known.map(({ name }) => name).join(', ')}`)
     if (node === undefined) return
     const states = await askControl(node.control, 'POST', `/nodes/${node.name}/${command}`)
     const state = states?.find(({ name }) => name === node.name)?.state
-    if (state === undefined) throw new Error(`${node.name} was not started by ${called('start')}`)
+    if (state === undefined) {
+      const where = states === null ? whereItRuns(node.control, await findStart(node.control)) : ''
+      throw new Error(
+        `${node.name} was not started by ${called('start')}${where && ` with these data. ${where}`}`,
+      )
+    }
     if (command === 'start' && state === 'dead') {
       throw new Error(
         `${node.name} has ended again. The terminal of ${called('start')} says why, and ${called('doctor')} what to do.`,
@@ -52,7 +57,8 @@ NAME: ${known.map(({ name }) => name).join(', ')}`)
 }
 
 async function show({ control, members }: Cluster, called: CommandFormatter): Promise<void> {
-  const states = await askControl(control, 'GET', '/nodes')
+  const found = await findStart(control)
+  const states = found?.nodes ?? null
   for (const { name } of members) {
     const state = states?.find((node) => node.name === name)?.state
     if (state !== undefined) console.log(`${name}  ${state}`)
@@ -60,7 +66,7 @@ async function show({ control, members }: Cluster, called: CommandFormatter): Pr
   if (states !== null) return
   if (await listens([...members, { name: 'start', ports: { control: control.port } }])) {
     console.log(
-      `${control.cluster} runs, but not with these data. If it runs in containers, docker ps shows them.`,
+      `${control.cluster} runs, but not with these data. ${whereItRuns(control, found) || 'If it runs in containers, docker ps shows them.'}`,
     )
   } else console.log(`${control.cluster} does not run: ${called(`start ${control.cluster}`)}`)
 }

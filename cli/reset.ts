@@ -5,7 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { tryLock } from '../common/disk/file-lock.ts'
 import { RESTORE_MARKER } from '../common/operator/maintenance.ts'
 import { type Cluster, clusters } from './clusters.ts'
-import { askControl, type ControlAddress, secretFile, stopNodes } from './control.ts'
+import {
+  askControl,
+  type ControlAddress,
+  findStart,
+  secretFile,
+  stopNodes,
+  whereItRuns,
+} from './control.ts'
 import { listens } from './ports.ts'
 import { chosenOf } from './preflight.ts'
 
@@ -39,10 +46,12 @@ export async function reset(data: string, { names, dryRun }: ResetOptions): Prom
     await deleteData(data, chosen, names.length === 0)
   }
   for (const { control, members } of chosen) {
-    if ((await askControl(control, 'GET', '/nodes')) !== null || !(await listens(members))) continue
-    console.log(
-      `${control.cluster} still runs, with other data. If it runs in containers, this deletes them: docker compose -f docker-compose.${control.cluster}.yml down --volumes`,
-    )
+    const found = await findStart(control)
+    if (found?.nodes || !(await listens(members))) continue
+    const where =
+      whereItRuns(control, found) ||
+      `If it runs in containers, this deletes them: docker compose -f docker-compose.${control.cluster}.yml down --volumes`
+    console.log(`${control.cluster} still runs, with other data. ${where}`)
   }
 }
 

@@ -88,12 +88,37 @@ export function advised(
   )
 }
 
-/** For a cluster whose ports belong to nodes with other data. `words` are for `votelab` in a container. */
-export function runsElsewhere({ kind }: DeployedCluster, words: string): AdvisedError {
+/** The steps that restart `votelab start` itself. */
+export function restartOfAll(cluster: DeployedCluster): readonly Advice[] {
+  return [
+    { text: 'End the command that runs the nodes, with Ctrl-C. Then:' },
+    ...asAdvice(cluster.again('start')),
+  ]
+}
+
+/**
+ * Why the answers at the ports of a cluster say nothing about this folder. Null: they do. `words` are for `votelab` in a
+ * container.
+ */
+export function runsElsewhere(cluster: DeployedCluster, words: string): AdvisedError | null {
+  const { kind, usage, whereItRuns } = cluster
+  if (usage === 'moved') {
+    const text = `${CLUSTER_NAMES[kind]} needs a restart, and no repair. ${whereItRuns}`
+    return new AdvisedError(text, restartOfAll(cluster))
+  }
+  if (usage !== 'elsewhere') return null
+  const text = `${CLUSTER_NAMES[kind]} runs on this machine, but not with these data.`
+  if (whereItRuns !== '') {
+    return new AdvisedError(
+      `${text} ${whereItRuns}`,
+      [{ text: 'If you meant another folder, name it with --data.' }],
+      [{ when: 'To run the data here in their place', next: restartOfAll(cluster) }],
+    )
+  }
   const compose = containerCommands({ STARTED_BY: 'compose' })
   const first = kind === 'music' ? 'raft-node1' : 'http-node1'
   const commands = compose?.run(first, words)
-  return new AdvisedError(`${CLUSTER_NAMES[kind]} runs on this machine, but not with these data.`, [
+  return new AdvisedError(text, [
     { text: 'If it was started with --data, give the same folder here. If it runs in containers:' },
     ...asAdvice(commands ?? []),
   ])

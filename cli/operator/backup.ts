@@ -58,7 +58,12 @@ export async function backup(
   else if (clusters.length === 1) terminal.warn(await oneToOutput(job, first))
   else terminal.warn(await bothToOutput(job, join(tmpdir(), name)))
 
-  for (const { kind, usage } of deployment.clusters) {
+  for (const { kind, usage, whereItRuns } of deployment.clusters) {
+    if (usage === 'elsewhere') {
+      terminal.warn(
+        `The ${kind} came from a cluster that runs with other data. ${whereItRuns}`.trim(),
+      )
+    }
     if (usage === 'unused') terminal.warn(`Not in the backup: the ${kind}, which has no data here.`)
   }
   for (const { what } of job.omissions) terminal.warn(`Not in the backup: ${what}.`)

@@ -34,6 +34,7 @@ export function containerDeployment(
   const deployed: DeployedCluster = {
     kind,
     usage: 'here',
+    whereItRuns: '',
     supervisor: null,
     nodes: async () => nodes,
     erase: [docker.erase(names)],

@@ -40,8 +40,13 @@ export interface Deployment {
 
 export interface DeployedCluster {
   readonly kind: Kind
-  /** `unused`: it neither runs nor has data here. `elsewhere`: its ports belong to nodes with other data. */
-  readonly usage: 'here' | 'unused' | 'elsewhere'
+  /**
+   * `unused`: it neither runs nor has data here. `elsewhere`: its ports belong to nodes with other data. `moved`: its
+   * nodes run on these data, but look for them at the path that the folder had when they started.
+   */
+  readonly usage: 'here' | 'unused' | 'elsewhere' | 'moved'
+  /** For the last two, a sentence that names the folder of the nodes. '': unknown. */
+  readonly whereItRuns: string
   /** Its nodes as they are now. */
   nodes(): Promise<readonly InventoryNode[]>
   /** The commands that take this step. */

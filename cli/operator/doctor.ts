@@ -10,13 +10,14 @@ import {
   isLocal,
   RESTORE_MARKER,
 } from '../../common/operator/maintenance.ts'
+import { StrangerAnswers } from '../../common/operator/strangers.ts'
 import {
   type Advice,
   type AlternativeAdvice,
   adviceFor,
   alternativesFor,
-  asAdvice,
   linesOf,
+  restartOfAll,
   runsElsewhere,
 } from './advice.ts'
 import { CLUSTER_NAMES, type DeployedCluster, type Deployment, enter } from './deployment.ts'
@@ -106,18 +107,11 @@ async function examine(
   terminal: Terminal,
   verify: boolean,
 ): Promise<readonly AdvisedFinding[]> {
-  if (cluster.usage === 'elsewhere') {
-    const { message, advice } = runsElsewhere(cluster, verify ? 'doctor --verify' : 'doctor')
-    return [
-      {
-        severity: 'fault',
-        code: 'other-data',
-        nodes: [],
-        text: message,
-        next: advice,
-        alternatives: [],
-      },
-    ]
+  const elsewhere = runsElsewhere(cluster, verify ? 'doctor --verify' : 'doctor')
+  if (elsewhere !== null) {
+    const { message: text, advice: next, alternatives } = elsewhere
+    const code = cluster.usage === 'moved' ? 'folder-moved' : 'other-data'
+    return [{ severity: 'fault', code, nodes: [], text, next, alternatives }]
   }
   const nodes = await cluster.nodes()
   const unaware = await startedOtherwise(nodes)
@@ -141,6 +135,11 @@ async function diagnose(
     const { maintenance, inventory } = await enter(cluster, terminal)
     return await maintenance.diagnose(inventory, { verify })
   } catch (error) {
+    if (error instanceof StrangerAnswers) {
+      return [
+        { severity: 'fault', code: 'other-data', nodes: [], text: error.message, next: error.next },
+      ]
+    }
     const text = `The nodes could not be examined: ${messageOf(error)}`
     const next = [{ do: 'manual', text: 'Correct that first.' }] as const
     return [{ severity: 'fault', code: 'not-examined', nodes: [], text, next }]
@@ -153,10 +152,7 @@ function needsRestart(cluster: DeployedCluster, nodes: readonly string[]): Advis
   const next =
     cluster.supervisor === null
       ? adviceFor(cluster, [{ do: 'restart', nodes }])
-      : [
-          { text: 'End the command that runs the nodes, with Ctrl-C. Then:' },
-          ...asAdvice(cluster.again('start')),
-        ]
+      : restartOfAll(cluster)
   return { severity: 'fault', code: 'certificates-not-read', nodes, text, next, alternatives: [] }
 }
 
@@ -188,7 +184,8 @@ async function keptContent(all: readonly InventoryNode[]): Promise<Finding[]> {
       (entries.includes(inUse) && /^data-\d+$/.test(entry) && entry !== inUse)
     for (const entry of entries) {
       const path = join(directory, entry)
-      if (isKept(entry)) kept.push(`${path} (${megabytes(await bytesBelow(path))})`)
+      if (!isKept(entry) || (await holdsNoData(path))) continue
+      kept.push(`${path} (${megabytes(await bytesBelow(path))})`)
     }
     if (kept.length === 0) continue
     const text = `${name} keeps what its disk held before a repair: ${kept.join(', ')}.`
@@ -201,6 +198,15 @@ async function keptContent(all: readonly InventoryNode[]): Promise<Finding[]> {
     findings.push({ severity: 'note', code: 'old-content', nodes: [name], text, next })
   }
   return findings
+}
+
+/** A repair that is killed can leave a folder that is empty, or has only the name of a data folder. */
+async function holdsNoData(folder: string): Promise<boolean> {
+  const names = await readdir(folder).catch(() => null)
+  for (const name of names ?? []) {
+    if (!/^current(\.tmp)?$/.test(name) && !(await holdsNoData(join(folder, name)))) return false
+  }
+  return names !== null
 }
 
 function expiringCertificates(all: readonly InventoryNode[]): Finding[] {

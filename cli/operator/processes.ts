@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
-import { open, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { tryLock } from '../../common/disk/file-lock.ts'
+import { isInUse } from '../../common/disk/in-use.ts'
 import { KINDS, type Kind } from '../../common/operator/backup-file.ts'
 import type { InventoryNode } from '../../common/operator/maintenance.ts'
 import { clusters, type Member, reachable } from '../clusters.ts'
-import { askControl, type NodeStatus, stopNodes } from '../control.ts'
+import { askControl, findStart, type NodeStatus, stopNodes, whereItRuns } from '../control.ts'
 import { listens } from '../ports.ts'
 import { addressOf, chosenOf } from '../preflight.ts'
 import { readTlsSetup } from '../tls-setup.ts'
@@ -39,7 +39,8 @@ async function processCluster(
   }
   const { control } = described()
   const states = () => askControl(control, 'GET', '/nodes')
-  const supervised = await states()
+  const found = await findStart(control)
+  const supervised = found?.nodes ?? null
   const host = supervised?.[0]?.host ?? (await addressOf(environment['HOST'] || '127.0.0.1'))
   const { members } = described(host)
   const usage = supervised === null ? await usageOf(data, members) : 'here'
@@ -54,7 +55,7 @@ async function processCluster(
       env: { ...environment, ...member.env, HOST: host },
       exitCode: await exitCodeOf(folder, status),
       // Somebody may have started by hand a node that `start` knows as dead.
-      ...(status && { hasProcess: status.state !== 'dead' || (await isLocked(folder)) }),
+      ...(status && { hasProcess: status.state !== 'dead' || (await isInUse(folder)) }),
     }
   }
   const start = (nodes: readonly string[]) =>
@@ -70,7 +71,8 @@ async function processCluster(
   }
   return {
     kind,
-    usage,
+    usage: found?.isMoved ? 'moved' : usage,
+    whereItRuns: whereItRuns(control, found),
     nodes: async () => {
       const now = await states()
       return Promise.all(
@@ -139,13 +141,8 @@ async function usageOf(
   members: readonly Member[],
 ): Promise<DeployedCluster['usage']> {
   const folders = members.map(({ name }) => join(data, name))
-  if ((await listens(members)) && !(await Promise.all(folders.map(isLocked))).includes(true)) {
+  if ((await listens(members)) && !(await Promise.all(folders.map(isInUse))).includes(true)) {
     return 'elsewhere'
   }
   return folders.some((folder) => existsSync(folder)) ? 'here' : 'unused'
-}
-
-async function isLocked(folder: string): Promise<boolean> {
-  await using file = await open(join(folder, 'LOCK'), 'r').catch(() => null)
-  return file !== null && !tryLock(file.fd, { shared: true })
 }

@@ -44,7 +44,8 @@ async function repairNode(
   request: RepairRequest,
 ): Promise<void> {
   const { supervisor } = cluster
-  if (cluster.usage === 'elsewhere') throw runsElsewhere(cluster, 'doctor')
+  const elsewhere = runsElsewhere(cluster, 'doctor')
+  if (elsewhere !== null) throw elsewhere
   let plan = await planOf(cluster, terminal, request)
   if (plan.actions.length === 0) {
     terminal.say(`${request.node} needs no repair.`)

@@ -156,7 +156,9 @@ async function sayNext(
   clusters: readonly DeployedCluster[],
   terminal: Terminal,
 ): Promise<void> {
-  if (clusters.some(({ usage }) => usage === 'elsewhere')) {
+  const other = clusters.find(({ usage }) => usage === 'elsewhere')
+  if (other !== undefined) {
+    if (other.whereItRuns !== '') terminal.say(`Another cluster runs. ${other.whereItRuns}`)
     terminal.say('Nodes with other data use the same ports. When those are stopped, start these:')
   } else
     terminal.say(isContainer ? 'When every node is restored, start them:' : 'Now start the nodes:')

@@ -1,4 +1,5 @@
 import { type Inventory, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
+import { withoutStrangers } from '../../common/operator/strangers.ts'
 import { createLogger } from '../../common/process/logger.ts'
 import { createClient, type RpcClient } from '../../common/rpc/client.ts'
 import { defaultFormatter } from '../../common/rpc/logging.ts'
@@ -27,7 +28,11 @@ type Answer =
 
 /** Asks all nodes, and reads the local disks of those that do not answer or have lost their files. Changes nothing. */
 export async function survey(inventory: Inventory): Promise<Description> {
-  const { nodes: asked, time } = await askNodes(inventory)
+  const { nodes: asked, time } = await withoutStrangers(
+    inventory,
+    () => askNodes(inventory),
+    ({ nodes }) => nodes.filter(({ status, disk }) => status?.canSave && disk.kind === 'data'),
+  )
   const nodes: NodeDescription[] = []
   for (const node of asked) nodes.push(await withDisk(inventory, node))
   return { nodes, time }

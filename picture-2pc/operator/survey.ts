@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isInUse } from '../../common/disk/in-use.ts'
 import { type Inventory, type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
+import { withoutStrangers } from '../../common/operator/strangers.ts'
 import type { StatusResponse__Output } from '../../protos/types/StatusResponse.ts'
 import type { Participants } from '../coordinator/participants.ts'
 import { MIN_FREE_BYTES } from '../participant/status.ts'
@@ -55,7 +56,22 @@ type Probed = { readonly answer: StatusResponse__Output } | Silence
  */
 export function survey(
   inventory: Inventory,
-  { verify = false, waits = false }: SurveyOptions = {},
+  options: SurveyOptions = {},
+): Promise<ClusterDescription> {
+  return withoutStrangers(
+    inventory,
+    () => surveyAll(inventory, options),
+    ({ coordinator, participants }) =>
+      [coordinator, ...participants].filter(
+        ({ process, disk }) =>
+          process === 'answers' && disk !== null && disk.condition !== 'deleted',
+      ),
+  )
+}
+
+function surveyAll(
+  inventory: Inventory,
+  { verify = false, waits = false }: SurveyOptions,
 ): Promise<ClusterDescription> {
   const nodes = inventory.nodes.slice(1)
   return withParticipants(inventory, async (peers) => {
