@@ -3,6 +3,9 @@ import { freeSpace, nearestExisting } from '../../common/disk/free-space.ts'
 import { isMarkedByOther } from '../../common/disk/restore-marker.ts'
 import { bytesBelow, megabytes } from './sizes.ts'
 
+/** For the folders and small files of one node, each of which takes a block. */
+const OVERHEAD_BYTES = 40 * 1024
+
 /** The bytes that a restore writes into a data directory. */
 export interface Need {
   readonly directory: string
@@ -22,7 +25,7 @@ export async function lackOfRoom(needs: readonly Need[]): Promise<readonly strin
     }
     systems.set(dev, system)
     system.directories.push(directory)
-    system.needed += bytes
+    system.needed += bytes + OVERHEAD_BYTES
     // What an interrupted restore has written is removed first.
     if (isMarkedByOther(directory)) system.free += await bytesBelow(directory)
   }

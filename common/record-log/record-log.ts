@@ -39,6 +39,8 @@ export interface RecordLogOptions {
   /** Called while the log is opened, for every record that it has, in order. The callback may keep the bytes. */
   readonly onRecord: (sequence: number, record: Uint8Array) => void
   readonly fileSystem?: FileSystem
+  /** False: opening preallocates no spare segment. For a log that is written once, beside data that need the room. */
+  readonly keepsSpare?: boolean | undefined
 }
 
 interface Spare {
@@ -102,7 +104,7 @@ export class RecordLog implements AsyncDisposable {
     try {
       const opened = await openSegments(fs, { directory, capacity, firstSequence, onRecord })
       const log = new RecordLog(fs, capacity, opened)
-      log.#reserveInBackground()
+      if (options.keepsSpare !== false) log.#reserveInBackground()
       return log
     } catch (error) {
       throw toStorageError(error, `opening the log in ${directory}`)

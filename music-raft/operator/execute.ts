@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, rmdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { openDataDirectory } from '../../common/disk/data-directory.ts'
+import { type DataDirectory, openDataDirectory } from '../../common/disk/data-directory.ts'
 import { renameDurably, replaceFile, syncDirectory } from '../../common/disk/durable-file.ts'
 import { writeIdentity } from '../../common/disk/identity.ts'
 import type { Guard } from '../../common/operator/guard.ts'
@@ -11,7 +11,7 @@ import { switchDataFolder, unusedDataFolder } from '../shell/storage/data-folder
 import { emptyDisk } from '../shell/storage/identity.ts'
 import { writeRecovered } from './new-cluster.ts'
 import type { Change } from './plan.ts'
-import { readAnyNode } from './read-disk.ts'
+import { examineDisk, readAnyNode } from './read-disk.ts'
 import { counted } from './report.ts'
 import { callAdmin, directoryOf } from './survey.ts'
 
@@ -34,8 +34,11 @@ export async function saveStates(
     const { folder } = await callAdmin(inventory, name, (admin, options) =>
       admin.unary('SaveState', request, options),
     )
-    const kept = directory === null ? null : await keepAside(directory, basename(folder), before)
-    return `${name} has saved its state in ${folder}.${kept === null ? '' : ` The old content is in ${kept}.`}`
+    const saved = `${name} has saved its state in ${folder}.`
+    if (directory === null) return saved
+    const content = await readBack(name, directory, basename(folder))
+    const kept = await keepAside(directory, basename(folder), before)
+    return `${saved} ${content}${kept === null ? '' : ` The old content is in ${kept}.`}`
   }
   const results = await Promise.all(
     names.map((name) =>
@@ -63,16 +66,18 @@ export async function replaceDisk(
   await using data = await openDataDirectory(config.DATA_DIR, `the repair of raft-node${config.id}`)
   await guard?.check()
   const before = await readCurrent(data.path)
-  const folder = await unusedDataFolder(data.path)
-  const done = await fill(folder, data.path, config, change)
-  await switchDataFolder(folder)
+  const folder = await unusedDataFolder(data.path, data.fileSystem)
+  const done = await fill(folder, data, config, change)
+  await switchDataFolder(folder, data.fileSystem)
+  const content = await readBack(`raft-node${config.id}`, data.path, basename(folder))
+  const said = change.kind === 'recover' ? [done, content] : [done]
   const kept = await keepAside(data.path, basename(folder), before)
-  return kept === null ? [done] : [done, `The old content is in ${kept}.`]
+  return kept === null ? said : [...said, `The old content is in ${kept}.`]
 }
 
 async function fill(
   folder: string,
-  directory: string,
+  { path: directory, fileSystem }: DataDirectory,
   config: RaftConfig,
   change: DiskChange,
 ): Promise<string> {
@@ -81,15 +86,31 @@ async function fill(
   if (change.kind === 'empty') return `${name} has an empty disk.`
   if (change.kind === 'refill') {
     const joining = { hasBegun: true, lostDisk: true, cluster: change.clusterId }
-    await writeIdentity(folder, { ...emptyDisk(id), ...joining, initialConfiguration })
+    await writeIdentity(folder, { ...emptyDisk(id), ...joining, initialConfiguration }, fileSystem)
     return `${name} has an empty disk, which the leader fills when the node runs.`
   }
   const survivor = await readAnyNode(directory)
   if (survivor?.clusterId !== change.clusterId) {
     throw new Refusal(`The disk of ${name} has changed.`, [{ do: 'inspect', node: name }])
   }
-  const clusterId = await writeRecovered(folder, survivor, config, change.givenUp)
+  const clusterId = await writeRecovered(folder, survivor, config, change.givenUp, { fileSystem })
   return `${name} is the only member of the new cluster ${clusterId}, with ${counted(survivor.machine.size, 'queued track')}.`
+}
+
+/** Reads the disk as the node will at its start, and says what it holds. Rejects unless that is sound, and in `folder`. */
+async function readBack(name: string, directory: string, folder: string): Promise<string> {
+  const refusal = (why: string): Error =>
+    new Error(
+      `Nothing was set aside, because the new content cannot be read back in ${directory}: ${why}.`,
+    )
+  if (String(await readCurrent(directory)).trim() !== folder) {
+    throw refusal(
+      'it went to another place. If this folder was moved under its nodes, it still has their data, and they only need a restart',
+    )
+  }
+  const { disk, facts } = await examineDisk(directory)
+  if ('why' in disk) throw refusal(disk.why)
+  return `The disk of ${name} now holds ${counted(facts?.tracks ?? 0, 'track')}.`
 }
 
 function readCurrent(directory: string): Promise<Buffer | null> {

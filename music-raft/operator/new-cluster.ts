@@ -83,7 +83,7 @@ export async function writeNewCluster(
 ): Promise<string> {
   const configuration = { voters, learners: [] }
   const sizes = segmentBytes === undefined ? {} : { segmentBytes }
-  const { storage } = await RaftStorage.open({ directory, fileSystem, ...sizes })
+  const { storage } = await RaftStorage.open({ directory, fileSystem, keepsSpare: false, ...sizes })
   try {
     const point = { lastIncludedIndex: last.index, lastIncludedTerm: last.term, configuration }
     await storage.takeSnapshot(point, state)

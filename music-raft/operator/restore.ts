@@ -1,10 +1,13 @@
 import { createHash } from 'node:crypto'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
+import { nodeFileSystem } from '../../common/disk/file-system.ts'
 import { isMarkedByOther } from '../../common/disk/restore-marker.ts'
+import { StorageFailure } from '../../common/disk/storage-errors.ts'
 import { guardLeftovers } from '../../common/operator/guard.ts'
 import { type Inventory, isLocal, Refusal } from '../../common/operator/maintenance.ts'
 import { readRaftConfig } from '../server/config.ts'
-import { switchDataFolder, unusedDataFolder } from '../shell/storage/data-folder.ts'
+import { dataFolder, switchDataFolder, unusedDataFolder } from '../shell/storage/data-folder.ts'
+import { readOnlyFileSystem } from '../shell/storage/read-only.ts'
 import { SnapshotFile } from '../shell/storage/snapshot-file.ts'
 import { BackupCheck } from './backup-check.ts'
 import { namesOf } from './description.ts'
@@ -51,6 +54,7 @@ export async function restore(
   backup: AsyncIterable<Uint8Array>,
 ): Promise<string> {
   const check = new BackupCheck(inventory.progress)
+  let stored = check
   let first: string | null = null
   for (const { name, env } of inventory.nodes.filter(isLocal)) {
     const { DATA_DIR, id: nodeId, initialConfiguration } = readRaftConfig(env)
@@ -62,10 +66,27 @@ export async function restore(
       const cluster = uuidOf(`${check.digest} ${voters.map(({ id }) => id).join()}`)
       return { cluster, disk: uuidOf(`${cluster} ${nodeId}`).slice(-12) }
     }
-    const { folder } = await restoreDisk(data.path, state, { nodeId, voters, identity })
+    const { folder } = await restoreDisk(
+      data.path,
+      state,
+      { nodeId, voters, identity },
+      { fileSystem: data.fileSystem },
+    )
     first ??= folder
+    stored = await readBack(data.path, check.digest)
   }
-  return check.summary
+  return stored.summary
+}
+
+/** Counts the snapshot that a node would start from. Rejects unless it has the digest of the backup. */
+async function readBack(directory: string, digest: string): Promise<BackupCheck> {
+  const stored = new BackupCheck()
+  const snapshot = await SnapshotFile.open(
+    await dataFolder(directory, readOnlyFileSystem(nodeFileSystem)),
+  )
+  for await (const _ of stored.read(snapshot.read()));
+  if (stored.digest === digest) return stored
+  throw new StorageFailure(`${directory} holds ${stored.summary}, which is not the backup`)
 }
 
 /** Fills a locked data directory with the state of a backup. `restore` and `recover.js` differ only in `cluster`. */

@@ -1,4 +1,6 @@
+import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
+import { StorageFailure } from '../../common/disk/storage-errors.ts'
 import { CodedError } from '../../common/errors.ts'
 import { escapeControls } from '../../common/escape-controls.ts'
 import type { NewState } from '../participant/new-state.ts'
@@ -158,11 +160,20 @@ async function store(
   bytes: AsyncIterable<Uint8Array>,
 ): Promise<Staged | 'gone' | 'damaged'> {
   try {
-    return await blobs.receive(bytes, MAX_STORED_BYTES)
+    return await readBack(blobs, await blobs.receive(bytes, MAX_STORED_BYTES))
   } catch (error) {
     const { code } = error instanceof CodedError ? error : toCodedError(error)
     if (code === 'PICTURE_NOT_FOUND') return 'gone'
     if (code === 'DAMAGED_PICTURE') return 'damaged'
     throw error
   }
+}
+
+/** Rejects unless the new file has the bytes that were written to it. */
+async function readBack(blobs: BlobStore, staged: Staged): Promise<Staged> {
+  const hash = createHash('sha256')
+  const file = await blobs.read(staged.blob).catch(() => null)
+  for await (const chunk of file?.createReadStream() ?? []) hash.update(chunk)
+  if (hash.digest('hex') === staged.sha256) return staged
+  throw new StorageFailure(`the new file ${staged.blob} cannot be read back`)
 }

@@ -11,6 +11,7 @@ import { type ParticipantSnapshot, ParticipantState } from '../protocol/particip
 import type { Picture } from '../protocol/pictures.ts'
 import { makeKeptFolder } from '../shell/storage/replacement.ts'
 import { bytesFrom, bytesOnDisk, copyState, obtain, pathsByChecksum, type Supply } from './copy.ts'
+import { countStored } from './count-pictures.ts'
 import type { ParticipantDescription } from './description.ts'
 import { pathOfBlob } from './local-pictures.ts'
 import { snapshotOf, withParticipants } from './peers.ts'
@@ -25,6 +26,7 @@ export interface Target {
 }
 
 export interface CopyResult {
+  /** Those that have a file on the new disk. */
   readonly pictures: number
   /** The pictures of which nobody has sound bytes. */
   readonly damaged: readonly string[]
@@ -48,7 +50,7 @@ export function copyParticipant(
         : await snapshotOf(peers.named(live))
     const supply = supplyOf(target, peers, live)
     let damaged: readonly string[] = []
-    const { state, kept } = await replaceContent(directory, name, async (blobs) => {
+    const kept = await replaceContent(directory, name, async (blobs) => {
       const copied = await copyState(wanted, supply, blobs, (text) => inventory.progress(text))
       damaged = copied.damaged
       check(damaged)
@@ -59,7 +61,7 @@ export function copyParticipant(
         ? asNewBeginning(whole, randomBytes(9).toString('base64url'))
         : whole
     })
-    return { pictures: state.pictures.length, damaged, kept }
+    return { pictures: await countStored(directory), damaged, kept }
   })
 }
 

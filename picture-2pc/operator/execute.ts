@@ -13,6 +13,7 @@ import { beginReplacement, finishReplacement, writeNewLog } from '../shell/stora
 import { writeSavedState } from '../shell/storage/saved-state.ts'
 import type { Assessment } from './assessment.ts'
 import { coordinatorState } from './coordinator-api.ts'
+import { countStored, countUnobtainable } from './count-pictures.ts'
 import { type ClusterDescription, runs } from './description.ts'
 import { copyParticipant, mendPictures } from './execute-participant.ts'
 import { directoryOf, readCoordinatorDisk, readDataSummary } from './local-disk.ts'
@@ -33,7 +34,10 @@ export async function executable(
   if (plan.kind === 'refusal') throw new Refusal(plan.text, plan.next, plan.alternatives)
   const { work, actions, losses, stops, savesState } = plan
   const { name } = node
-  const replacement = replacementAfter(cluster, work)
+  const source = cluster.sources.find((each) => work.do === 'copy' && each.name === work.source)
+  const wanted = source?.content.state.pictures ?? []
+  const withoutFile = await countUnobtainable(inventory, cluster.participants, name, wanted)
+  const replacement = replacementAfter(cluster, work, withoutFile)
   const guarded =
     replacement &&
     (await guard(
@@ -85,6 +89,9 @@ async function execute(
       return started(
         ...keptIn(await finishReplacement(directory)),
         'The interrupted repair is finished.',
+        ...(name === coordinator.name
+          ? []
+          : [`${name} now has ${count(await countStored(directory), 'picture')}.`]),
       )
     case 'copy': {
       const { pictures, damaged, kept } = await copyParticipant(target, work)

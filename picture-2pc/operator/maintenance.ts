@@ -4,7 +4,7 @@ import { backup } from './backup.ts'
 import { diagnose } from './diagnosis.ts'
 import { executable } from './execute.ts'
 import { planRepair } from './plan.ts'
-import { BLOCK_BYTES } from './plan-participant.ts'
+import { BLOCK_BYTES, ENTRY_BYTES } from './plan-participant.ts'
 import { NO_ROOM } from './plan-parts.ts'
 import { describeBackup, readBackup } from './read-backup.ts'
 import { checkRestore, restoreDisks } from './restore-backup.ts'
@@ -21,15 +21,17 @@ export const maintenance: Maintenance = {
 
   async verify(backup) {
     let pictureBytes = 0
-    const content = await readBackup(backup, async (_name, _about, bytes) => {
+    const content = await readBackup(backup, async (name, _about, bytes) => {
       let size = 0
       for await (const { length } of bytes) size += length
       pictureBytes += Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES
+      pictureBytes += ENTRY_BYTES + Buffer.byteLength(name)
     })
+    const requestBytes = Buffer.byteLength(JSON.stringify(content.requests))
     // Only the coordinator serves HTTP, and it has no pictures.
     return {
       contents: describeBackup(content),
-      bytesOn: ({ http }) => SEGMENT_BYTES + (http === null ? pictureBytes : 0),
+      bytesOn: ({ http }) => SEGMENT_BYTES + (http === null ? pictureBytes : requestBytes),
     }
   },
 

@@ -27,7 +27,7 @@ import {
 import { count, listed, some } from './words.ts'
 
 /** A picture takes about this much in a checkpoint. */
-const ENTRY_BYTES = 400
+export const ENTRY_BYTES = 400
 /** A file may take this much more than its size. */
 export const BLOCK_BYTES = 4096
 

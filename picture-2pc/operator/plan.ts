@@ -33,6 +33,7 @@ export function planRepair(cluster: Assessment, name: string, from: string | nul
 export function replacementAfter(
   { coordinator, sources }: Assessment,
   work: Work,
+  withoutFile = 0,
 ): ReplacementSummary | null {
   if (work.do === 'new-log') return { ...NOTHING, text: 'a new log' }
   if (work.do === 'continue-log') {
@@ -42,7 +43,7 @@ export function replacementAfter(
   const source = sources.find(({ name }) => name === work.source)
   if (source === undefined) return NOTHING
   const isMemory = livesOnMemory(source) || source.disk?.condition === 'saved'
-  return { ...summarizeContent(source.content, { inDoubt: true }), isMemory }
+  return { ...summarizeContent(source.content, { inDoubt: true, withoutFile }), isMemory }
 }
 
 /** Why the node can neither start nor be repaired. Null: nothing is in the way. */

@@ -24,6 +24,7 @@ import {
 import { nodesWithData } from './assessment.ts'
 import { coordinatorOf } from './coordinator-api.ts'
 import { MAX_STORED_BYTES } from './copy.ts'
+import { countStored } from './count-pictures.ts'
 import { runs } from './description.ts'
 import { directoryOf, readDataSummary } from './local-disk.ts'
 import { pathOfBlob } from './local-pictures.ts'
@@ -164,7 +165,12 @@ async function fillParticipants(
     for (const { folder, node, pictures } of disks) {
       await writeNewState(folder, node, { ...nothing, pictures: [...pictures], history })
     }
-    for (const { directory } of disks) await finishReplacement(directory)
+    for (const { directory, pictures } of disks) {
+      await finishReplacement(directory)
+      const stored = await countStored(directory)
+      if (stored !== pictures.size)
+        throw new Error(`${directory} holds ${stored} of the ${pictures.size} pictures.`)
+    }
     return content
   } catch (error) {
     await Promise.allSettled(copying)

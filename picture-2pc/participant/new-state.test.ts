@@ -3,7 +3,13 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { contentOf } from '../shell/storage/replacement.ts'
+import { temporaryFolder } from '../../test/leftovers.ts'
+import {
+  beginReplacement,
+  contentOf,
+  finishReplacement,
+  writeNewLog,
+} from '../shell/storage/replacement.ts'
 import { replaceContent } from './new-state.ts'
 
 test('a disk with lost+found counts as empty, and its old content is moved away without that folder', async () => {
@@ -13,11 +19,21 @@ test('a disk with lost+found counts as empty, and its old content is moved away 
     assert.deepEqual(await contentOf(directory), ['pictures'])
     await writeFile(join(directory, `${'1'.padStart(20, '0')}.log`), 'old')
     const nothing = { pictures: [], prepared: [], committed: [], heuristicDecisions: [] }
-    const { kept } = await replaceContent(directory, 'node1', async () => nothing as never)
+    const kept = await replaceContent(directory, 'node1', async () => nothing as never)
     assert.equal(kept, join(directory, 'before-refill-1'))
     assert.deepEqual((await readdir(kept)).sort(), ['00000000000000000001.log', 'pictures'])
     assert((await readdir(directory)).includes('lost+found'))
   } finally {
     await rm(directory, { recursive: true })
   }
+})
+
+test('the old content stays in place if the new one cannot be read back', async () => {
+  const directory = temporaryFolder('new-state-')
+  await mkdir(join(directory, 'pictures'))
+  const folder = await beginReplacement(directory)
+  await writeNewLog(folder, 'node1', {})
+  await writeFile(join(folder, 'checkpoint.json'), 'damaged')
+  await assert.rejects(finishReplacement(directory), { code: 'CORRUPT_LOG' })
+  assert.deepEqual((await readdir(directory)).sort(), ['pictures', 'unfinished'])
 })

@@ -12,24 +12,22 @@ export type NewState = Omit<ParticipantSnapshot, 'lineage' | 'coordinators'>
 
 /**
  * Replaces the content of a participant's data directory. `copy` stores the pictures, and returns what belongs to them. The
- * directory itself stays as it is until everything is copied. Returns the new state, and the folder with the old content;
- * null: there was none.
+ * directory itself stays as it is until everything is copied. Returns the folder with the old content; null: there was none.
  */
 export async function replaceContent(
   directory: string,
   node: string,
   copy: (blobs: BlobStore) => Promise<NewState>,
-): Promise<{ readonly state: NewState; readonly kept: string | null }> {
+): Promise<string | null> {
   const folder = await beginReplacement(directory)
-  let state: NewState
   try {
-    state = await copy(await BlobStore.open(folder))
+    const state = await copy(await BlobStore.open(folder))
     await writeNewState(folder, node, state)
   } catch (error) {
     await abandonReplacement(directory)
     throw error
   }
-  return { state, kept: await finishReplacement(directory) }
+  return finishReplacement(directory)
 }
 
 /** Writes the data directory of a participant that has this state and a new log, and knows no coordinator yet. */

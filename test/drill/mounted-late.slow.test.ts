@@ -27,7 +27,10 @@ const CLUSTERS = ['2pc', 'raft'] as const
 const NAMES = ['one', 'two', 'three']
 
 /** Resolves when the nodes run on empty disks. The result mounts the right ones. */
-async function startUnmounted(at: Installation): Promise<() => Promise<void>> {
+async function startUnmounted(
+  at: Installation,
+  settings: NodeJS.ProcessEnv = {},
+): Promise<() => Promise<void>> {
   await at.start()
   for (const cluster of CLUSTERS) for (const name of NAMES) await write(at, cluster, name)
   await at.stop()
@@ -36,6 +39,7 @@ async function startUnmounted(at: Installation): Promise<() => Promise<void>> {
     for (const node of ALL) await rename(join(from, node), join(to, node))
   }
   await move(at.data, join(at.folder, 'unmounted'))
+  Object.assign(at.settings, settings)
   // An election would make them write.
   Object.assign(at.settings, { ELECTION_TIMEOUT_MIN_MS: '5000', ELECTION_TIMEOUT_MAX_MS: '8000' })
   await at.start()
@@ -67,6 +71,20 @@ test('doctor advises a restart, repair refuses, and nothing is lost', async () =
     assert.equal(code, 1)
     assert.match(text, /a restart reads it/)
   }
+  await assertWhole(at)
+})
+
+test('if nobody acts, the music nodes end at their snapshot, and nothing is lost', {
+  skip: needsThorough,
+}, async () => {
+  await using at = await Installation.create()
+  const mount = await startUnmounted(at, { SNAPSHOT_INTERVAL_MS: '60000' })
+  await mount()
+  const hasEnded = (node: string) =>
+    at.transcript.join('').includes(`${node} is dead: exit code 74`)
+  await eventually('all music nodes end', () => MUSIC_NODES.every(hasEnded), 120_000)
+  await at.stop()
+  await at.start()
   await assertWhole(at)
 })
 

@@ -35,6 +35,8 @@ export interface StorageOptions {
   readonly directory: string
   readonly segmentBytes?: number
   readonly fileSystem?: FileSystem
+  /** See `RecordLogOptions`. */
+  readonly keepsSpare?: boolean
   readonly clock?: Clock
   /** If it is given, a log with another kind of entry is refused. */
   readonly kinds?: EntryKinds
@@ -97,6 +99,7 @@ export class RaftStorage {
       segmentBytes,
       onRecord: (sequence, record) => image.replay(sequence, record),
       fileSystem,
+      keepsSpare: options.keepsSpare,
     })
     const hasRoom = async () => (await fileSystem.freeBytes(directory)) >= segmentBytes
     const storage = new RaftStorage({ log, image, snapshot, clock }, hasRoom)

@@ -137,7 +137,7 @@ async function writeMemory(
   state: Iterable<Uint8Array>,
 ): Promise<void> {
   try {
-    const { storage } = await RaftStorage.open({ directory, fileSystem })
+    const { storage } = await RaftStorage.open({ directory, fileSystem, keepsSpare: false })
     try {
       storage.adoptCluster(identity.cluster)
       const discardLog = point.lastIncludedIndex > 0

@@ -1,16 +1,16 @@
 import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { replaceFile, syncDirectory } from '../../../common/disk/durable-file.ts'
-import { newIdentity, writeIdentity } from '../../../common/disk/identity.ts'
+import { newIdentity, readIdentity, writeIdentity } from '../../../common/disk/identity.ts'
 import { CorruptLog, DiskFull, errnoOf } from '../../../common/disk/storage-errors.ts'
 import { hasSavedState, SAVED_STATE } from './saved-state.ts'
-import { WriteAheadLog } from './write-ahead-log.ts'
+import { readWal, WriteAheadLog } from './write-ahead-log.ts'
 
 /**
  * Replaces the content of a data directory, so that a kill at any moment leaves the old content, the new content, or
  * a directory on which no node starts:
  *
- * 1. The new content is collected in the folder `unfinished`. The old content stays as it is.
+ * 1. The new content is collected in the folder `unfinished`, and read back. The old content stays as it is.
  * 2. `unfinished/complete` is written, and the old content is moved to `before-refill-N`, its identity first.
  * 3. That file is renamed to `unfinished/old-is-aside`, and the new content is moved in, its identity last.
  */
@@ -74,7 +74,7 @@ export async function abandonReplacement(directory: string): Promise<void> {
 
 /** Writes a new log that begins with this state, and the identity of a new disk. */
 export async function writeNewLog<S>(folder: string, node: string, state: S): Promise<void> {
-  const { wal } = await WriteAheadLog.open<never, S>(folder)
+  const { wal } = await WriteAheadLog.open<never, S>(folder, { keepsSpare: false })
   await wal.checkpoint(state)
   await wal.close()
   // A node can do without a checkpoint, so the log ignores a full disk.
@@ -87,6 +87,7 @@ export async function finishReplacement(directory: string): Promise<string | nul
   const folder = join(directory, UNFINISHED)
   let kept: string | null = null
   if (!(await readdir(folder)).includes(OLD_IS_ASIDE)) {
+    await readBack(folder)
     // Earlier releases left that file empty.
     if (!(await readFile(join(folder, COMPLETE), 'utf8').catch(() => '')).startsWith(KEPT)) {
       await replaceFile(join(folder, COMPLETE), Buffer.from(await nextKept(directory)))
@@ -104,6 +105,21 @@ export async function finishReplacement(directory: string): Promise<string | nul
   await moveAll(folder, directory, [IDENTITY])
   await rm(folder, { recursive: true })
   return kept
+}
+
+/** Rejects unless the new log and identity can be read. If they are damaged, the replacement must begin again. */
+async function readBack(folder: string): Promise<void> {
+  try {
+    const { snapshot } = await readWal<never, { pictures: unknown[] }>(folder, {
+      pictures: () => undefined,
+    })
+    if (snapshot === null || (await readIdentity(folder, {})) === null) {
+      throw new CorruptLog(folder, null, 'the new content is not complete')
+    }
+  } catch (error) {
+    if (error instanceof CorruptLog) await rm(join(folder, COMPLETE), { force: true })
+    throw error
+  }
 }
 
 async function moveAside(directory: string): Promise<string | null> {

@@ -21,8 +21,8 @@ const DECISION_RESERVE_BYTES = 256 * 1024
 /** A checkpoint is written when the log has grown by this much, and by the size of the last checkpoint. */
 const CHECKPOINT_BYTES = 4 * 1024 * 1024
 
-/** What a simulation can replace. */
-export type WalOptions = Pick<RecordLogOptions, 'fileSystem' | 'segmentBytes'>
+/** What is passed on to the record log. */
+export type WalOptions = Pick<RecordLogOptions, 'fileSystem' | 'segmentBytes' | 'keepsSpare'>
 
 export interface OpenedWal<R, S> extends WalContent<R, S> {
   readonly wal: WriteAheadLog<R, S>
