@@ -157,7 +157,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     const lose = (node: string): Promise<void> => rm(join(at.data, node), { recursive: true })
     for (const node of MUSIC_NODES) await lose(node)
     assert.match(await at.succeed('repair', 'raft-node1', '--yes'), /now holds 3 tracks/)
-    assert.deepEqual(await missing(at, 'raft', NAMES), [])
+    await assertWhole()
     for (const node of ['grpc-node1', 'grpc-node2']) await lose(node)
     assert.match(
       await at.succeed('repair', 'grpc-node1', '--dry-run'),
