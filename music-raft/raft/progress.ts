@@ -103,6 +103,7 @@ export interface Progress {
   /** Not null: it lost its disk. It counts in no majority until it has the barrier (recovery.ts). */
   recovery: {
     readonly nonce: number
+    readonly mayLackMembers: boolean
     /** The index of the no-op that was appended for it. null: none yet. */
     readonly barrier: LogIndex | null
     /** Responses to earlier messages say nothing about the current disk. */

@@ -31,14 +31,21 @@
  *   rejected the barrier. Nor afterwards: its log was newer than C's. So C never wins, and it does no harm if the
  *   node votes a second time in C's term.
  *
- * The node has also lost the initial configuration, which is in no entry. So unless the log names the members already,
+ * A joiner has also lost the initial configuration, which is in no entry. So unless the log names the members already,
  * the barrier is a CONFIG entry that repeats them. It changes no majority, and so is as safe as a no-op. A follower that
  * an older release has left without members gets the same entry.
  */
 
 import { encodeConfiguration } from './configuration.ts'
 import { appendAsLeader } from './log-writes.ts'
-import { type AppendEntries, CONFIG, type Entry, type LogIndex, NOOP } from './messages.ts'
+import {
+  type AppendEntries,
+  type AppendEntriesResponse,
+  CONFIG,
+  type Entry,
+  type LogIndex,
+  NOOP,
+} from './messages.ts'
 import { becomeProbe, type Progress } from './progress.ts'
 import { hasCommittedInTerm, type LeaderRole, type State } from './state.ts'
 
@@ -49,7 +56,11 @@ import { hasCommittedInTerm, type LeaderRole, type State } from './state.ts'
 export function noteRecovery(
   state: State,
   progress: Progress,
-  { recovering: nonce, sequence }: { recovering: number; sequence: number },
+  {
+    recovering: nonce,
+    sequence,
+    mayLackMembers = false,
+  }: Pick<AppendEntriesResponse, 'recovering' | 'sequence' | 'mayLackMembers'>,
 ): boolean {
   const { recovery } = progress
   if (nonce === 0 && recovery === null) return true
@@ -60,7 +71,7 @@ export function noteRecovery(
     return true
   }
   if (recovery?.nonce === nonce) return true
-  progress.recovery = { nonce, barrier: null, sinceSequence: state.sequence }
+  progress.recovery = { nonce, barrier: null, mayLackMembers, sinceSequence: state.sequence }
   // The only time that matchIndex decreases: the node itself says that its entries are gone.
   progress.matchIndex = 0
   progress.ackedSequence = 0
@@ -74,8 +85,9 @@ export function appendRecoveryBarrier(state: State, leader: LeaderRole): void {
   if (!hasCommittedInTerm(state)) return
   const waiting = [...leader.progress.values()].filter(({ recovery }) => recovery?.barrier === null)
   if (waiting.length === 0) return
-  const { index: barrier } =
-    logMembers(state, leader) ?? appendAsLeader(state, leader, NOOP, new Uint8Array())
+  const needsMembers = waiting.some(({ recovery }) => recovery?.mayLackMembers)
+  const members = needsMembers ? logMembers(state, leader) : null
+  const { index: barrier } = members ?? appendAsLeader(state, leader, NOOP, new Uint8Array())
   for (const progress of waiting) {
     if (progress.recovery !== null) progress.recovery = { ...progress.recovery, barrier }
   }

@@ -30,6 +30,11 @@ test('a recording of c5c72d9b replays through the hand-overs that its core decid
   assert.match(JSON.stringify(recording.events), /diskStalled.*unreachable.*commitStalled/)
 })
 
+test('a recording of c5c72d9b in which a node loses its disk replays to its end', async () => {
+  const file = await kept('../lab/test/recorded/c5c72d9b-lost-disk.recording')
+  assert.match(repeated(openRaft(file)).why, ALL)
+})
+
 test('a yes counts although its voter died right after it', async () => {
   const recording = await ofRelease()
   const first = recording.parts.find(({ node }) => node === 'grpc-node1') ?? assert.fail()
