@@ -132,7 +132,7 @@ async function assemble<Outcome>(
   const fatal = (error: unknown): void => lifetime.fail(error)
 
   // Who this node is, and its ways to the core and to the other nodes.
-  const identity = new IdentityFile(disk, platform.disk.fileSystem, fatal)
+  const identity = new IdentityFile(disk, platform.disk.fileSystem, fatal, clock)
   const membership = new Membership(settings, machine, storage, log)
   const leadership = new Leadership(disk.found.hardState?.currentTerm ?? 0, clock)
   const member = new ClusterMember<Outcome>(settings, membership, leadership, clock)

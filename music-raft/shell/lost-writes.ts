@@ -89,7 +89,7 @@ export class LostWriteDetector implements Observer {
     if (this.#committed.index === this.#savedIndex || clock.now() < this.#nextSaveAt) return
     this.#savedIndex = this.#committed.index
     this.#nextSaveAt = clock.now() + SAVE_INTERVAL_MS
-    void identity.save()
+    void identity.save({ isRoutine: true })
   }
 
   /** Every message of the core passes here before it is sent. */

@@ -111,7 +111,7 @@ export class RollbackDetector implements Observer {
   #gossip(): void {
     const { clock, identity, fatal } = this.#deps
     this.#nextGossipAt = clock.now() + GOSSIP_INTERVAL_MS
-    void identity.save()
+    void identity.save({ isRoutine: true })
     const position = JSON.stringify(this.#position)
     if (position === this.#lastGossiped) return
     this.#lastGossiped = position

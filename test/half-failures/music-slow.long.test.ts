@@ -5,7 +5,9 @@ import { type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { allReady, SHIPPED } from './music.ts'
 import { needsSlowDisk, SlowDisk } from './slow-disk.ts'
 
-const LASTING_MS = 30_000
+const LASTING_MS = 60_000
+/** A busy relay holds bytes for one to two times its delay. */
+const RELAY_FACTOR = 1.5
 
 interface Slowness {
   readonly env?: Record<string, string>
@@ -51,7 +53,7 @@ describe('a slow cluster keeps its leader and serves', {
       for (let step = 1; step <= 10; step += 1) {
         for (const [from, to] of pairs) {
           const ms = linkMs?.(from === far || to === far) ?? 0
-          mesh?.slow(from.child.name, to.child.name, (ms * step) / 10)
+          mesh?.slow(from.child.name, to.child.name, (ms * step) / 10 / RELAY_FACTOR)
         }
         await sleep(500)
       }

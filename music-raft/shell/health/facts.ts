@@ -30,7 +30,7 @@ export interface Facts {
   readonly dueIndex: LogIndex
   /** How long the oldest read has waited under the present leader. */
   readonly readTicks: number
-  /** For how long entries have waited, while none was committed before its deadline. */
+  /** For how long entries on this node's disk have waited, while none was committed before its deadline. */
   readonly uncommittedTicks: number
 }
 
@@ -66,7 +66,8 @@ export class FactCollector {
       this.#dueIndex = 0
     }
     this.#noteEntries(Math.max(raft.lastIndex, raft.leaderCommit), tick)
-    const wasIdle = last.commitIndex === last.lastIndex
+    // Followers that are as fast as this node's own disk hold up nothing.
+    const wasIdle = last.commitIndex >= last.savedIndex
     if (wasIdle || commitIndex > Math.max(last.commitIndex, this.#dueIndex)) {
       this.#committedTick = tick
     }
@@ -79,7 +80,7 @@ export class FactCollector {
       backoffTicks: this.#backoffTicks,
       dueIndex: this.#dueIndex,
       readTicks: Math.min(raft.readTicks, tick - this.#leaderSinceTick),
-      uncommittedTicks: commitIndex < raft.lastIndex ? tick - this.#committedTick : 0,
+      uncommittedTicks: commitIndex < raft.savedIndex ? tick - this.#committedTick : 0,
     }
   }
 

@@ -55,7 +55,8 @@ class GrpcTransport extends Peers implements Transport {
   constructor(grpc: GrpcOptions & { readonly formatter: LogFormatter }, node: TransportOptions) {
     const { settings, membership, snapshot, log } = node
     const { formatter, certificates } = grpc
-    const keepaliveMs = electionTimeoutMs(settings)
+    // A read takes up to two round trips. A link that is fast enough for that must not lose its connections.
+    const keepaliveMs = Math.max(electionTimeoutMs(settings), settings.requestTimeoutMs / 2)
     const configured = settings.members
     super({ membership, configured, snapshot, log, formatter, certificates, keepaliveMs })
     this.#grpc = grpc
