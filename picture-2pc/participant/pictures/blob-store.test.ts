@@ -4,6 +4,7 @@ import { mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Picture } from '../../protocol/pictures.ts'
 import { BlobStore } from './blob-store.ts'
 import { readPicture } from './reading.ts'
@@ -33,6 +34,27 @@ test('the bytes of a picture are stored in a file with a random name', async () 
   assert.equal(await readFile(join(folder, 'pictures', staged.blob), 'utf8'), 'abcd')
   const again = await store.receive(chunks('abcd'), 4)
   assert.notEqual(again.blob, staged.blob, 'a file is never written twice')
+})
+
+test('at most two syncs run at a time, and senders that pause hold up no other', async () => {
+  const syncs = { now: 0, most: 0 }
+  const slow = await BlobStore.open(folder, {
+    async watch(kind, work) {
+      if (kind !== 'sync') return work
+      syncs.most = Math.max(syncs.most, ++syncs.now)
+      await Promise.all([work, sleep(20)])
+      syncs.now -= 1
+      return work
+    },
+  })
+  const pausing = [1, 2, 3].map(() => slow.receive(pausedUntilOthersEnd(), 2 ** 21))
+  const others = Promise.all(Array.from({ length: 12 }, () => slow.receive(chunks('a'), 1)))
+  async function* pausedUntilOthersEnd() {
+    yield* chunks(new Uint8Array(2 ** 20), 'a')
+    await others
+  }
+  await Promise.all(pausing)
+  assert.equal(syncs.most, 2)
 })
 
 test('no file is left after too many bytes, no bytes, or a sender that breaks off', async () => {

@@ -1,6 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto'
 import { type FileHandle, link, mkdir, open, opendir, readdir, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
+import { AdmissionQueue } from '../../../common/admission-queue.ts'
 import type { DirectoryGuard } from '../../../common/disk/directory-guard.ts'
 import { syncDirectory } from '../../../common/disk/durable-file.ts'
 import { type FreeSpace, freeSpace } from '../../../common/disk/free-space.ts'
@@ -20,6 +21,9 @@ const MAX_WAITING = 1000
 
 /** A large file is fsynced in steps of this size. So a slow disk shows progress, and a vote never waits for a whole file. */
 const SYNC_EVERY_BYTES = 1024 * 1024
+
+/** A process has four threads for its files. On a slow disk, syncs must leave some for the vote log and for reads. */
+const syncs = new AdmissionQueue({ capacity: 2 })
 
 type DiskWatcher = Pick<StallDetector, 'watch'>
 type Guard = Pick<DirectoryGuard, 'check'>
@@ -88,7 +92,10 @@ export class BlobStore {
   async tryWrite(): Promise<void> {
     const blob = newBlobName()
     try {
-      await writeNew(this.#path(blob), [Uint8Array.of(0)], 1, this.disk, this.#guard)
+      // Like a vote, it needs no permit.
+      await writeNew(this.#path(blob), [Uint8Array.of(0)], 1, this.disk, this.#guard, (sync) =>
+        sync(),
+      )
     } catch (error) {
       if (!(error instanceof DiskFull || error instanceof TooManyOpenFiles)) throw error
     } finally {
@@ -106,7 +113,10 @@ export class BlobStore {
   }
 
   sync(): Promise<void> {
-    return withStorageErrors(this.#folder, this.disk.watch('sync', syncDirectory(this.#folder)))
+    return withStorageErrors(
+      this.#folder,
+      withPermit(() => this.disk.watch('sync', syncDirectory(this.#folder))),
+    )
   }
 
   /** Opens a file for reading. Null: there is no such file. */
@@ -197,13 +207,18 @@ async function writeNew(
   maxBytes: number,
   disk: DiskWatcher,
   guard: Guard,
+  inTurn = withPermit,
 ) {
   const hash = createHash('sha256')
   let size = 0
   let synced = 0
   const created = guard.check(path).then(() => open(path, 'wx', 0o600))
   const file = await withStorageErrors(path, disk.watch('write', created))
-  const sync = () => withStorageErrors(path, disk.watch('sync', file.sync()))
+  const sync = () =>
+    withStorageErrors(
+      path,
+      inTurn(() => disk.watch('sync', file.sync())),
+    )
   try {
     for await (const chunk of chunks) {
       if (size - synced >= SYNC_EVERY_BYTES) {
@@ -220,6 +235,13 @@ async function writeNew(
     await disk.watch('write', file.close())
   }
   return { size, sha256: hash.digest('hex') }
+}
+
+/** A permit covers one sync, so a slow sender holds none. */
+async function withPermit(sync: () => Promise<void>): Promise<void> {
+  const ticket = syncs.enter()
+  await ticket.admitted
+  await sync().finally(() => ticket.release())
 }
 
 /** Turns errors of the disk into DiskFull or StorageFailure. */
