@@ -32,9 +32,9 @@ export function pagesOf(
   return `Open ${pages.join(', ')}.`
 }
 
-/** The sentence that says who can do what in a room. */
+/** The sentences that say who can do what in a room. */
 export function invitationTo(room: string): string {
-  return `Everybody in this network can now look, search, add, vote, upload and like at ${room} without a password; all else works only on this machine.`
+  return `Everybody in this network can now look, search, add, vote, upload and like at ${room} without a password; all else works only on this machine. They can download the original photos, with the place where they were taken.`
 }
 
 /** Scanners need a light margin around a code. */

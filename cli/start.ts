@@ -79,7 +79,7 @@ export async function start(
     process,
     environment,
     called,
-    gateway: hasGateway ? { port: gatewayPort(data), room } : null,
+    gateway: hasGateway ? { port: gatewayPort(data), room, data } : null,
   })
 }
 

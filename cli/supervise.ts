@@ -25,6 +25,7 @@ export interface Supervised {
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+const ADDRESS_CHECK_MS = 2000
 /** ANSI colours: cyan, green, yellow, magenta, blue, and the bright versions of these. */
 const COLORS = [36, 32, 33, 35, 34, 96, 92, 93, 95, 94]
 
@@ -128,14 +129,24 @@ export async function supervise({
   const invitation = room === null ? [] : [invitationTo(room)]
   for (const row of picture) screen.line(screen.painted(row))
   if (room !== null) for (const sentence of [...invitation, pages]) say(sentence)
-  if (members.some(({ page }) => page !== undefined)) {
-    const keys = endKeys === null ? '' : `Keys 1 to ${nodes.length} kill and start a node. `
-    screen.pin({ sentences: [pages, ...invitation, `${keys}Ctrl-C stops all.`], picture })
+  const keys = endKeys === null ? '' : `Keys 1 to ${nodes.length} kill and start a node. `
+  const sentences = [pages, ...invitation, `${keys}Ctrl-C stops all.`]
+  if (members.some(({ page }) => page !== undefined)) screen.pin({ sentences, picture })
+  let warning: string | null = null
+  const checkAddress = (): void => {
+    const current = gateway?.warning() ?? null
+    if (current === warning) return
+    warning = current
+    say(warning ?? `The room is at ${room} again.`)
+    screen.pin({ sentences: warning === null ? sentences : [warning, ...sentences], picture })
   }
+  checkAddress()
+  const checking = room === null ? undefined : setInterval(checkAddress, ADDRESS_CHECK_MS)
   void startInTurn()
 
   const why = await stopRequested
   stopping = true
+  clearInterval(checking)
   screen.pin(null)
   say(`${why}: stopping all`)
   const inOrder = await Promise.all(nodes.map((node) => node.close()))

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http'
+import { Writable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import { type TestContext, test } from 'node:test'
 import { freePort } from '../../test/ports.ts'
 import { call } from './forward.ts'
@@ -135,4 +137,23 @@ test('the shared stream passes over a node that has too many viewers, and is rea
   context.after(() => shared.close())
   const feeds = await Promise.all(Array.from({ length: 100 }, () => shared.feed(undefined)))
   assert.deepEqual([new Set(feeds).size, streams], [1, 1])
+})
+
+test('the idle timeout ends a download when the node is silent, and not while the reader is slow', async (context) => {
+  const bytes = 32 * 1024 * 1024
+  const port = await serve(context, (_url, _headers, response) =>
+    response.write(Buffer.alloc(bytes)),
+  )
+  const read = { method: 'GET', path: '/', headers: {}, isRepeatable: false, idleMs: 1500 }
+  const answer = await new Upstream('1', '127.0.0.1', port, PROCESS).send(read, context.signal)
+  let received = 0
+  const reader = new Writable({
+    write(chunk: Buffer, _encoding, next) {
+      if (received === 0) setTimeout(next, 2 * read.idleMs)
+      else next()
+      received += chunk.length
+    },
+  })
+  await assert.rejects(pipeline(answer, reader))
+  assert.equal(received, bytes)
 })

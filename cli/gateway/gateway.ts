@@ -1,7 +1,10 @@
 // The address that outlives every node. It belongs to the supervisor of `start`, which passes requests on to its nodes.
 // Rights belong to a listener: the teacher's is on loopback, and with `--room` the guests have one of their own.
+import { isIPv6 } from 'node:net'
+import { networkInterfaces } from 'node:os'
 import { generate } from 'lean-qr'
 import { toSvgDataURL } from 'lean-qr/extras/svg'
+import { freeSpace } from '../../common/disk/free-space.ts'
 import { messageOf } from '../../common/errors.ts'
 import { startHttpServer } from '../../common/http/server.ts'
 import { createLogger, type Logger } from '../../common/process/logger.ts'
@@ -13,13 +16,16 @@ import { GuestLimits, MAX_CONNECTIONS } from './guest-limits.ts'
 import { guestRights } from './guests.ts'
 import { Half, type HalfName } from './half.ts'
 import { type Halves, listener } from './listener.ts'
+import { roomWarning } from './room-address.ts'
 import { teacherRights } from './teacher.ts'
 import { Upstream } from './upstream.ts'
 
 export interface GatewayOptions {
   readonly port: number
-  /** The private address of the room. Null: there is none. */
+  /** The address of the room. Null: there is none. */
   readonly room: string | null
+  /** The data folder of the nodes. */
+  readonly data: string
 }
 
 /** A node, with all variables that it gets, and its process. */
@@ -32,6 +38,8 @@ export interface Gateway {
   /** The addresses of the listeners, without a slash at the end. Null: there is none. */
   readonly teacher: string | null
   readonly room: string | null
+  /** What the teacher must know about the address of the room now. Null: nothing. */
+  warning(): string | null
   close(): Promise<void>
 }
 
@@ -41,7 +49,7 @@ const LOOPBACK = '127.0.0.1'
 
 /** `host`: where the nodes listen. If the teacher's listener cannot be opened, this says so and goes on. */
 export async function openGateway(
-  { port, room }: GatewayOptions,
+  { port, room, data }: GatewayOptions,
   nodes: readonly Served[],
   host: string,
   say: (line: string) => void,
@@ -53,13 +61,18 @@ export async function openGateway(
     configureTls(env)
   } catch {
     // The nodes have the same settings. They say what is wrong with them, and end.
-    return { teacher: null, room: null, close: async () => undefined }
+    return { teacher: null, room: null, warning: () => null, close: async () => undefined }
   }
   const endWatch = ownCertificates()?.watch(log)
   const halves = halvesOf(nodes, reachable(host).replace(/^\[|\]$/g, ''))
-  const guests = room === null ? null : await openRoom(halves, room, port, log)
+  const guests = room === null ? null : await openRoom(halves, room, port, data, log)
   const address = `${ownCertificates() === null ? 'http' : 'https'}://localhost:${port}`
-  const about = { gateway: `${address}/`, room: guests && invitation(guests.address) }
+  const warning = (): string | null => room && roomWarning(room, networkInterfaces())
+  const invited = guests && invitation(guests.address)
+  const about = (): object => ({
+    gateway: `${address}/`,
+    room: invited && { ...invited, warning: warning() },
+  })
   const rights = teacherRights({ halves, token: env['API_TOKEN'] || undefined, about })
   const teacher = await refuseTaken(port)
     .then(() =>
@@ -72,6 +85,7 @@ export async function openGateway(
   return {
     teacher: teacher && address,
     room: guests?.address ?? null,
+    warning,
     close: async () => {
       endWatch?.()
       for (const half of halves.values()) half.close()
@@ -86,15 +100,18 @@ async function refuseTaken(port: number): Promise<void> {
 }
 
 /** Guests scan the address, so any port will do if the usual one is taken. */
-async function openRoom(halves: Halves, host: string, port: number, log: Logger) {
-  const limits = new GuestLimits()
+async function openRoom(halves: Halves, host: string, port: number, data: string, log: Logger) {
+  const limits = new GuestLimits(async () => (await freeSpace(data)).bytes)
   const listen = (at: number) =>
     startHttpServer(
       { ...LIMITS, host, port: at, log, onConnection: (socket) => limits.connect(socket) },
       listener(halves, guestRights(halves, limits), log),
     )
   const server = await listen(port).catch(() => listen(0))
-  return { address: `http://${host}:${server.port}`, close: server.close }
+  return {
+    address: `http://${isIPv6(host) ? `[${host}]` : host}:${server.port}`,
+    close: server.close,
+  }
 }
 
 /** For the teacher's page: the address of the room, and its QR code as an image. */

@@ -2,7 +2,13 @@ import assert from 'node:assert/strict'
 import { EventEmitter } from 'node:events'
 import type { Socket } from 'node:net'
 import { test } from 'node:test'
-import { Allowance, GuestLimits, OWN_CONNECTIONS, SPARE_CONNECTIONS } from './guest-limits.ts'
+import {
+  Allowance,
+  GuestLimits,
+  OWN_CONNECTIONS,
+  RESERVE_BYTES,
+  SPARE_CONNECTIONS,
+} from './guest-limits.ts'
 
 test('an allowance is whole at first, fills again in an hour, and is each guestâ€™s own', () => {
   let now = 0
@@ -19,7 +25,7 @@ test('an allowance is whole at first, fills again in an hour, and is each guestâ
 })
 
 test('one guest can take the spare connections, and every other guest still has its own', () => {
-  const limits = new GuestLimits()
+  const limits = new GuestLimits(async () => 0)
   const open = (remoteAddress: string, count: number) =>
     Array.from({ length: count }, () => {
       const destroy = () => Object.assign(socket, { destroyed: true })
@@ -32,4 +38,14 @@ test('one guest can take the spare connections, and every other guest still has 
   assert.equal(open('b', 100).length, OWN_CONNECTIONS)
   for (const socket of held) socket.emit('close')
   assert.equal(open('b', 100).length, 100)
+})
+
+test('uploads may fill the disk up to the reserve, counting three copies and those under way', async () => {
+  const limits = new GuestLimits(async () => RESERVE_BYTES + 300)
+  const upload = (bytes: number) => limits.withDiskSpace(bytes, async () => 'stored')
+  await limits.withDiskSpace(60, async () => {
+    assert.equal(await upload(40), 'stored')
+    await assert.rejects(upload(41), { code: 'DISK_FULL' })
+  })
+  assert.equal(await upload(100), 'stored')
 })

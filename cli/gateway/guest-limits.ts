@@ -2,6 +2,7 @@
 // before they refuse it.
 import type { Socket } from 'node:net'
 import { AdmissionQueue } from '../../common/admission-queue.ts'
+import { CodedError } from '../../common/errors.ts'
 
 /** Of the room's listener. */
 export const MAX_CONNECTIONS = 4096
@@ -14,6 +15,10 @@ export const MAX_STREAMS = 256
 /** What a guest may add at once, and again in each hour. */
 export const UPLOAD_BYTES = 512 * 1024 * 1024
 export const SONGS = 1000
+/** Guests leave this much of the disk free, for the logs and snapshots of the nodes. */
+export const RESERVE_BYTES = 512 * 1024 * 1024
+/** Every participant stores the picture on the same disk. */
+const COPIES = 3
 
 const HOUR_MS = 3_600_000
 const MAX_WAIT_MS = 60_000
@@ -59,7 +64,28 @@ export class GuestLimits {
   readonly bytes = new Allowance(UPLOAD_BYTES)
   readonly songs = new Allowance(SONGS)
   readonly #connections = new Map<string, number>()
+  readonly #freeBytes: () => Promise<number>
   #total = 0
+  #uploadingBytes = 0
+
+  constructor(freeBytes: () => Promise<number>) {
+    this.#freeBytes = freeBytes
+  }
+
+  /** Runs an upload if the disk has room for it, and for those under way. Otherwise rejects with CodedError DISK_FULL. */
+  async withDiskSpace<T>(bytes: number, upload: () => Promise<T>): Promise<T> {
+    // If the folder is gone, the nodes say so.
+    const free = await this.#freeBytes().catch(() => Number.POSITIVE_INFINITY)
+    if (free - COPIES * (this.#uploadingBytes + bytes) < RESERVE_BYTES) {
+      throw new CodedError('DISK_FULL', 'the rest of the disk is kept for the logs of the nodes')
+    }
+    this.#uploadingBytes += bytes
+    try {
+      return await upload()
+    } finally {
+      this.#uploadingBytes -= bytes
+    }
+  }
 
   /** Counts a new connection, or closes it if its guest has too many. */
   connect(socket: Pick<Socket, 'remoteAddress' | 'destroy' | 'once'>): void {

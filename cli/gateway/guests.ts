@@ -26,7 +26,7 @@ export function guestRights(halves: Halves, limits: GuestLimits): Rights {
           return about(halves, half, exchange)
         case 'events':
           await permit(limits.streams)
-          return half.serveEvents(exchange)
+          return half.serveEvents(exchange, { compresses: true })
         case 'read':
           await permit(limits.reads)
           return half.read(exchange, passed)
@@ -89,8 +89,9 @@ async function upload(
   half: Half,
   exchange: Exchange,
   passed: Passed,
-  { bytes }: GuestLimits,
+  limits: GuestLimits,
 ): Promise<void> {
+  const { bytes } = limits
   const { request } = exchange
   const guest = guestOf(request.socket)
   let unsent = Number(request.headers['content-length'])
@@ -101,7 +102,7 @@ async function upload(
   }
   request.pause().on('data', count)
   try {
-    await half.change(exchange, passed)
+    await limits.withDiskSpace(unsent, () => half.change(exchange, passed))
   } finally {
     request.off('data', count)
     bytes.giveBack(guest, unsent)

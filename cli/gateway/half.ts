@@ -82,8 +82,14 @@ export class Half {
     )
   }
 
-  async serveEvents({ request, response }: Exchange, authorization?: string): Promise<void> {
-    serveEvents(request, response, await this.#stream.feed(authorization))
+  async serveEvents(
+    { request, response }: Exchange,
+    {
+      authorization,
+      compresses = false,
+    }: { authorization?: string | undefined; compresses?: boolean },
+  ): Promise<void> {
+    serveEvents(request, response, await this.#stream.feed(authorization), false, compresses)
   }
 
   /** What a node answers to `GET /about`, or has answered last. */

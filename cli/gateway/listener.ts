@@ -1,7 +1,7 @@
 import type { RequestListener, ServerResponse } from 'node:http'
 import { CodedError, toCodedError } from '../../common/errors.ts'
 import { send } from '../../common/http/response.ts'
-import { checkHost, checkSameOrigin } from '../../common/http/same-origin.ts'
+import { checkHost, checkSameOriginOrLink } from '../../common/http/same-origin.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import type { Exchange, Half, HalfName } from './half.ts'
 import { Refusal, responseOf } from './refusal.ts'
@@ -57,7 +57,7 @@ async function route(halves: Halves, rights: Rights, whole: Exchange): Promise<v
   const exchange = { ...whole, path: whole.path.slice(ROOTS[name].length - 1) }
   if (isRead(exchange) && PAGE_FILE.test(exchange.path))
     return half.servePage(exchange, rights.isSecureContext)
-  checkSameOrigin(request.headers)
+  checkSameOriginOrLink(request)
   await rights.answer(half, exchange)
 }
 

@@ -1,22 +1,51 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { roomAddresses } from './room-address.ts'
+import { roomAddresses, roomWarning } from './room-address.ts'
 
-const at = (...addresses: readonly string[]) => addresses.map((address) => ({ address }))
+const at = (address: string, mac = 'a4:5e:60:01:02:03') => [{ address, mac, internal: false }]
+const lo = ['127.0.0.1', '10.255.255.254'].map((address) => ({ address, mac: '', internal: true }))
+const VIRTUAL = [
+  ...['docker0', 'br-1f2e', 'vEthernet (WSL)', 'utun3', 'bridge100'].map((name) => ({
+    [name]: at('172.17.0.1'),
+  })),
+  { eth0: at('172.17.0.1', '00:15:5d:01:02:03') },
+  { campus: at('172.17.0.1', '00:00:00:00:00:00') },
+]
 
-test('the room is at a private address, and at that of a real network first', () => {
-  for (const virtual of ['docker0', 'br-1f2e', 'vEthernet (WSL)', 'utun3', 'bridge100']) {
-    const interfaces = {
-      lo: at('127.0.0.1'),
-      [virtual]: at('172.17.0.1'),
-      eth0: at('203.0.113.7'),
-      'Wi-Fi': at('fe80::1', '10.1.2.3'),
+test('the room takes a private or campus address of a physical network, without a warning', () => {
+  for (const virtual of VIRTUAL) {
+    for (const wifi of ['10.1.2.3', '100.64.3.4']) {
+      const interfaces = {
+        lo,
+        ...virtual,
+        eth1: at('203.0.113.7'),
+        'Wi-Fi': [...at('fe80::1'), ...at(wifi)],
+      }
+      for (const host of ['127.0.0.1', '127.0.1.1', '0.0.0.0', '::']) {
+        assert.deepEqual(roomAddresses(host, interfaces), [wifi, '203.0.113.7', '172.17.0.1'])
+      }
+      assert.equal(roomWarning(wifi, interfaces), null)
     }
-    for (const host of ['127.0.0.1', '127.0.1.1', '0.0.0.0', '::']) {
-      assert.deepEqual(roomAddresses(host, interfaces), ['10.1.2.3', '172.17.0.1'])
-    }
-    assert.deepEqual(roomAddresses('172.17.0.1', interfaces), ['172.17.0.1'])
-    assert.throws(() => roomAddresses('203.0.113.7', interfaces), /needs a private address/)
   }
-  assert.throws(() => roomAddresses('127.0.0.1', { eth0: at('172.32.0.1') }), /has none/)
+})
+
+test('a virtual address is taken only with a warning, which names the physical one', () => {
+  for (const virtual of VIRTUAL) {
+    const interfaces = { lo, ...virtual, wlan0: at('203.0.113.7') }
+    assert.equal(roomAddresses('127.0.0.1', interfaces)[0], '172.17.0.1')
+    assert.match(roomWarning('172.17.0.1', interfaces) ?? '', /virtual.*HOST=203\.0\.113\.7/)
+  }
+})
+
+test('a public address or one of lo is taken only from HOST, and with a warning', () => {
+  const interfaces = { lo, eth1: at('172.32.0.1'), eth2: at('2001:db8::1') }
+  assert.throws(() => roomAddresses('127.0.0.1', interfaces), /has none.*HOST=172\.32\.0\.1/)
+  for (const [host, warning] of [
+    ['172.32.0.1', /Internet/],
+    ['2001:db8::1', /Internet/],
+    ['10.255.255.254', /virtual/],
+  ] as const) {
+    assert.deepEqual(roomAddresses(host, interfaces), [host])
+    assert.match(roomWarning(host, interfaces) ?? '', warning)
+  }
 })

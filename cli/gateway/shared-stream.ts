@@ -15,6 +15,8 @@ import type { Upstream } from './upstream.ts'
 
 /** A node sends its state every second. A slow machine needs some more. */
 const IDLE_MS = 10_000
+/** Each batch costs a packet for each phone. */
+const BATCH_MS = 100
 const WATCH_MS = 250
 /** After an election the nodes become ready one after the other. The stream leaves only a node that takes longer. */
 const UNREADY_MS = 3000
@@ -118,6 +120,7 @@ function feedOf({ node, start }: AnyEvent, state: StreamState, end: AbortControl
     wallTime: Date.now,
     // The listeners bound their connections, and so the viewers.
     maxViewers: Number.POSITIVE_INFINITY,
+    batchMs: BATCH_MS,
     idPrefix: randomBytes(6).toString('hex'),
     sequence: () => state.sequence,
     initialEvents: () => state.initialEvents(performance.now()),

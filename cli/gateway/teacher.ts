@@ -15,7 +15,7 @@ export interface TeacherOptions {
   /** The API_TOKEN of the nodes. Callers must show it here too. It is never sent to a node on their behalf. */
   readonly token: string | undefined
   /** Fields that are added to `GET /about`. */
-  readonly about: object
+  about(): object
 }
 
 /** The answers of these describe one music node, and nobody could tell which one. */
@@ -33,7 +33,7 @@ export function teacherRights({ halves, token, about }: TeacherOptions): Rights 
       const { authorization } = request.headers
       if (isRead(exchange) && path === '/about') {
         const own = { control: true, supervisor: true, other_page: otherPage(halves, half) }
-        const body = { ...(await half.about(authorization)), ...own, ...about }
+        const body = { ...(await half.about(authorization)), ...own, ...about() }
         return send(request, response, { status: 200, body })
       }
       if (isRead(exchange) && path === '/nodes') {
@@ -41,7 +41,7 @@ export function teacherRights({ halves, token, about }: TeacherOptions): Rights 
         return send(request, response, { status: 200, body: Object.fromEntries(states) })
       }
       if (isRead(exchange) && path === '/events' && query.get('cluster') === '1') {
-        return half.serveEvents(exchange, authorization)
+        return half.serveEvents(exchange, { authorization })
       }
       const [, id, word = ''] = /^\/nodes\/([\w-]+)\/([a-z]+)$/.exec(path) ?? []
       if (id !== undefined && request.method === 'POST') return command(half, exchange, id, word)

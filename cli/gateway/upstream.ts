@@ -71,6 +71,9 @@ export class Upstream {
       sent.on('error', (error) => reject(isConnected ? error : new NotSent(error.message)))
       sent.once('response', (answer) => {
         answer.on('error', () => undefined) // whoever reads it notices
+        // While a slow reader holds the answer up, the node cannot send. The listener times that reader out.
+        const watch = (): unknown => sent.setTimeout(answer.isPaused() ? 0 : idleMs)
+        answer.on('pause', watch).on('resume', watch)
         resolve(answer)
       })
     })

@@ -23,6 +23,7 @@ export interface FeedDependencies {
   initialEvents(): readonly string[]
   /** Called with true when the first viewer comes, and with false some time after the last one has gone. */
   onActiveChange(active: boolean): void
+  readonly batchMs?: number
   /** How many events are kept. */
   readonly capacity?: number
   /** How many viewers of each kind are served. */
@@ -87,7 +88,7 @@ export class Feed {
     this.#ring.push(item)
     if (this.#isFlushScheduled || this.#viewers.size === 0) return
     this.#isFlushScheduled = true
-    this.#deps.clock.after(BATCH_DELAY_MS, () => {
+    this.#deps.clock.after(this.#deps.batchMs ?? BATCH_DELAY_MS, () => {
       this.#isFlushScheduled = false
       for (const viewer of this.#viewers.keys()) viewer.flush()
     })

@@ -1,4 +1,4 @@
-import type { IncomingHttpHeaders } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 import { CodedError } from '../errors.ts'
 import { ownCertificates } from '../tls/own.ts'
@@ -35,6 +35,18 @@ export function checkSameOrigin(headers: IncomingHttpHeaders): void {
   if (site === 'cross-site' || site === 'same-site') {
     throw new CodedError('FOREIGN_PAGE', `Sec-Fetch-Site is ${site}`)
   }
+}
+
+/** Like `checkSameOrigin`, but the page of another website may have links to this server. */
+export function checkSameOriginOrLink({
+  method,
+  headers,
+}: Pick<IncomingMessage, 'method' | 'headers'>): void {
+  const isRead = method === 'GET' || method === 'HEAD'
+  // Browsers send this header, and programs do not.
+  const { 'sec-fetch-dest': destination = 'document' } = headers
+  if (isRead && destination === 'document') checkHost(headers)
+  else checkSameOrigin(headers)
 }
 
 /** Nobody can register a name without dots, or one under `localhost` or `internal`. */

@@ -102,6 +102,20 @@ describe('a room', { skip: needsNamespaces }, () => {
     }
   })
 
+  test('another site may link to a picture, but not embed it or link to a backup', async () => {
+    const from = (dest: string) => ({ 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': dest })
+    for (const [caller, url] of [
+      [guest, GUESTS],
+      [room.teacher, TEACHER],
+    ] as const) {
+      const status = (path: string, dest: string) => statusOf(caller, url + path, 'GET', from(dest))
+      assert.equal(await status('/pictures/download/a.png', 'document'), 200)
+      assert.equal(await status('/pictures/download/a.png', 'image'), 403)
+      for (const path of ['/backup', '/pictures/backup'])
+        assert.equal(await status(path, 'document'), 403)
+    }
+  })
+
   test('the teacher starts nodes while all are dead, and what a guest has added is there', async () => {
     const command = (word: string, ids: readonly number[]) =>
       Promise.all(ids.map((id) => room.teacher.ask(`/nodes/${id}/${word}`, { method: 'POST' })))

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express'
 import { CodedError, messageOf } from '../../../common/errors.ts'
 import { refuseMethod, send } from '../../../common/http/response.ts'
-import { checkHost, checkSameOrigin } from '../../../common/http/same-origin.ts'
+import { checkSameOriginOrLink } from '../../../common/http/same-origin.ts'
 import {
   downloadProgress,
   limitConcurrency,
@@ -108,12 +108,8 @@ export function httpApp(deps: HttpDependencies): Express {
  * read, because a form on such a page can send one here. Such a page cannot read an answer, but it could make this
  * node work. It may only have links to this node.
  */
-const refuseCrossSite: RequestHandler = ({ method, headers }, _response, next) => {
-  const isRead = method === 'GET' || method === 'HEAD'
-  // Browsers send this header, and programs do not.
-  const { 'sec-fetch-dest': destination = 'document' } = headers
-  if (isRead && destination === 'document') checkHost(headers)
-  else checkSameOrigin(headers)
+const refuseCrossSite: RequestHandler = (request, _response, next) => {
+  checkSameOriginOrLink(request)
   next()
 }
 
