@@ -44,13 +44,17 @@ export async function saveStates(
     names.map((name) =>
       save(name).then(
         (text) => ({ name, isSaved: true, text }),
-        (error) => ({ name, isSaved: false, text: `${name}: ${failureOf(error).message}` }),
+        (error) => ({
+          name,
+          isSaved: false,
+          text: `${name}: ${(error instanceof Refusal ? error : failureOf(error)).message}`,
+        }),
       ),
     ),
   )
   const failed = results.find(({ isSaved }) => !isSaved)
   if (failed === undefined) return results.map(({ text }) => text)
-  const text = `Correct that while ${failed.name} keeps running: only its memory holds its data.`
+  const text = `Correct that while ${failed.name} keeps running: its memory may be the only copy of its data.`
   throw new Refusal(`No node was stopped, because a save failed. ${failed.text}`, [
     { do: 'manual', text },
     { do: 'inspect', node: failed.name },
@@ -100,7 +104,7 @@ async function fill(
 /** Reads the disk as the node will at its start, and says what it holds. Rejects unless that is sound, and in `folder`. */
 async function readBack(name: string, directory: string, folder: string): Promise<string> {
   const refusal = (why: string): Error =>
-    new Error(
+    new Refusal(
       `Nothing was set aside, because the new content cannot be read back in ${directory}: ${why}.`,
     )
   if (String(await readCurrent(directory)).trim() !== folder) {
