@@ -11,7 +11,7 @@ test('docs/PERFORMANCE.md shows what the committed results say: npm run bench --
   assert(!report(join(import.meta.dirname, '../..'), { check: true }))
 })
 
-test('report --check changes nothing, and ends with 1 until the page is made anew', (t) => {
+test('report --check changes nothing, and exits with 1 until the page is regenerated', (t) => {
   const root = temporaryFolder('report-')
   t.after(() => removeFolder(root))
   mkdirSync(join(root, 'docs'))

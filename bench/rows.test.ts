@@ -20,7 +20,7 @@ test('a line has the mean of each figure, and the ratio of runs of the same roun
   assert.equal(rowOf('writes', [{ name: 'ours' }], [[run(10)]]).ratio, null)
 })
 
-test('the slowest calls are sought among all rounds, because most short rounds meet no pause', () => {
+test('tail latency is computed over all rounds, because most short rounds contain no pause', () => {
   const quick = Array.from({ length: 20 }, () => 1)
   const rounds = [[run(1, quick)], [run(1, [...quick, 50])], [run(1, quick)]]
   const { ours } = rowOf('writes', [{ name: 'ours' }], rounds).figures

@@ -22,7 +22,7 @@ test('containers can read the certificates, whatever the umask was; only the own
   }
 })
 
-test('a start can tell whether the certificates have the address of HOST', async () => {
+test('start can check whether the certificates cover the address in HOST', async () => {
   const folder = temporaryFolder('certificates-')
   await makeCertificates(folder, ['127.0.0.7'])
   const fits = ['0.0.0.0', '127.0.0.7', '127.0.1.1'].map((host) =>

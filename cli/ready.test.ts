@@ -74,7 +74,7 @@ test('one sentence says which Node.js is needed', async () => {
   }
 })
 
-test('the Node.js 12 of Ubuntu 22.04 can read the files that say so', async () => {
+test('the Node.js version check can be parsed by Node.js 12 of Ubuntu 22.04', async () => {
   for (const name of [
     'cli/program',
     'cli/music-queue',
@@ -113,6 +113,6 @@ test('a start builds only if a source is newer than the build', async () => {
   assert.equal(await run(root, 'cli/program.mjs nodes'), 'runs\n')
 })
 
-test('npm ci --omit=dev succeeds without a word', async () => {
+test('npm ci --omit=dev succeeds silently', async () => {
   assert.equal(await run(await clone('server', 'dependencies'), 'scripts/prepare.mjs'), '')
 })

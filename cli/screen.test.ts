@@ -13,7 +13,7 @@ function open(isTTY: boolean, columns: number, rows: number) {
   return { written, sink, screen: new Screen(output, sink, {}) }
 }
 
-test('a pipe gets the lines and nothing else', () => {
+test('output to a pipe has only the log lines, and no footer', () => {
   const { written, screen } = open(false, 80, 24)
   screen.pin(FOOTER)
   screen.line('one')

@@ -43,7 +43,7 @@ async function started(context: TestContext, second: Record<string, string> = {}
   return { runner, control, order, state }
 }
 
-test('lines are whole and carry names; SIGTERM and SIGINT stop all, exit 0', {
+test('log lines are whole and name their node; SIGTERM and SIGINT stop all nodes with exit 0', {
   skip: isWindows && 'Windows has no signals',
 }, async (context) => {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
@@ -112,7 +112,7 @@ test('a node is paused and resumed on request, and stops also while it is paused
   assert.ok(runner.lines.includes('second | second stops'))
 })
 
-test('a node’s page has npm start start a dead node', async (context) => {
+test('a node’s page can ask npm start to restart a dead node', async (context) => {
   const { runner, control, order } = await started(context, { SHOW: 'CONTROL_URL' })
   const url = `http://127.0.0.1:${control.port}/`
   await runner.line(new RegExp(`^second \\| CONTROL_URL is ${url}$`))
@@ -134,7 +134,7 @@ test('a node’s page has npm start start a dead node', async (context) => {
   await assert.rejects(commands(secret).run('second', 'start', ''), { code: 'NODE_NOT_MOVED' })
 })
 
-test('the control obeys only who knows the secret, and can stop everything', async (context) => {
+test('the control endpoint requires the secret, and can stop all nodes', async (context) => {
   const { runner, control } = await started(context)
   const { mode } = await stat(join(control.dataFolder, 'control-test'))
   if (!isWindows) assert.equal(mode & 0o777, 0o600)
@@ -189,7 +189,7 @@ async function program(words: readonly string[], env: NodeJS.ProcessEnv = {}) {
   })
 }
 
-test('an unknown cluster is refused with what there is', async () => {
+test('an unknown cluster name is rejected with the list of valid ones', async () => {
   const { code, text } = await program(['start', 'nonsense'])
   assert.equal(code, 2)
   assert.match(text, /there is no nonsense\nusage: npm(\.cmd)? start -- \[raft \| 2pc\]/)
@@ -225,7 +225,7 @@ test('start and Compose log the same addresses of the pages, and the README name
   assert.equal(logged[0], gateway.replace(/\$\{\w+:-(\d+)\}/, '$1'))
 })
 
-test('options that npm has taken for itself change nothing, and the answer says what to write', async () => {
+test('if npm swallows an option, nothing is changed and the error shows the right command', async () => {
   const { code, text } = await program(['reset', '/elsewhere'], { npm_config_data: 'true' })
   assert.equal(code, 1)
   assert.match(text, /npm has taken --data .* Write -- first: npm(\.cmd)? run reset -- --data …$/m)
@@ -277,7 +277,7 @@ test('reset leaves the lock of another program, lost+found, and the data of a no
   assert.deepEqual(await readdir(running.path), ['lost+found'])
 })
 
-test('--data is where the user stands, and neither empty nor a "~" that no shell has replaced', async () => {
+test('--data is relative to the working directory, and must not be empty or an unexpanded "~"', async () => {
   const INIT_CWD = temporaryFolder('stands-')
   const { text } = await program(['nodes', 'kill', '2', '--data', '.'], { INIT_CWD })
   assert.match(text, /^raft-node2 was not started by npm(\.cmd)? start -- --data /)
@@ -285,7 +285,7 @@ test('--data is where the user stands, and neither empty nor a "~" that no shell
   for (const odd of ['--data=', '--data=~/x']) assert.equal((await program(['nodes', odd])).code, 2)
 })
 
-test('data are in the checkout, or in one place of the user, or where --data says', () => {
+test('the data directory is in the checkout, in a per-user location, or at --data', () => {
   const installed = directories(undefined, null, { XDG_DATA_HOME: '/home/me/data' })
   assert.equal(installed.data, join('/home/me/data', 'votelab'))
   assert.equal(installed.certificates, join(installed.data, 'certificates'))
@@ -293,7 +293,7 @@ test('data are in the checkout, or in one place of the user, or where --data say
   assert.equal(directories('/given', '/clone', {}).data, resolve('/given'))
 })
 
-test('a hint is a command that works where it is read', () => {
+test('a suggested command matches the way the program was started', () => {
   const root = '/project/node_modules/votelab'
   assert.equal(byNpm('nodes start raft-node2', 'linux'), 'npm run nodes -- start raft-node2')
   assert.equal(byNpm('repair x --yes', 'win32'), 'npm.cmd run repair -- x --yes')
@@ -302,7 +302,7 @@ test('a hint is a command that works where it is read', () => {
   assert.equal(byName(root, { npm_lifecycle_event: 'npx' })('nodes'), 'npx votelab nodes')
 })
 
-test('a hint names the data, and what npx has installed', {
+test('a suggested command includes the data directory and the package that npx installed', {
   skip: isWindows && 'Windows has other quotes',
 }, async () => {
   const elsewhere = withData(byNpm, '/my data')

@@ -65,7 +65,7 @@ for (const [burst, pauseMs] of [
   [500, 5 * STALL.ms],
   [100_000, 10 * STALL.ms],
 ] as const) {
-  test(`a burst of ${burst} bytes earns a pause of ${pauseMs} ms, again and again`, (t) => {
+  test(`a holder that sends ${burst} bytes every ${pauseMs} ms is not evicted as stalled`, (t) => {
     const { enter, pass, evicted } = start(t, 1, Infinity, 10 * STALL.ms)
     let bytes = 0
     enter('bursts', () => bytes)

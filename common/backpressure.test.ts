@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events'
 import { test } from 'node:test'
 import { waitForDrain } from './backpressure.ts'
 
-test('a wait ends when the stream takes more or is over, and its listeners are removed', async () => {
+test('a wait for backpressure ends when the stream drains or closes, and removes its listeners', async () => {
   const stream = new EventEmitter()
   const over = waitForDrain(stream, 'cancelled')
   stream.emit('cancelled')

@@ -5,7 +5,7 @@ import { CodedError, catalogue, type ErrorCode, isErrorCode, messageOf } from '.
 
 const rows = Object.entries(catalogue) as [ErrorCode, (typeof catalogue)[ErrorCode]][]
 
-test('every row has a gRPC status that is no OK, an HTTP status of an error, and a sentence', () => {
+test('every error code has a gRPC error status, an HTTP error status and a message', () => {
   for (const [code, { grpc, http, message: say }] of rows) {
     assert.match(code, /^[A-Z][A-Z_]+$/)
     assert.notEqual(grpc, status.OK, code)
@@ -22,7 +22,7 @@ test('what the client did wrong is 4xx, what the server cannot do is 5xx', () =>
   }
 })
 
-test('the original sentences are kept', () => {
+test('the error messages of the original system are unchanged', () => {
   assert.equal(catalogue.NO_FILE.message, 'No file provided')
   assert.equal(catalogue.EMPTY_FILENAME.message, 'Empty filename')
   assert.equal(catalogue.FILE_NOT_FOUND.message, 'File not found')

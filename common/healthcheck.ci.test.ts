@@ -32,7 +32,7 @@ async function listening(server: Server, host = '127.0.0.1'): Promise<string> {
   return String((server.address() as AddressInfo).port)
 }
 
-test('grpc: a process is well if it answers SERVING', async () => {
+test('grpc: a process is healthy if it answers SERVING', async () => {
   const { log } = createLogger({ node: 'n', level: 'silent', format: 'json' })
   const host = '127.0.0.1'
   const server = await startServer({
@@ -53,7 +53,7 @@ test('grpc: a process is well if it answers SERVING', async () => {
   assert.match(text, /ECONNREFUSED/)
 })
 
-test('http: a process is well if it answers 2xx; no proxy is asked', async () => {
+test('http: a process is healthy if it answers 2xx; no proxy is used', async () => {
   const server = createServer((request, response) => {
     response.writeHead(request.url === '/livez' ? 200 : 503).end()
   })
@@ -66,7 +66,7 @@ test('http: a process is well if it answers 2xx; no proxy is asked', async () =>
 })
 
 for (const host of ['127.0.0.2', '::1', 'localhost']) {
-  test(`it asks where the process listens: HOST=${host}`, async (t) => {
+  test(`the health check connects to the listening address: HOST=${host}`, async (t) => {
     const http = createServer((request, response) => {
       response.writeHead(request.headers.host?.startsWith('127.0.0.1:') ? 200 : 403).end()
     })
@@ -83,7 +83,7 @@ for (const host of ['127.0.0.2', '::1', 'localhost']) {
   })
 }
 
-test('where HOST means all addresses, it asks 127.0.0.1', async (t) => {
+test('the health check connects to 127.0.0.1 if HOST is a wildcard address', async (t) => {
   const server = createServer((_request, response) => response.end())
   const port = await listening(server)
   t.after(() => server.close())
@@ -92,7 +92,7 @@ test('where HOST means all addresses, it asks 127.0.0.1', async (t) => {
   }
 })
 
-test('a process that accepts the connection and does not answer is not well', async () => {
+test('a process that accepts the connection and does not answer is unhealthy', async () => {
   const server = createServer(() => undefined)
   const port = await listening(server)
   const answers = await Promise.all([

@@ -20,7 +20,7 @@ const isThere = await run('promtool', ['--version']).then(
 /** Debian's package is called prometheus. */
 const skip = isThere ? false : 'needs Prometheus: programs prometheus and promtool'
 
-test('each alert fires when it is due and not before; the configuration is one', {
+test('each alert fires when it is due and not before, and the configuration is valid', {
   skip,
 }, async () => {
   await run('promtool', ['check', 'config', join(FOLDER, 'prometheus.yml')])
@@ -32,7 +32,7 @@ test('each alert fires when it is due and not before; the configuration is one',
   }
 })
 
-test('the clusters report what the alerts look at, and a majority that dies is seen', {
+test('the clusters export the metrics that the alerts use, and a lost majority is detected', {
   skip,
 }, async () => {
   await using music = await RaftCluster.start({ size: 3 })

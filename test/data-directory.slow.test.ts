@@ -61,14 +61,14 @@ async function refused(directory: string, why: RegExp, as = user): Promise<void>
   }
 }
 
-describe('a data directory that cannot be used is a matter of configuration', () => {
-  test('the directory of another user', async () => {
+describe('an unusable data directory is a configuration error', () => {
+  test('a directory owned by another user is rejected', async () => {
     const directory = await mkdtemp(join(folder, 'theirs-'))
     chmodSync(directory, user === NOBODY ? 0o755 : 0o555)
     await refused(directory, new RegExp(`must belong, .* to the user of this process; .* ${user}`))
   })
 
-  test('a file of another user in it', async () => {
+  test('a directory with a file of another user is rejected', async () => {
     const directory = await mkdtemp(join(folder, 'mixed-'))
     if (user === NOBODY) chownSync(directory, NOBODY, NOBODY)
     // These are the first files that the processes read.
@@ -78,14 +78,14 @@ describe('a data directory that cannot be used is a matter of configuration', ()
     await refused(directory, /must belong, with all that is in it, .*(current|identity\.json)/)
   })
 
-  test('a file system that can only be read', { skip: noDisks }, async () => {
+  test('a read-only file system is rejected', { skip: noDisks }, async () => {
     await using disk = await mountDisk(1)
     execFileSync('mount', ['-o', 'remount,ro', disk.path])
     await refused(disk.path, /read-only; mount it so that it can be written/, 0)
   })
 })
 
-test('what root recovers, the user of the node can use', { skip: noOther }, async () => {
+test('data recovered by root stay usable for the node’s user', { skip: noOther }, async () => {
   await using cluster = await RaftCluster.create({ size: 1 })
   const { child, dataDir } = cluster.node(1)
   chmodSync(cluster.folder, 0o755)
@@ -116,8 +116,8 @@ function limitFiles(child: Child, limit: 'none' | 'many'): void {
 const noLimits =
   spawnSync('prlimit', ['--version']).status === 0 ? false : 'there is no prlimit here'
 
-describe('too many open files are no broken disk', { skip: noLimits }, () => {
-  test('a Raft node waits with its snapshot, and goes on', async () => {
+describe('running out of file descriptors is not a disk failure', { skip: noLimits }, () => {
+  test('a Raft node postpones its snapshot, and keeps running', async () => {
     await using cluster = await RaftCluster.start({ size: 1, env: { SNAPSHOT_ENTRIES: '20' } })
     const node = cluster.node(1)
     const { pid } = node.child

@@ -50,7 +50,9 @@ function assertExits(child: Child, request: () => Promise<unknown>): Promise<voi
   })
 }
 
-describe('the directory of another cluster stays unchanged', { skip: needsShell }, () => {
+describe('another cluster’s directory stays unchanged when it is swapped in', {
+  skip: needsShell,
+}, () => {
   before(async () => {
     await using music = await RaftCluster.start({ size: 1, env: { SNAPSHOT_ENTRIES: '2' } })
     for (const id of 'abcde') await music.node(1).add(id)

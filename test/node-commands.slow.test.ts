@@ -22,7 +22,7 @@ async function raft(context: TestContext) {
   return { cluster, leader, one, other, url: `http://127.0.0.1:${one.httpPort}/` }
 }
 
-test('a Raft node stands for election, is cut off, and ends, as the page of another asks it', async (context) => {
+test('another node’s page can make a Raft node campaign, partition it, and kill it', async (context) => {
   const { cluster, leader, one, other, url } = await raft(context)
   assert.equal(await command(url, `${other.id}/elect`), 200)
   await eventually('it leads', async () => (await other.status()).role === 'leader')
@@ -40,7 +40,7 @@ test('a Raft node stands for election, is cut off, and ends, as the page of anot
   assert.deepEqual(await other.child.exit, { code: null, signal: 'SIGKILL' })
 })
 
-test('a participant that is cut off does not vote; a page of another site breaks nothing', async (context) => {
+test('a partitioned participant does not vote; a cross-site page cannot inject faults', async (context) => {
   const cluster = await PictureCluster.start({ participants: 2, env: FAULTS })
   context.after(() => cluster.stop())
   const { url } = cluster
@@ -54,7 +54,7 @@ test('a participant that is cut off does not vote; a page of another site breaks
   assert.equal(await command(url, 'grpc-node1/burn'), 404)
 })
 
-test('where FAULTS is not set there is no such path', async (context) => {
+test('the fault injection route does not exist unless FAULTS is set', async (context) => {
   const cluster = await PictureCluster.start({ participants: 1 })
   context.after(() => cluster.stop())
   assert.equal(await command(cluster.url, 'grpc-node1/kill'), 404)

@@ -94,7 +94,7 @@ test('answers that come in bursts give the true throughput, also in a short meas
   }
 })
 
-test('so many calls and no more, however many callers there are', async () => {
+test('the total number of calls is limited, however many callers there are', async () => {
   for (const slots of [1, 3, 50]) {
     const { counts, calls } = await run(slots, { calls: 20 }, (time) => time.sleep(10))
     assert.equal(calls, 20)

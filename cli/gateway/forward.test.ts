@@ -59,7 +59,7 @@ class ReadyPool extends Pool {
   override hasBetter = () => false
 }
 
-test('whatever two nodes do, a change without an id reaches a second one only with proof, and no outcome is claimed without', async (context) => {
+test('a write without an id is retried on another node only if it provably had no effect, and no unproven outcome is reported', async (context) => {
   const got: { behaviour: Behaviour; headers: IncomingHttpHeaders }[] = []
   const ports = new Map<Behaviour, number>([['closed', await freePort()]])
   const all = Object.keys(BEHAVIOURS) as Behaviour[]
@@ -99,7 +99,7 @@ test('whatever two nodes do, a change without an id reaches a second one only wi
   }
 })
 
-test('a request with an id leaves a node that has begun to hang, for one that is ready', async (context) => {
+test('a request with an id fails over from a hanging node to a ready one', async (context) => {
   let hangs = false
   const first = await serve(context, (url, _headers, response) => {
     hangs ||= url === '/change'

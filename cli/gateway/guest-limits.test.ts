@@ -10,7 +10,7 @@ import {
   SPARE_CONNECTIONS,
 } from './guest-limits.ts'
 
-test('an allowance is whole at first, fills again in an hour, and is each guest’s own', () => {
+test('each guest has its own quota, which starts full and refills in an hour', () => {
   let now = 0
   const allowance = new Allowance(1000, () => now)
   assert.equal(allowance.take('a', 1001), false)

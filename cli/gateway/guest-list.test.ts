@@ -5,7 +5,7 @@ import { GUEST_LIST, lookUp } from './guest-list.ts'
 const find = (method: string, path: string, query = '', headers = {}) =>
   lookUp('pictures', { method, path, query: new URLSearchParams(query), headers })
 
-test('no row lets a token, a node or a foreign parameter through', () => {
+test('no guest route forwards a token, a node selector or an unlisted parameter', () => {
   const query = new URLSearchParams('node=grpc-node1&requests=true')
   const headers = { authorization: 'secret', 'x-admin-token': 'secret', cookie: 'secret' }
   for (const half of ['music', 'pictures'] as const) {
@@ -17,7 +17,7 @@ test('no row lets a token, a node or a foreign parameter through', () => {
   }
 })
 
-test('a path must be exact, and a name is one segment', () => {
+test('a guest route matches only its exact path, with a name as one segment', () => {
   for (const path of [
     '/list/',
     '/LIST',

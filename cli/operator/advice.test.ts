@@ -4,13 +4,15 @@ import { test } from 'node:test'
 import { needsLinux } from '../../test/needs.ts'
 import { asAdvice, linesOf } from './advice.ts'
 
-test('a pasted block ends at its first failure', { skip: needsLinux }, () => {
+test('printed commands are chained, so that a pasted block stops at its first failure', {
+  skip: needsLinux,
+}, () => {
   const block = linesOf(asAdvice(['echo first', 'false', 'echo third']))
   const input = block.map((line) => line.replace('$ ', '')).join('\n')
   assert.equal(spawnSync('sh', { input, encoding: 'utf8' }).stdout, 'first\n')
 })
 
-test('an alternative stands apart from the steps', () => {
+test('alternative advice is printed apart from the main steps', () => {
   const alternative = { when: 'To begin anew', next: asAdvice(['start']) }
   assert.deepEqual(linesOf(asAdvice(['restore', 'start']), [alternative]), [
     '    $ restore && start',

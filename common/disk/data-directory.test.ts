@@ -83,7 +83,7 @@ test('data of the first format are refused by name, and nothing is touched', asy
   assert.deepEqual(await readdir(path), ['identity.json'])
 })
 
-test('a file system without locks, or one that cannot force directories, is a matter of settings', async () => {
+test('a file system without locks or directory fsync is a configuration error', async () => {
   const fails = (code: string) => () => {
     throw Object.assign(new Error(`${code}: fsync`), { code })
   }

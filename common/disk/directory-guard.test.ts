@@ -74,7 +74,7 @@ for (const inner of ['.', 'data-1']) {
       await write(data)
     })
 
-    test('if it is deleted, a write gets the error of the system, and the guard ends no node', async (context) => {
+    test('if it is deleted, a write fails with the system error, and the guard does not stop the node', async (context) => {
       const data = await newDisk(context)
       data.guard.onForeignDisk(() => assert.fail('fatal'))
       await rm(data.path, { recursive: true })

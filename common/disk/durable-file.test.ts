@@ -88,20 +88,20 @@ test('a failure before the rename leaves the old file alone and no other', async
   }
 })
 
-test('a short write is continued: the file has no name yet', async () => {
+test('a short write to the temporary file is continued', async () => {
   const disk = await withOld()
   disk.fault = ({ name, index }) => (name === 'write' && index < 4 ? 'short' : undefined)
   await replaceFile(PATH, fresh, disk)
   assert.deepEqual(await readIfExists(PATH, disk.crash()), fresh)
 })
 
-test('if the directory cannot be forced, that is a failure, although the file has its name', async () => {
+test('replaceFile fails if the fsync of the directory fails after the rename', async () => {
   const disk = await withOld()
   disk.fault = ({ index }) => (index === 6 ? 'ENOSPC' : undefined)
   await assert.rejects(replaceFile(PATH, fresh, disk), { code: 'STORAGE_FAILURE' })
 })
 
-test('on the real file system', async () => {
+test('replaceFile and readIfExists work on the real file system, and leave no temporary file', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'durable-file-'))
   const path = join(directory, 'state')
   try {

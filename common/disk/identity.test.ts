@@ -8,7 +8,7 @@ const PATH = 'data/identity.json'
 const own = { name: z.string() }
 const identity = { ...newIdentity(), name: 'node1' }
 
-test('an identity is read as it was written, and every new disk has another name', async () => {
+test('an identity file round-trips, and every new disk gets a unique id', async () => {
   const disk = new MemoryDisk()
   assert.equal(await readIdentity('data', own, disk), null)
   await writeIdentity('data', identity, disk)
@@ -16,7 +16,7 @@ test('an identity is read as it was written, and every new disk has another name
   assert.notEqual(newIdentity().disk, newIdentity().disk)
 })
 
-test('the identity that commit d9225b2 wrote is of a node that has begun', async () => {
+test('an identity file of commit d9225b2 is read with hasBegun set', async () => {
   const disk = new MemoryDisk()
   disk.put(PATH, Buffer.from('{"name":"node1"}'))
   const expected = { format: 2, cluster: '', disk: '', hasBegun: true, name: 'node1' }

@@ -27,7 +27,7 @@ test('the reader of a copy does not hold the file open', async () => {
   closeSync(fd)
 })
 
-test('a rename waits for a file that is open, but not for ever, and for nothing else', async () => {
+test('a rename is retried for a bounded time if the file is open, and for no other error', async () => {
   const failing = (code: string, times: number) => {
     let left = times
     return async () => {

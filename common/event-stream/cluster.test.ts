@@ -116,7 +116,7 @@ test('a later viewer gets the last state of all nodes, their rare events, and wh
   assert.deepEqual([late.events[6]?.['peer'], late.events[6]?.['reachable']], ['c', false])
 })
 
-test('what another node, or nobody, says at a peer’s address is not passed on', () => {
+test('events from a peer’s address are not relayed unless they come from that peer', () => {
   const { all, listening, clock, say } = cluster()
   const sink = new TestSink()
   all.feed.attach(sink)

@@ -83,7 +83,7 @@ test('a viewer that lost its connection goes on after the last id, and is told h
   )
 })
 
-test('after an id of another run, or of a time without viewers, it is not known how many events are missing', () => {
+test('the number of missed events is unknown when resuming across a restart or a time without viewers', () => {
   const { log, clock, happen } = testLog()
   const first = new TestSink()
   const attached = log.feed.attach(first)
@@ -139,7 +139,7 @@ test('a viewer that does not read holds little memory, and is told later how man
   assert.equal(rest.at(-1)?.sequence, log.sequence)
 })
 
-test('the stream of a viewer that reads nothing for a minute ends; others get signs of life', () => {
+test('a viewer that reads nothing for a minute is disconnected; the others get keepalives', () => {
   const { log, clock } = testLog()
   const dead = new TestSink(1)
   log.feed.attach(dead)
@@ -151,7 +151,7 @@ test('the stream of a viewer that reads nothing for a minute ends; others get si
   assert.deepEqual([dead.ended, alive.ended, log.feed.viewers], [true, false, 1])
 })
 
-test('a stream that cannot be ended keeps its place, so that there are never too many', () => {
+test('a stream that cannot be closed still counts towards the viewer limit', () => {
   const { log, clock } = testLog()
   log.feed.attach({ write: () => false, heartbeat: () => assert.fail(), end: () => assert.fail() })
   log.feed.attach(new TestSink())
@@ -218,7 +218,7 @@ test('text from users can neither break a line nor become HTML', () => {
   )
 })
 
-test('a ring keeps the last of what is pushed', () => {
+test('a ring buffer keeps the most recent items', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 9 }), fc.array(fc.boolean()), (capacity, steps) => {
       const ring = new RingBuffer<number>(capacity)
@@ -245,7 +245,7 @@ test('a ring keeps the last of what is pushed', () => {
   )
 })
 
-test('callers of gRPC, pages and other nodes cannot take the places of each other', () => {
+test('gRPC callers, pages and peer nodes have separate viewer limits', () => {
   const { log } = testLog()
   for (const kind of ['program', 'relay', 'person'] as const) {
     for (let i = 0; i < MAX_VIEWERS; i += 1) log.feed.attach(new TestSink(), { kind })

@@ -9,7 +9,7 @@ import { freePort } from '../../test/ports.ts'
 import type { CodedError } from '../errors.ts'
 import { fileSender } from './file-sender.ts'
 
-test('there are few files at a time, and none for pages of other sites', async (t) => {
+test('fileSender limits concurrent downloads, and rejects cross-site requests', async (t) => {
   let made = 0
   let closed = 0
   const piece = randomBytes(64 * 1024)

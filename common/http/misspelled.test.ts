@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { refuseMisspelled } from './misspelled.ts'
 
-test('a parameter that is nearly a known one is refused by its name', () => {
+test('a misspelled query parameter is rejected and named', () => {
   const near = [
     'nod',
     'ode',

@@ -28,7 +28,7 @@ function served(t: TestContext, folder: string, connect: string[] = []): Promise
   })
 }
 
-test('the policy of the page allows nothing from other servers', async (t) => {
+test('the content security policy allows nothing from other servers', async (t) => {
   const port = await served(t, await built(t))
   const response = await fetch(`http://127.0.0.1:${port}/`)
   assert.equal(response.status, 200)
@@ -56,7 +56,7 @@ test('the policy of the page allows nothing from other servers', async (t) => {
   assert.equal(response.headers.get('access-control-allow-origin'), null)
 })
 
-test('the page may call the origins that it is given, and none of them can add to the policy', async (t) => {
+test('the content security policy allows the configured origins, which cannot inject directives', async (t) => {
   const given = [
     'http://localhost:18082',
     'https://b.example',

@@ -5,7 +5,7 @@ import { PassThrough } from 'node:stream'
 import { test } from 'node:test'
 import { lingeringClose } from './response.ts'
 
-test('it does not wait for a client that is gone', async () => {
+test('sending a response does not wait for a disconnected client', async () => {
   const body = new PassThrough()
   const answer = new PassThrough()
   const call = [body as unknown as IncomingMessage, answer as unknown as ServerResponse] as const
@@ -15,7 +15,7 @@ test('it does not wait for a client that is gone', async () => {
   assert.equal(answer.writableEnded, true)
 })
 
-test('a body that still comes is read to its end before the answer ends', async () => {
+test('an unfinished request body is drained before the response ends', async () => {
   const body = new PassThrough()
   const answer = new PassThrough()
   lingeringClose(body as unknown as IncomingMessage, answer as unknown as ServerResponse)

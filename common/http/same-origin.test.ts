@@ -5,7 +5,7 @@ import { checkHost, checkSameOrigin } from './same-origin.ts'
 
 const refused = { code: 'FOREIGN_PAGE' }
 
-test('programs, and the page under every name of this server, may do everything', () => {
+test('non-browser clients and same-origin pages are allowed under every host name of this server', () => {
   const own: readonly IncomingHttpHeaders[] = [
     {},
     { host: 'localhost:18080', origin: 'http://localhost:18080' },
@@ -23,7 +23,7 @@ test('programs, and the page under every name of this server, may do everything'
   }
 })
 
-test('requests under a name that anybody can register are refused', () => {
+test('requests with a publicly registrable Host are rejected (DNS rebinding)', () => {
   const names = ['evil.example', 'localhost.evil.example', '127.0.0.1.evil.example', 'internal.com']
   for (const host of [...names, 'localhost.', '1.2.3.4.5', '[evil.example]', 'a b', '']) {
     for (const port of ['', ':5001']) {

@@ -38,7 +38,7 @@ function* chunks(bytes: Buffer) {
 const read = async (file: Buffer, kind: Kind) =>
   buffer(await unpackedBackup(Readable.from(chunks(file)), kind))
 
-test('a backup is read whether it is packed or not, alone or with the other half', async () => {
+test('a backup is read compressed or not, with one cluster or both', async () => {
   for (const kind of ['pictures', 'music'] as const) {
     const packed = gzipSync(plain[kind])
     for (const file of [plain[kind], packed, gzipSync(packed), both, gzipSync(both)]) {
@@ -47,7 +47,7 @@ test('a backup is read whether it is packed or not, alone or with the other half
   }
 })
 
-test('a backup is read behind the lines that npm has printed before it', async () => {
+test('a backup is read even if npm’s banner precedes it', async () => {
   const banner = (words: string) => `\n> votelab@1.0.0 backup\n> node cli/program.mjs ${words}\n\n`
   const long = banner(`backup - --data /${'föl der/'.repeat(200)}`)
   for (const before of [banner('backup -'), long, long + long, long.replaceAll('\n', '\r\n')]) {
@@ -67,7 +67,7 @@ test('the backups of empty clusters are told apart', async () => {
   assert.deepEqual(await kindsOf(4), ['music'])
 })
 
-test('the wrong half, and a file that is no backup, are named', async () => {
+test('a backup of the wrong cluster, and a file that is no backup, are reported as such', async () => {
   await assert.rejects(read(gzipSync(plain.pictures), 'music'), /of the pictures, not of the music/)
   await assert.rejects(read(plain.music, 'pictures'), /of the music, not of the pictures/)
   await assert.rejects(read(Buffer.alloc(0), 'music'), /is empty/)
@@ -76,7 +76,7 @@ test('the wrong half, and a file that is no backup, are named', async () => {
   }
 })
 
-test('a file that is cut off is never taken for a whole one', async () => {
+test('a truncated backup is never accepted as complete', async () => {
   const betweenParts = 512 + Math.ceil(gzipSync(plain.pictures).length / 512) * 512
   for (const length of [600, 100_000, betweenParts, betweenParts + 512, both.length - 5000]) {
     for (const kind of ['pictures', 'music'] as const) {

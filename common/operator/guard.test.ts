@@ -12,7 +12,7 @@ function at(
   return { history, position: [term, index], hasWrites: true, isMemory: false, text, ...more }
 }
 
-test('only what is further, or gives way to a memory or an empty cluster, is a loss', () => {
+test('a repair loses data only if the replacement is behind, empty, or another cluster’s in-memory state', () => {
   const old = at('a', 2, 5)
   const cases: [DataSummary | null, ReplacementSummary, boolean][] = [
     [old, at('a', 2, 4), true],
@@ -44,7 +44,7 @@ test('consent covers the loss that was shown, and no larger one', async () => {
   await assert.rejects(guarded.check(), /has changed since the plan was shown.*a 1\/6/)
 })
 
-test('a node that goes on writing to its own disk is no loss', async () => {
+test('further writes of a node to its own disk do not count as data loss', async () => {
   const guarded = await guard('n', async () => at('a', 1, 5), at('a', 1, 4), true)
   assert.deepEqual(guarded.losses, [])
   await guarded.check()

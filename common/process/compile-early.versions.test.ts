@@ -23,17 +23,17 @@ function setsFlags(code: string): boolean {
   return JSON.parse(stdout)
 }
 
-test('a busy node gets the flags with its hundredth RPC, and V8 knows them', { skip }, () => {
+test('a busy node sets valid V8 compiler flags at its hundredth RPC', { skip }, () => {
   assert.equal(setsFlags('compileEarlyOnceBusy(); calls(99, 10)'), false)
   assert.equal(setsFlags('compileEarlyOnceBusy(); calls(100, 10)'), true)
 })
 
-test('a day of heartbeats sets no flags, and a load after it does', { skip }, () => {
+test('a day of heartbeats sets no V8 flags, but later load does', { skip }, () => {
   const idle = 'compileEarlyOnceBusy(); calls(4 * 86_400, 250)'
   assert.equal(setsFlags(idle), false)
   assert.equal(setsFlags(`${idle}; calls(200, 10)`), true)
 })
 
-test('a program that is no node gets no flags', { skip }, () => {
+test('a program that is not a node sets no V8 flags', { skip }, () => {
   assert.equal(setsFlags('calls(1000, 1)'), false)
 })

@@ -61,7 +61,7 @@ test('an address needs a name and a port, IPv6 needs brackets, and no name may b
   for (const list of bad) assert.throws(() => read(list), ConfigError, list)
 })
 
-test('a list may end with a comma, and a word may be written in large letters', () => {
+test('a list may have a trailing comma, and keywords are case-insensitive', () => {
   const shape = { LIST: namedAddresses(), PAGES: namedUrls(), W: oneOf(['info', 'true'], 'true') }
   const read = readConfig({ LIST: 'a=h:1, ', PAGES: '1=http://h/,', W: 'INFO' }, shape)
   assert.deepEqual(read, {
@@ -71,7 +71,7 @@ test('a list may end with a comma, and a word may be written in large letters', 
   })
 })
 
-test('a wrong list is answered with an example of its own kind', () => {
+test('the error for an invalid list shows an example of that kind of list', () => {
   const shape = { PEERS: namedAddresses('1=host:50050,2=host:50050') }
   assert.throws(() => readConfig({ PEERS: 'a' }, shape), /a list like 1=host:50050,2=host:50050,/)
 })

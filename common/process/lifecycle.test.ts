@@ -71,7 +71,7 @@ for (const [event, why] of [
   ['SIGINT', 'SIGINT'],
   ['disconnect', 'the end of npm start'],
 ] as const) {
-  test(`${event} closes in good order and exits with 0, also when it comes early`, async () => {
+  test(`${event} shuts down gracefully with exit 0, even during startup`, async () => {
     const done: string[] = []
     const { code, lines } = await run(async (_fatal, process) => {
       process.emit(event)

@@ -29,7 +29,7 @@ test('json: the same message, with its fields and the node', () => {
   assert.deepEqual([level, node, peer, rpc, msg], [30, 'n1', 'n2', 'X', 'hello'])
 })
 
-test('below its level nothing is written', () => {
+test('messages below the log level are not written', () => {
   const { log, lines } = logging('pretty', 'warn')
   log.info('no')
   log.debug('no')

@@ -37,7 +37,7 @@ const recordsArbitrary = fc.array(
 )
 const positionArbitrary = fc.nat({ max: 40 }).map((n) => 32 * n)
 
-test('what is encoded is decoded', () => {
+test('a frame round-trips through encoding and decoding', () => {
   fc.assert(
     fc.property(recordsArbitrary, positionArbitrary, fc.nat(), (records, position, first) => {
       const segment = place(records, position, first)

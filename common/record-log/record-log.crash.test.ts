@@ -157,7 +157,7 @@ for (const evicts of [false, true]) {
   })
 }
 
-test('the restart after a failed write meets failures of its own', async () => {
+test('recovery after a failed write tolerates further I/O failures', async () => {
   const operations = await countOperations()
   for (let index = 1; index <= operations; index += 3) {
     for (let step = 1; step < 12; step++) {

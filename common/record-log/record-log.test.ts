@@ -65,7 +65,7 @@ test('dropBefore deletes whole segments, oldest first, never the one in use', as
   assert.deepEqual([...records.keys()], [10, 11])
 })
 
-test('an empty last segment keeps the number when all before it is dropped', async () => {
+test('an empty last segment preserves the sequence number when all earlier segments are dropped', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   for (let i = 1; i <= 3; i++) await log.append([record(i, 450)])
@@ -98,7 +98,7 @@ test('batches up to exactly the limit fit; one byte more is refused and changes 
   )
 })
 
-test('every size around the end of a segment', async () => {
+test('records of every size near the segment boundary survive reopening', async () => {
   for (let first = 1500; first <= SEGMENT_BYTES - 64 - 128 - 40; first += 3) {
     const disk = new MemoryDisk()
     const { log } = await openLog(disk)
@@ -169,7 +169,7 @@ test('a second append while one is in flight, or after close, is a bug of the ca
   await assert.rejects(log.append([record(2, 10)]), { code: 'ERR_ASSERTION' })
 })
 
-test('on the real file system, over three starts', async () => {
+test('records survive three starts on the real file system', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'record-log-'))
   try {
     for (let run = 0; run < 3; run++) {

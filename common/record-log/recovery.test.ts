@@ -170,7 +170,7 @@ describe('recovery rules', () => {
     log.assertCorrupt(start, /header of a batch/)
   })
 
-  test('marks: a close is passed over, a seal ends the segment', () => {
+  test('recovery skips a close marker, and ends the segment at a seal', () => {
     const log = new Builder()
     log.add([text('one')])
     log.add([], 'close')

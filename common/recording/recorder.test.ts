@@ -44,7 +44,7 @@ test('a recording keeps what fits into its largest size, counted in bytes, and s
   assert.ok(part?.isFull === true && part.held.length >= 5)
 })
 
-test('a node that had no room even for the beginning is named as missing', async (t) => {
+test('a node that had no space to start recording is listed as missing', async (t) => {
   const recorder = await begun(t, 30)
   await recorder.close()
   assert.deepEqual((await read(fileOf(recorder))).missing, ['1'])

@@ -136,7 +136,7 @@ test('a chunk of a stream may take longer than a large message, but not for ever
   await eventually('the chunk has ended', () => chunk.code === 'REQUEST_TIMEOUT')
 })
 
-test('if too much has arrived of unfinished requests, the oldest end, and new ones are served', async (t) => {
+test('over the byte budget for incomplete requests, the oldest are aborted and new ones are served', async (t) => {
   const { session, take } = await start(t, { bytes: 1024 * 1024, idleTimeoutMs: 60_000 })
   const calls = Array.from({ length: 100 }, () => begin(session, 50_000))
   const ended = () => calls.filter(({ code }) => code === 'OVERLOADED').length
@@ -145,7 +145,7 @@ test('if too much has arrived of unfinished requests, the oldest end, and new on
   assert.equal(await take(10), 10)
 })
 
-test('large messages that fall silent give their places to others', async (t) => {
+test('stalled large messages lose their permits to other requests', async (t) => {
   const { session, take, streams } = await start(t, { large: 4, idleTimeoutMs: 200 })
   const calls = Array.from({ length: 4 }, () => begin(session, 200_000))
   await eventually(
@@ -170,7 +170,7 @@ function whole(session: ClientHttp2Session, path: string, message: Buffer, encod
 const SOON = { timeout: 30_000 }
 
 test(
-  'a whole message whose request never ends gives its place to others, also a compressed one',
+  'a request that sends a whole message but never ends loses its permit, compressed or not',
   SOON,
   async (t) => {
     const { session } = await start(t, { large: 1, idleTimeoutMs: 200 })
@@ -186,13 +186,21 @@ test(
   },
 )
 
-test('what arrives while a request waits counts too, and its refusal frees it', SOON, async (t) => {
-  // Each has shown less than 70 KB when it is told to wait, and then takes in at least 64 KB more.
-  const { session, streams } = await start(t, { large: 0, bytes: 20 * 90_000, idleTimeoutMs: 500 })
-  const calls = Array.from({ length: 20 }, () => begin(session, 300_000))
-  await eventually('the oldest is refused', () => calls[0]?.code === 'OVERLOADED', 10_000)
-  await eventually('its stream is gone', () => streams[0]?.destroyed === true, 10_000)
-})
+test(
+  'bytes of a queued request count towards the budget, and are freed when it is rejected',
+  SOON,
+  async (t) => {
+    // Each has shown less than 70 KB when it is told to wait, and then takes in at least 64 KB more.
+    const { session, streams } = await start(t, {
+      large: 0,
+      bytes: 20 * 90_000,
+      idleTimeoutMs: 500,
+    })
+    const calls = Array.from({ length: 20 }, () => begin(session, 300_000))
+    await eventually('the oldest is refused', () => calls[0]?.code === 'OVERLOADED', 10_000)
+    await eventually('its stream is gone', () => streams[0]?.destroyed === true, 10_000)
+  },
+)
 
 test('a whole message whose request was refused takes no effect afterwards', SOON, async (t) => {
   const { session, take, taken } = await start(t, { receiveTimeoutMs: 200 })
@@ -211,13 +219,13 @@ test('compressed calls all arrive, however many come at once', SOON, async (t) =
   assert.deepEqual(new Set(await Promise.all(answers)), new Set(['3']))
 })
 
-test('a call whose answer is not read ends, and gives its place to others', SOON, async (t) => {
+test('a call whose response is not read is aborted and releases its permit', SOON, async (t) => {
   const { session, take } = await start(t, { large: 1, writeTimeoutMs: 200 })
   await once(whole(session, definition.Echo.path, Buffer.alloc(500_000)).end(), 'response')
   assert.equal(await take(200_000), 200_000)
 })
 
-test('the chunks of an upload wait for no place', SOON, async (t) => {
+test('the chunks of an upload do not wait for a permit', SOON, async (t) => {
   const { session } = await start(t, { large: 0 })
   const stream = whole(session, definition.TakeAll.path, Buffer.alloc(65_536)).end()
   assert.equal(String((await once(stream, 'data'))[0].subarray(5)), '65536')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { inBatches } from './multiplex-client.ts'
 
-test('requests of one turn share a message, as long as it stays far below the message limit', () => {
+test('requests of one event-loop turn are batched into a message well below the size limit', () => {
   const sizes = (items: number[]) =>
     inBatches(items, { bytesOf: (item) => item }).map(({ length }) => length)
   assert.deepEqual(sizes([10, 10, 10]), [3])

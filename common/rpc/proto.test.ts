@@ -28,7 +28,7 @@ for (const load of [loadMessage<Entry, Entry>, loadFastMessage<Entry, Entry>]) {
   })
 }
 
-test('the messages of another user of protobufjs are decoded as without ours', () => {
+test('our decoding does not affect other users of protobufjs in the process', () => {
   const source = 'syntax = "proto3"; message Theirs { int64 id = 1; string text = 2; }'
   const type = protobuf.parse(source).root.lookupType('Theirs')
   const bytes = Buffer.from(type.encode(type.fromObject({ id: '9007199254740993' })).finish())

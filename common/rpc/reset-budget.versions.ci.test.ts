@@ -93,7 +93,7 @@ test('thousands of calls that are cancelled at once do not end another call', as
   await assertEchoes()
 })
 
-test('calls that miss their deadlines use up a connection, and answered ones do not', async (t) => {
+test('a connection is replaced after many timed-out calls, but not after many answered ones', async (t) => {
   const { client, seen, assertEchoes } = await start(t)
   // 950 calls are too few to make the server end the connection itself.
   const many = async (call: () => Promise<unknown>) => {

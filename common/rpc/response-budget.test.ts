@@ -34,8 +34,8 @@ const turn = () => new Promise((resolve) => setImmediate(resolve))
 const refused = (code: string) => (error: unknown) =>
   error instanceof CodedError && error.code === code
 
-describe('lists that nobody reads', () => {
-  test('a connection holds so much and waits for itself; others do not wait for it', async () => {
+describe('the memory budget for unread responses', () => {
+  test('a connection over its budget waits without blocking other connections', async () => {
     const lists = new ResponseBudget(BOUNDS)
     const slow = [new Call('slow'), new Call('slow'), new Call('slow')] as const
     for (const call of slow.slice(0, 2)) assert.equal(await lists.respond(call, 10, make), 'a list')
@@ -47,7 +47,7 @@ describe('lists that nobody reads', () => {
     assert.equal(lists.unreadBytes, 30)
   })
 
-  test('whoever waits too long is refused in words, and takes nothing with it', async () => {
+  test('a request that waits too long is rejected with a message, and leaks no budget', async () => {
     const lists = new ResponseBudget({ ...BOUNDS, waitMs: 20 })
     const calls = Array.from({ length: 3 }, () => new Call('slow'))
     const ends = await Promise.allSettled(calls.map((call) => lists.respond(call, 10, make)))
@@ -61,7 +61,7 @@ describe('lists that nobody reads', () => {
     assert.equal(await lists.respond(new Call('slow'), 20, make), 'a list')
   })
 
-  test('more than may wait are refused at once', async () => {
+  test('requests beyond the queue limit are rejected at once', async () => {
     const lists = new ResponseBudget(BOUNDS)
     const calls = Array.from({ length: 6 }, () => new Call('slow'))
     const asked = calls.map((call) => lists.respond(call, 10, make))
@@ -74,7 +74,7 @@ describe('lists that nobody reads', () => {
     await settled
   })
 
-  test('one that gave up while it waited leaves its place to the next', async () => {
+  test('a request that is cancelled while queued frees its slot', async () => {
     const lists = new ResponseBudget(BOUNDS)
     const calls = Array.from({ length: 4 }, () => new Call('slow'))
     const made: number[] = []
@@ -90,7 +90,7 @@ describe('lists that nobody reads', () => {
     assert.equal(lists.unreadBytes, 0)
   })
 
-  test('what is asked for at once is made over several turns', async () => {
+  test('responses to simultaneous requests are built over several event-loop turns', async () => {
     const lists = new ResponseBudget({ ...BOUNDS, buildingBytes: 10, totalBytes: 1000 })
     let made = 0
     const asked = Array.from({ length: 3 }, (_, i) =>
@@ -108,7 +108,7 @@ describe('lists that nobody reads', () => {
     assert(seen.includes(1) && seen.includes(2), `made by turn: ${seen}`)
   })
 
-  test('a list larger than any bound is made when it is alone; one that fails holds nothing', async () => {
+  test('a response larger than the budget is built if it is the only one; a failed one holds no budget', async () => {
     const lists = new ResponseBudget(BOUNDS)
     const call = new Call('big')
     assert.equal(await lists.respond(call, 5000, make), 'a list')

@@ -66,7 +66,7 @@ after(async () => {
 const ask = (deadlineMs = 5000, signal?: AbortSignal) =>
   client.unary('DecisionRequest', {}, { deadlineMs, ...(signal === undefined ? {} : { signal }) })
 
-test('an RPC is logged by who sends it and by who runs it, and so is a refusal', async () => {
+test('both client and server log an RPC and its rejection', async () => {
   act = () => Promise.resolve()
   lines.length = 0
   assert.equal((await ask()).decision, 'COMMIT')
@@ -129,7 +129,7 @@ test('processes call each other directly, whatever proxy their environment names
   assert.equal((await own.unary('DecisionRequest', {}, { deadlineMs: 5000 })).nodeId, 'n1')
 })
 
-test('what a node sends does not reach those that it is cut off from', async (t) => {
+test('a node’s RPCs do not reach the nodes that it is partitioned from', async (t) => {
   act = () => Promise.resolve()
   partition.isEnabled = true
   const own = open(server.port)
@@ -181,7 +181,7 @@ test('reconnecting never waits longer than a second, and can be waited for', asy
   await late.close(100)
 })
 
-test('nobody answers at the old address of a node: after some seconds it is found at the new one', async () => {
+test('a node that has moved is found at its new address after some seconds', async () => {
   act = () => Promise.resolve()
   const port = await freePort()
   const clients = [open(port), open(port)]

@@ -103,7 +103,7 @@ async function intrude(pem: string | null, reason: string): Promise<void> {
   await eventually(line, () => lines.includes(line), 10_000)
 }
 
-test('only who has a certificate of the authority gets in; the log says who was refused, and why', async () => {
+test('only clients with a certificate from the CA are accepted; rejections are logged with the reason', async () => {
   assert.equal(await ask('n1'), 'n1')
   await intrude(null, 'it shows no certificate')
   const names = ['n2']
@@ -126,12 +126,12 @@ test('the health check of a container asks over TLS', async () => {
   assert.equal(stdout, 'SERVING\n')
 })
 
-test('who answers has to be the node that is expected', async () => {
+test('the server’s certificate must be that of the expected node', async () => {
   await assert.rejects(ask('n3'), /n3: it shows the certificate of another node/)
   assert.ok(lines.includes('WARN  no connection to n3: it shows the certificate of another node'))
 })
 
-test('new files are used without a restart, and wrong ones are not; an early end is told', async () => {
+test('valid new certificates are reloaded without a restart, invalid ones are not; near expiry is reported', async () => {
   const own = ownCertificates()
   assert.ok(own)
   const said = (pattern: RegExp) => lines.some((line) => pattern.test(line))

@@ -58,6 +58,10 @@ export const halfFailures2pc: readonly Mutation[] = [
     edits: [
       edit('common/http/server.ts', '? HEADERS_TIMEOUT_MS : KEEP_ALIVE_MS', '? 10_000 : 10_000'),
     ],
-    killer: killedBy('common/http/idle-connections.ci.test.ts', 'outlives the minute', /closed/),
+    killer: killedBy(
+      'common/http/idle-connections.ci.test.ts',
+      'a used connection outlives a proxy’s keep-alive time of one minute',
+      /closed/,
+    ),
   },
 ]

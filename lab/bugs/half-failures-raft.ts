@@ -9,7 +9,7 @@ const NO_HARM = 'music-raft/test/simulation/no-harm.long.test.ts'
 
 function seenBySimulation(what: RegExp) {
   const file = 'music-raft/test/simulation/half-failures.slow.test.ts'
-  return killedBy(file, 'the queue under lasting faults', what)
+  return killedBy(file, 'under lasting faults, ready queue nodes serve', what)
 }
 
 /** Known bugs by which the music fails beside a node that half works. */

@@ -20,7 +20,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       `${tests}/async-storage.test.ts`,
-      'nobody leads a term that is not on its own',
+      'a candidate does not become leader before its term is persisted',
     ),
   },
   {
@@ -35,7 +35,10 @@ export const ownBugs: readonly Mutation[] = [
         'if (leader.progress.has(id))',
       ),
     ],
-    killer: killedBy(`${tests}/membership.test.ts`, 'one that left and is back begins anew'),
+    killer: killedBy(
+      `${tests}/membership.test.ts`,
+      'a removed and re-added server starts with fresh progress: its earlier acks do not count',
+    ),
   },
   {
     id: 'L5-lost-probe-not-repeated',
@@ -79,7 +82,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/storage/install-crash.test.ts',
-      'a snapshot comes to an earlier snapshot and no entry, and at any step the process',
+      'a snapshot is installed over an earlier snapshot and no entry, and at any step the process',
     ),
   },
   {
@@ -93,7 +96,10 @@ export const ownBugs: readonly Mutation[] = [
         'if (until > 0) continue;',
       ),
     ],
-    killer: killedBy('music-raft/shell/loop-turns.test.ts', 'a long log is applied over many'),
+    killer: killedBy(
+      'music-raft/shell/loop-turns.test.ts',
+      'applying a long log yields to the event loop between batches',
+    ),
   },
   {
     id: 'R23-cluster-taken-from-candidate',
@@ -109,7 +115,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/peers/peer.test.ts',
-      'a node without a cluster joins the one that leads it',
+      'a node without a cluster id adopts that of a leader',
     ),
   },
   {
@@ -126,7 +132,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       oldDisks,
-      'a copy from before the first election',
+      'a disk copy from before the first election is rejected before its node takes part',
       /it has begun with the old/,
     ),
   },
@@ -142,7 +148,11 @@ export const ownBugs: readonly Mutation[] = [
         '',
       ),
     ],
-    killer: killedBy(oldDisks, 'the nodes that return end', /Two histories/),
+    killer: killedBy(
+      oldDisks,
+      'divergent logs in one term: the returning nodes stop',
+      /Two histories/,
+    ),
   },
   {
     id: 'P18-lost-end-told-for-ever',
@@ -173,7 +183,11 @@ export const ownBugs: readonly Mutation[] = [
         '{ ...origin, position: 0 }',
       ),
     ],
-    killer: killedBy(handshakeSafety, 'tells a commit before its handshake', /agreement/),
+    killer: killedBy(
+      handshakeSafety,
+      'a restarted coordinator sends a commit before its handshake',
+      /agreement/,
+    ),
   },
   {
     id: 'P20-accepted-on-an-old-reply',
@@ -199,7 +213,11 @@ export const ownBugs: readonly Mutation[] = [
         'input.answer',
       ),
     ],
-    killer: killedBy(handshakeSafety, 'once a copy has presumed abort', /agreement/),
+    killer: killedBy(
+      handshakeSafety,
+      'once a copy of the coordinator has presumed abort',
+      /agreement/,
+    ),
   },
   {
     id: 'P20-empty-disk-erases-memory',
@@ -207,7 +225,11 @@ export const ownBugs: readonly Mutation[] = [
       'A coordinator on an empty disk makes the participants forget that a copy has superseded the original disk.',
     rule: 'A participant remembers its position in each log that it has accepted.',
     edits: [edit('picture-2pc/protocol/handshake.ts', '[formerly, committed]', '[committed]')],
-    killer: killedBy(handshakeSafety, 'does not make the participants forget', /agreement/),
+    killer: killedBy(
+      handshakeSafety,
+      'a coordinator on an empty disk does not make participants forget the coordinator copy that they accepted',
+      /agreement/,
+    ),
   },
   {
     id: 'P20-commit-overtakes-hello',

@@ -39,7 +39,7 @@ export const raftElections: readonly Mutation[] = [
       ),
       edit(election, 'if (term !== asked) return;', ''),
     ],
-    killer: killedBy(stories, 'votes that answer an election gone by', /Election Safety/),
+    killer: killedBy(stories, 'votes from an earlier election elect no leader', /Election Safety/),
   },
   {
     id: 'O4-minority-elects',
@@ -104,7 +104,10 @@ export const raftElections: readonly Mutation[] = [
     story: 'A server refuses a candidate, but records a vote for it.',
     rule: 'votedFor changes only when the server grants a vote.',
     edits: [edit(election, 'if (voteGranted && !message.preVote)', 'if (!message.preVote)')],
-    killer: killedBy(`${tests}/regressions.test.ts`, 'seeing a higher vote grants none'),
+    killer: killedBy(
+      `${tests}/regressions.test.ts`,
+      'a RequestVote with a higher term and a stale log raises the term but gets no vote',
+    ),
   },
   {
     id: 'R6-log-not-compared',
@@ -140,7 +143,10 @@ export const raftElections: readonly Mutation[] = [
         "if (state.recovering !== 0 || !isVoter(state.configurations.current, state.id)) return 'recovering';",
       ),
     ],
-    killer: killedBy(`${tests}/membership.test.ts`, 'campaign_learner_must_vote: the promotion'),
+    killer: killedBy(
+      `${tests}/membership.test.ts`,
+      'campaign_learner_must_vote: a learner that missed its own promotion helps elect the next leader',
+    ),
   },
   {
     id: 'R21-refusal-without-term',
@@ -154,7 +160,10 @@ export const raftElections: readonly Mutation[] = [
         'term: preVote ? term : reply.term,',
       ),
     ],
-    killer: killedBy(stories, 'the one with the longest log'),
+    killer: killedBy(
+      stories,
+      'the server with the longest log and the lowest term learns the current term and is elected',
+    ),
   },
   {
     id: 'L9-campaigns-while-stopping',

@@ -59,7 +59,10 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
         'const tail = log.lastIndex > index ? log.slice(index + 1, 1e9, 1e9) : []; log.resetTo({ term, index }); log.append(tail);',
       ),
     ],
-    killer: killedBy(`${tests}/snapshots.test.ts`, 'a conflicting log goes whole'),
+    killer: killedBy(
+      `${tests}/snapshots.test.ts`,
+      'a snapshot discards a conflicting log entirely',
+    ),
   },
   {
     id: 'R10-read-before-noop',
@@ -93,7 +96,10 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
         'state.verifiedIndex = 0;',
       ),
     ],
-    killer: killedBy(reads, 'a leader deposed between the question and the majority'),
+    killer: killedBy(
+      reads,
+      'a leader that is deposed before a quorum confirms a read does not serve it',
+    ),
   },
   {
     id: 'O7-read-commits-unverified',
@@ -107,7 +113,10 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
         'commitTo(state, Math.min(message.readIndex, state.log.lastIndex));',
       ),
     ],
-    killer: killedBy(reads, 'a read index commits only what the present leader showed'),
+    killer: killedBy(
+      reads,
+      'a read index advances a follower’s commit index only over entries known to match the current leader',
+    ),
   },
   {
     id: 'R19-removed-leader-goes-on',
@@ -134,7 +143,10 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
         '',
       ),
     ],
-    killer: killedBy(`${tests}/snapshots.test.ts`, 'at most a quarter of the log’s budget'),
+    killer: killedBy(
+      `${tests}/snapshots.test.ts`,
+      'compaction keeps trailing entries of at most a quarter of the log’s byte budget',
+    ),
     also: seenBy(/not settled|requests are not answered/),
   },
 ]

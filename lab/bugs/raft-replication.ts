@@ -19,7 +19,7 @@ export const raftReplication: readonly Mutation[] = [
         'const needed = Math.min(2, matched.length);',
       ),
     ],
-    killer: killedBy(regressions, 'with one follower of four nothing is committed'),
+    killer: killedBy(regressions, 'a leader that reaches one of four followers commits nothing'),
   },
   {
     id: 'O2-overwrite-without-check',
@@ -72,7 +72,7 @@ export const raftReplication: readonly Mutation[] = [
         'if (matchIndex === progress.matchIndex) return false;',
       ),
     ],
-    killer: killedBy(regressions, 'a late answer moves nothing back'),
+    killer: killedBy(regressions, 'a delayed response does not move progress back'),
   },
   {
     id: 'R1-commit-old-term',
@@ -132,7 +132,7 @@ export const raftReplication: readonly Mutation[] = [
     ],
     killer: killedBy(
       `${tests}/log.test.ts`,
-      'TestSingleNodeCommit: one alone commits when its disk has it',
+      'TestSingleNodeCommit: a single node commits an entry once it is on disk',
     ),
   },
   {
@@ -146,7 +146,10 @@ export const raftReplication: readonly Mutation[] = [
         'progress.nextIndex += entries.length + 1;',
       ),
     ],
-    killer: killedBy(`${tests}/flow-control.test.ts`, 'entries leave contiguous'),
+    killer: killedBy(
+      `${tests}/flow-control.test.ts`,
+      'entries are sent contiguously, however they are batched',
+    ),
   },
   {
     id: 'L1-dead-disk-keeps-leading',
@@ -167,6 +170,6 @@ export const raftReplication: readonly Mutation[] = [
       'After answers were lost, the leader sends a follower no more entries until it is restarted.',
     rule: 'If a follower does not answer for an election timeout, the leader asks whether its entries have arrived.',
     edits: [edit(leader, 'askForOverdue(state, progress);', ';')],
-    killer: killedBy(`${tests}/flow-control.test.ts`, 'a window whose answers are lost'),
+    killer: killedBy(`${tests}/flow-control.test.ts`, 'if the acks of a full window are lost'),
   },
 ]

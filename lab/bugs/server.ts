@@ -20,7 +20,7 @@ export const server: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/pending-requests.test.ts',
-      'done when their entry is applied',
+      'a request succeeds when its entry is applied with the same term',
     ),
   },
   {
@@ -37,7 +37,7 @@ export const server: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/pending-requests.test.ts',
-      'another entry applied at their place',
+      'a request had no effect if another entry is applied at its index',
     ),
   },
   {
@@ -51,7 +51,7 @@ export const server: readonly Mutation[] = [
         'this.#send(send); this.#pendingSaves.push({ save, send: [], releaseTo });',
       ),
     ],
-    killer: killedBy(loopTest, 'a vote leaves when it is on disk, and not before'),
+    killer: killedBy(loopTest, 'a vote is sent only after it is on disk'),
   },
   {
     id: 'O9-only-in-memory',
@@ -66,7 +66,7 @@ export const server: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/storage/raft-storage.test.ts',
-      'any sequence of saves is what is found',
+      'any sequence of saves is read back correctly',
       /Property failed/,
     ),
     also: seenBy(/Durability/),
@@ -102,7 +102,10 @@ export const server: readonly Mutation[] = [
         'this.#release(releaseTo); this.#pendingSaves.push({ save, send: [...send], releaseTo: null });',
       ),
     ],
-    killer: killedBy(loopTest, 'the log goes when the snapshot that replaces it is on disk'),
+    killer: killedBy(
+      loopTest,
+      'the log is discarded only once the snapshot that replaces it is on disk',
+    ),
   },
   {
     id: 'R16-retry-applied-twice',
@@ -137,7 +140,7 @@ export const server: readonly Mutation[] = [
         'return b.votes - a.votes || (a.order === b.order ? 0 : Math.random() - 0.5);',
       ),
     ],
-    killer: killedBy(`${queue}/queue.test.ts`, 'queue: votes descending, then arrival'),
+    killer: killedBy(`${queue}/queue.test.ts`, 'queue: tracks are ordered by votes descending'),
     also: seenBy(/State hash/),
   },
   {
@@ -147,6 +150,9 @@ export const server: readonly Mutation[] = [
     edits: [
       edit('music-raft/shell/state-check.ts', 'if (own === undefined ||', 'if (own !== leader ||'),
     ],
-    killer: killedBy('music-raft/shell/state-check.test.ts', 'another state is found out'),
+    killer: killedBy(
+      'music-raft/shell/state-check.test.ts',
+      'a diverged state is detected, and only a matching hash from another node clears it',
+    ),
   },
 ]

@@ -134,7 +134,10 @@ export const storage: readonly Mutation[] = [
       ),
       edit('music-raft/raft/state.ts', 'if (!agrees)', 'if (false)'),
     ],
-    killer: killedBy('music-raft/raft/test/snapshots.test.ts', 'killed between snapshot and log'),
+    killer: killedBy(
+      'music-raft/raft/test/snapshots.test.ts',
+      'after a crash between saving a snapshot and resetting the log',
+    ),
   },
   {
     id: 'P12-two-processes-one-disk',

@@ -225,7 +225,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/test/simulation/late-vote.slow.test.ts',
-      'who never voted and promised a peer',
+      'a participant that told a peer to abort before voting never votes yes',
       /agreement/,
     ),
   },
@@ -242,7 +242,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/protocol/termination.test.ts',
-      'a later incarnation does not know whether an earlier one voted',
+      'it answers "unknown" if an earlier incarnation may have voted',
     ),
   },
   {
@@ -253,7 +253,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     edits: [edit(participant, "verdict === 'stop'", 'false')],
     killer: killedBy(
       'picture-2pc/protocol/participant.test.ts',
-      'an older copy, or a disk that was replaced, stops',
+      'a participant on a rolled-back or replaced disk stops',
     ),
   },
   {
@@ -264,7 +264,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     edits: [edit(handshake, '!lineage.covers(at)', 'false')],
     killer: killedBy(
       'picture-2pc/protocol/coordinator-recovery.test.ts',
-      'an older copy of the disk finds out',
+      'a coordinator on a rolled-back disk detects it',
     ),
   },
   {
@@ -293,7 +293,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
         '',
       ),
     ],
-    killer: killedBy(participantTest, 'late, after its abort: no'),
+    killer: killedBy(participantTest, 'a VoteRequest that arrives after its abort gets a no'),
   },
   {
     id: 'P18-commit-forgotten',
@@ -320,7 +320,10 @@ export const twoPhaseCommit: readonly Mutation[] = [
         'if (false) { return sameTransaction',
       ),
     ],
-    killer: killedBy(participantTest, 'repeated before the decision'),
+    killer: killedBy(
+      participantTest,
+      'a duplicate VoteRequest before the decision gets the same yes',
+    ),
   },
   {
     id: 'P6-decision-reversed',
@@ -346,7 +349,10 @@ export const twoPhaseCommit: readonly Mutation[] = [
         '',
       ),
     ],
-    killer: killedBy(participantTest, 'an incarnation that this node has not accepted is refused'),
+    killer: killedBy(
+      participantTest,
+      'a VoteRequest from a coordinator incarnation that was not accepted is refused',
+    ),
   },
   {
     id: 'T13-name-with-separator',
@@ -367,7 +373,10 @@ export const twoPhaseCommit: readonly Mutation[] = [
         'if (false)',
       ),
     ],
-    killer: killedBy(coordinatorTest, 'no presumption for what another coordinator'),
+    killer: killedBy(
+      coordinatorTest,
+      'abort is not presumed for a transaction of another coordinator or another log',
+    ),
   },
   {
     id: 'S6-duty-loop-sends-before-save',
@@ -380,7 +389,10 @@ export const twoPhaseCommit: readonly Mutation[] = [
         'if (this.#flush) void this.#save();',
       ),
     ],
-    killer: killedBy('picture-2pc/shell/effect-loop.test.ts', 'what follows a forced record waits'),
+    killer: killedBy(
+      'picture-2pc/shell/effect-loop.test.ts',
+      'effects after a forced record wait until it is on disk',
+    ),
   },
   {
     id: 'S6-loop-runs-twice',
@@ -394,7 +406,10 @@ export const twoPhaseCommit: readonly Mutation[] = [
         'this.#scheduled = false; this.#running = this.#run()',
       ),
     ],
-    killer: killedBy('picture-2pc/shell/effect-loop.test.ts', 'lets no checkpoint overtake'),
+    killer: killedBy(
+      'picture-2pc/shell/effect-loop.test.ts',
+      'an input submitted by an effect does not let a checkpoint overtake a record that it includes',
+    ),
   },
   {
     id: 'S6-failed-save-taken-for-done',

@@ -58,7 +58,7 @@ test('the bundled cores and the compiled ones do the same after the same clicks'
   }
 })
 
-test('without its rule, the clicks of a lesson break a promise', () => {
+test('with its rule disabled, the clicks of a lesson violate an invariant', () => {
   for (const lesson of raftLessons) {
     if (lesson.without === undefined) continue
     const run = played(bundled.raft, lesson, lesson.without.bug)
@@ -110,7 +110,7 @@ function clicks<T extends Types, L extends Lesson<T>>(
   return found
 }
 
-test('free play: random clicks break no promise while all rules hold', () => {
+test('free play: random clicks violate no invariant while all rules are enabled', () => {
   assert.equal(clicks(bundled.raft, freePlay.raft, null, 60), null)
   assert.equal(clicks(bundled.commit, freePlay.commit, null, 60), null)
 })

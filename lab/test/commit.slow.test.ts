@@ -64,7 +64,7 @@ test('participants in doubt wait for the coordinator, however long it is away, a
   assert.deepEqual(back.recording.violations, [])
 })
 
-test('crashes and cuts at any time break no promise, and no participant stays in doubt', () => {
+test('random crashes and partitions violate no invariant, and no participant stays in doubt', () => {
   const nodes = [COORDINATOR, 'n1', 'n2', 'n3']
   for (let seed = 1; seed <= 200; seed += 1) {
     const actions: CommitAction[] = []

@@ -26,7 +26,7 @@ import { played } from './follow.ts'
 const cores = { RaftNode, Coordinator, Participant }
 
 function testLesson<T extends Types, L extends Lesson<T>>(course: Course<T, L>, lesson: L): void {
-  test(`${lesson.id}: the clicks that it asks for reach the goal, and no promise is broken`, () => {
+  test(`${lesson.id}: the prescribed clicks reach the goal and violate no invariant`, () => {
     const run = played(course, lesson)
     assert.equal(run.done.length, lesson.steps.length)
     assert.deepEqual(run.world.recording.violations, [])
@@ -64,7 +64,7 @@ for (const lesson of replicatedLessons) {
   const course = replicatedCourse(cores)
   testLesson(course, lesson)
 
-  test(`${lesson.id}: without its rule, the clicks break a promise`, () => {
+  test(`${lesson.id}: with its rule disabled, the clicks violate an invariant`, () => {
     const run = played(course, lesson, lesson.without?.bug)
     assert.equal(run.done.length, lesson.without?.steps.length)
   })
@@ -83,7 +83,7 @@ test('every file with a lesson is offered, and the page about the lab names each
   }
 })
 
-test('a refusal leaves everybody the picture, also the one that refused', () => {
+test('after a no vote every participant keeps the picture, including the one that voted no', () => {
   const course = commitCourse(cores, { Coordinator: {}, Participant: {} })
   const [oneNo] = commitLessons
   assert(oneNo !== undefined)
@@ -92,7 +92,7 @@ test('a refusal leaves everybody the picture, also the one that refused', () => 
   assert.deepEqual(held, [3, 3, 3])
 })
 
-test('what was safe or decided stays so on the disk of a computer that is turned off', () => {
+test('committed entries and decisions stay so on the disk of a node that is turned off', () => {
   const playlists = raftLessons.find(({ id }) => id === 'lose-no-song')
   const [log] = replicatedLessons
   assert(playlists !== undefined && log !== undefined)
@@ -130,7 +130,7 @@ test('three coordinators cost more messages and forced writes than one', () => {
   })
 })
 
-test('a node that is cut off is silent, and the captions do not count it as a no', () => {
+test('the captions do not count the silence of a partitioned node as a no vote', () => {
   const course = commitCourse(cores, { Coordinator: {}, Participant: {} })
   const run = played(course, freePlay.commit)
   run.advanceTo(2_000)
@@ -142,7 +142,7 @@ test('a node that is cut off is silent, and the captions do not count it as a no
   assert.match(told.join(), /heard 2 yes, 0 no, and nothing from 1 of them/)
 })
 
-test('a second delete that comes quickly is not on the bill of the first', () => {
+test('the costs of a delete exclude those of a second delete right after it', () => {
   const protocol = commitCluster(cores, { pictures: ['sun', 'sea'] })
   const world = new World({ seed: 1, protocol, delay: [160, 220] })
   for (const [at, filename] of [

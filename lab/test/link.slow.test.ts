@@ -11,7 +11,7 @@ const words: RequestCodec<Request> = {
 
 const NODES = ['n1', 'n2']
 
-test('a link is read as it was written', () => {
+test('a shared link round-trips through encoding and decoding', () => {
   const link: Link<Request> = {
     lesson: 'elect',
     build: '1a2b3c4d',

@@ -69,7 +69,7 @@ test('a message can be dropped, delayed and copied on its way, but not after it 
   assert.deepEqual(got([send, ...slow]), ['hello 10000'], 'it arrives all the same')
 })
 
-test('a cut line loses what is on it, and later messages unless it is joined before they reach its middle', () => {
+test('a partitioned link drops messages in flight, and later ones unless it heals before they are halfway', () => {
   const cut = (at: number): TimedAction<string> => ({ at, kind: 'cut', a: 'b', b: 'a' })
   const join = (at: number): TimedAction<string> => ({ at, kind: 'join', a: 'a', b: 'b' })
   assert.deepEqual(got([send, cut(60)]), [])

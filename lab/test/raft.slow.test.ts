@@ -70,7 +70,7 @@ test('the same seed and actions give the same recording, in whatever steps time 
   assert.notDeepEqual(run(8, 30_000, actions).recording.flights, one.recording.flights)
 })
 
-test('crashes, cuts and one lost disk at a time break no promise', () => {
+test('crashes, partitions and one lost disk at a time violate no invariant', () => {
   for (let seed = 1; seed <= 40; seed += 1) {
     const actions: RaftAction[] = []
     for (let turn = 0; turn < 20; turn += 1) {
@@ -90,7 +90,7 @@ test('crashes, cuts and one lost disk at a time break no promise', () => {
   }
 })
 
-test('if three of five disks are lost, the page is told which promise is broken', () => {
+test('if three of five disks are lost, the page is told which invariant is violated', () => {
   const wipe = (node: string): RaftAction => ({ at: 8_000, kind: 'wipe', node })
   const world = run(1, 30_000, [wipe('n1'), wipe('n2'), wipe('n3')])
   assert.deepEqual(

@@ -93,7 +93,7 @@ function faultSchedule(seed: number): ReplicatedAction[] {
   return actions
 }
 
-test('crashes and cuts at any time break no promise, but without the rule some do', () => {
+test('random crashes and partitions violate no invariant, unless the rule is disabled', () => {
   let broken = 0
   for (let seed = 1; seed <= 25; seed += 1) {
     const world = run(seed, 60_000, faultSchedule(seed))

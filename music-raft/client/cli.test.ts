@@ -35,7 +35,7 @@ async function cli(line: string, signal?: AbortSignal) {
 const ADD = 'add --id 123 --title Retry --artist Me --duration 100'
 const TRACK = 'id: "123"\n  title: "Retry"\n  artist: "Me"\n  duration: 100\n'
 
-test('the seven commands of the original, with its words', async () => {
+test('the seven commands of the original client print its original output', async () => {
   const added = await cli(ADD)
   assert.equal(
     added.stdout,
@@ -82,7 +82,7 @@ test('exit 1 when nothing was done, with the reason on standard error', async ()
   assert.equal(stderr, 'music-queue: the queue is empty\n')
 })
 
-test('no leader: the original words on standard output, exit 1', async () => {
+test('no leader: prints the original message on standard output, exit 1', async () => {
   cluster.behave = () => ({ answer: { message: 'No Leader Elected Yet' } })
   const { code, stdout } = await cli(`${ADD} --timeout 2s`)
   assert.deepEqual([code, stdout], [1, 'AddTrack response: message: "No Leader Elected Yet"\n'])
@@ -204,7 +204,7 @@ test('no control character of a name reaches the terminal', async () => {
   }
 })
 
-test('queue --all follows the pages; without it the cut is told', async () => {
+test('queue --all reads every page; without --all the truncation is reported', async () => {
   for (const id of ['a', 'b', 'c']) await cli(`add --id ${id}`)
   const cut = await cli('queue --limit 2 -q')
   assert.equal(cut.stdout.match(/id:/g)?.length, 2)
@@ -245,7 +245,7 @@ test('status shows as no member a node that the leader does not list, whatever t
   assert.match((await cli('status')).stdout, /^ *2 +\S+ +no member /m)
 })
 
-test('status shouts when two nodes hold different states at one index', async () => {
+test('status warns when two nodes hold different states at one index', async () => {
   cluster.behave = ({ rpc, node }) =>
     rpc === 'Status'
       ? { answer: { id: node, role: 'follower', lastApplied: 12, stateHash: `hash${node}` } }
@@ -272,7 +272,7 @@ test('member add --voter asks again until the leader can make the change, with t
   assert.match(terminal.stdout, /^NODE +ADDRESS/)
 })
 
-test('options that npm has taken for itself change nothing, and the answer says what to write', async () => {
+test('if npm swallows an option, nothing is changed and the error shows the right command', async () => {
   for (const [words, taken, advice] of [
     ['add 5', { npm_config_id: 'true' }, 'add --id …'],
     ['transfer', { npm_config_token_description: '3' }, 'transfer --to …'],
@@ -298,7 +298,7 @@ test('a timeout in an .npmrc and the options of other people’s scripts stop no
   }
 })
 
-test('under npm, a file is in the folder where the user stands, unless the project has it', () => {
+test('under npm, a file is resolved from the user’s working directory, unless the project has it', () => {
   const under = { INIT_CWD: import.meta.dirname }
   assert.equal(fileOfUser('songs.csv', under), join(import.meta.dirname, 'songs.csv'))
   assert.equal(fileOfUser('package.json', under), 'package.json')
@@ -309,13 +309,13 @@ test('the help shows the interval of watch as one would write it', async () => {
   assert.match((await cli('watch --help')).stdout, /default:\s+1s/)
 })
 
-test('an absent cluster is told in one round of lines', async () => {
+test('retries against an unreachable cluster are logged only once per endpoint', async () => {
   const { code, stderr } = await cli('add --id a --timeout 2s --endpoints 127.0.0.1:1,127.0.0.1:2')
   assert.equal(code, 1)
   assert.equal(stderr.match(/sends RPC AddTrack/g)?.length, 2)
 })
 
-test('a node has a number and a name, and both are understood', async () => {
+test('a node can be given by its id or by its name', async () => {
   await cli('transfer --to raft-node2')
   await cli('transfer --to 2')
   const asked = cluster.seen.filter(({ rpc }) => rpc === 'TransferLeadership')
@@ -342,7 +342,7 @@ test('watch prints a view when something changed, and ends with exit 0 when inte
   assert.equal(views(), 2)
 })
 
-test('watch: a reader that does not read holds one view and stops the asking', async () => {
+test('watch: blocked output buffers one view and pauses polling', async () => {
   const stop = new AbortController()
   let written = 0
   const terminal = new FakeTerminal(cluster, stop.signal)
@@ -388,7 +388,7 @@ test('completion knows every command and option', { skip: needsShell }, async ()
   assert.match((await cli('completion zsh')).stdout, /^#compdef music-queue\n/)
 })
 
-test('the process: exit code, standard output alone for scripts, a reader that goes away', async () => {
+test('the process sets its exit code, keeps standard output clean for scripts, and handles a closed pipe', async () => {
   const entry = join(import.meta.dirname, 'cli.js')
   const start = (words: string) =>
     spawn(process.execPath, [entry, ...words.split(' ')], {

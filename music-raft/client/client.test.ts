@@ -60,7 +60,7 @@ async function failure(call: Promise<unknown>): Promise<CallFailed> {
   return assert.fail('the call succeeded')
 }
 
-test('a request is a repetition only after an attempt that may have taken effect', async () => {
+test('a request is marked as a retry only after an attempt that may have taken effect', async () => {
   const [first] = cluster.endpoints
   assert.ok(first !== undefined)
   const dead = { ...first, address: `127.0.0.1:${await freePort()}` }
@@ -103,7 +103,7 @@ test('an outcome that never becomes known is called unknown, not refused', async
   assert.equal(last.code, 'OUTCOME_UNKNOWN')
 })
 
-test('one unsure attempt followed by clear ones leaves the outcome unknown', async () => {
+test('one ambiguous attempt followed by definite failures leaves the outcome unknown', async () => {
   cluster.behave = ({ node }) =>
     node === 1 && cluster.seen.length === 1
       ? { after: status.UNAVAILABLE }
@@ -112,7 +112,7 @@ test('one unsure attempt followed by clear ones leaves the outcome unknown', asy
   assert.equal(outcome, 'unknown')
 })
 
-test('a refusal for what the request is comes back at once and is not repeated', async () => {
+test('the rejection of an invalid request is returned at once and not retried', async () => {
   cluster.behave = () => ({ code: status.INVALID_ARGUMENT, details: 'id must be 1–128 bytes' })
   const { outcome, message } = await failure((await open()).addTrack({ ...track, id: '' }, fresh()))
   assert.equal(outcome, 'refused')
@@ -120,7 +120,7 @@ test('a refusal for what the request is comes back at once and is not repeated',
   assert.equal(cluster.seen.length, 1)
 })
 
-test('no leader is waited for; an answer that says so to the end is a refusal', async () => {
+test('NO_LEADER is retried until the deadline, and then reported as a rejection', async () => {
   let asked = 0
   cluster.behave = ({ rpc }) => {
     asked += 1
@@ -137,7 +137,7 @@ test('no leader is waited for; an answer that says so to the end is a refusal', 
   assert.equal((await failure((await open(2000)).playNext(fresh()))).outcome, 'refused')
 })
 
-test('overload is asked again later, and is no effect when it stays', async () => {
+test('an overloaded node is retried, and lasting overload is reported as no effect', async () => {
   cluster.behave = () => ({ code: status.RESOURCE_EXHAUSTED, details: 'full', error: 'OVERLOADED' })
   assert.equal((await failure((await open(1000)).addTrack(track, fresh()))).outcome, 'refused')
   assert.ok(cluster.seen.length > 3)
@@ -156,7 +156,7 @@ test('the leader named in the trailers is asked first from then on', async () =>
   )
 })
 
-test('a hint in a refusal is followed; to a node that is gone, only once a round', async () => {
+test('a leader hint is followed, but to a dead node only once per round', async () => {
   const gone = { id: 3, address: `127.0.0.1:${await freePort()}` }
   cluster.leader = 3
   cluster.behave = ({ node }) =>
@@ -176,7 +176,7 @@ test('a node that is silent uses up one attempt, not the whole time', async () =
   assert.equal(cluster.applied, 1)
 })
 
-test('a closed port: nothing left this process, so nothing took effect', async () => {
+test('a refused connection is reported as no effect', async () => {
   const endpoints = [{ id: 1, address: `127.0.0.1:${await freePort()}` }]
   const { outcome, failure: last } = await failure(
     (await open(1000, endpoints)).addTrack(track, fresh()),
@@ -184,7 +184,7 @@ test('a closed port: nothing left this process, so nothing took effect', async (
   assert.deepEqual([outcome, last.unreachable], ['refused', true])
 })
 
-test('a read has no outcome to be unsure about', async () => {
+test('a failed read is never reported as an unknown outcome', async () => {
   cluster.behave = () => 'hang'
   assert.equal((await failure((await open(1000)).getQueue())).outcome, 'refused')
 })
@@ -203,7 +203,7 @@ test('an interruption while a write is under way leaves its outcome unknown', as
   assert.equal(cluster.seen.length, 1)
 })
 
-test('a node that stands still is left for the next in a moment, also when time is short', async () => {
+test('the client quickly fails over from a hung node, even with a short timeout', async () => {
   // The kernel accepts connections for a paused process, but no response ever comes.
   const sockets: Socket[] = []
   const still = createServer((socket) => sockets.push(socket)).listen(0, '127.0.0.1')
@@ -221,7 +221,7 @@ test('a node that stands still is left for the next in a moment, also when time 
   still.close()
 })
 
-test('what a node says counts for more than that others are gone', async () => {
+test('a node’s own error is reported in preference to connection errors of other nodes', async () => {
   const gone = async (id: number) => ({ id, address: `127.0.0.1:${await freePort()}` })
   const endpoints = [await gone(4), ...cluster.endpoints.slice(0, 1), await gone(5)]
   cluster.behave = () => ({

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DEFAULT_ENDPOINTS, parseEndpoints } from './endpoints.ts'
 
-test('by default the five published ports, as nodes 1 to 5', () => {
+test('the default endpoints are the five published ports, as nodes 1 to 5', () => {
   assert.deepEqual(
     parseEndpoints(DEFAULT_ENDPOINTS),
     [1, 2, 3, 4, 5].map((id) => ({ id, address: `localhost:5005${id}` })),
@@ -28,12 +28,12 @@ for (const text of [
   'x=host:1',
   'http://h:1',
 ]) {
-  test(`${JSON.stringify(text)} is refused, and said what is allowed`, () => {
+  test(`${JSON.stringify(text)} is rejected with the allowed format`, () => {
     assert.throws(() => parseEndpoints(text), /allowed is a list like localhost:50051/)
   })
 }
 
-test('one node twice is refused', () => {
+test('a duplicate node in the endpoints is rejected', () => {
   assert.throws(() => parseEndpoints('a:1,a:1'), /address a:1 twice/)
   assert.throws(() => parseEndpoints('2=a:1,b:1'), /id 2 twice/)
 })

@@ -28,7 +28,7 @@ function shell(line: string): Promise<{ code: unknown; stdout: string; stderr: s
 
 const RUN = '"$NODE" --input-type=module -e "$PROGRAM"'
 
-test('it is no failure when the reader ends', { skip: needsShell }, async () => {
+test('a closed output pipe is not a failure', { skip: needsShell }, async () => {
   const { code, stdout, stderr } = await shell(`${RUN} | head -2`)
   assert.deepEqual([code, stdout], [0, 'line 1\nline 2\n'])
   assert.equal(stderr, 'all printed, reader gone: 1\n')

@@ -45,7 +45,7 @@ test('a person learns how to find out whether a command took effect', async () =
   }
 })
 
-test('the id of a command tells when it was made; other ids do not', () => {
+test('a generated command id encodes its creation time; other ids do not', () => {
   const now = Date.now()
   const id = timedId(now)
   assert.equal(checkClientId(id), id)

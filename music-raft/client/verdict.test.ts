@@ -41,6 +41,6 @@ for (const [verdict, code, details, errorCode] of table) {
   })
 }
 
-test('what is no gRPC error is unsure', () => {
+test('a non-gRPC error is classified as unsure', () => {
   assert.equal(failureOf(new Error('something else')).verdict, 'unsure')
 })

@@ -40,7 +40,7 @@ test('the example passes, also with a command that throws', async () => {
   ])
 })
 
-test('what is harmless passes', () => {
+test('a state machine with harmless quirks passes the check', () => {
   check(() => ({ missing: undefined }))
   check(() => Object.assign(Object.create(null), { a: 1 }))
   check(() => new Date(5).toISOString())
@@ -64,7 +64,7 @@ for (const [what, value, report] of [
   ['NaN', () => Number.NaN, /save and load .* is null in place of NaN/],
   ['a BigInt', () => 1n, /save or load throws: .*BigInt/],
 ] as const) {
-  test(`it finds ${what}, and leaves the globals as they were`, () => {
+  test(`checkMachine detects ${what}, and restores the globals`, () => {
     const globals = () => [Date, Date.now, Math.random, performance.now, process.hrtime.bigint]
     const before = globals()
     assert.throws(() => check(value), report)

@@ -14,7 +14,7 @@ test('a node with a loopback address listens only there', () => {
   }
 })
 
-test('with any other address it needs tls or host', () => {
+test('a node with a non-loopback address requires the option tls or host', () => {
   for (const address of [
     '192.0.2.1:1',
     '0.0.0.0:1',

@@ -14,7 +14,7 @@ function lateRead(loop: { isPaused: boolean }): Promise<void> {
   return reading
 }
 
-test('a read that has spent its time in a pause gets another attempt', async () => {
+test('a read whose deadline expired during a pause is retried', async () => {
   await assert.doesNotReject(lateRead({ isPaused: true }))
 })
 

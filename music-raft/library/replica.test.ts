@@ -41,7 +41,7 @@ function registered(of = machine): Replica {
   return replica
 }
 
-test('a batch takes effect once, and each result is that of its moment', () => {
+test('a batch is applied once, and each result reflects the state right after its command', () => {
   const replica = registered()
   const results = ['[["x"]]', '[["x","y"]]']
   assert.deepEqual(apply(replica, notes(2, 'x', 'y')), results)
@@ -71,7 +71,7 @@ test('after its session has expired, a first attempt has no effect, and a retry 
   assert.deepEqual(notesOf(replica), ['x'])
 })
 
-test('a snapshot is the state of its moment, with the sessions, however it is cut into chunks', async () => {
+test('a snapshot restores the point-in-time state and the sessions, however it is chunked', async () => {
   const replica = registered()
   const texts = ['line\nbreak', '€😀\u2028', '\ud800']
   const results = apply(replica, notes(2, ...texts))
@@ -96,7 +96,7 @@ test('a damaged snapshot is reported by its checksum, not by the line that canno
   await assert.rejects(new Replica(machine).restore(damaged()), /checksum/)
 })
 
-test('the hash tells other results, but not other texts of an error', () => {
+test('the state hash depends on command results, but not on error messages', () => {
   const hashWith = (note: () => unknown) => {
     const replica = registered({ ...machine, commands: { note } })
     apply(replica, notes(2, 'x'))
@@ -136,7 +136,7 @@ test('the leader takes only batches that every node can read', () => {
   }
 })
 
-test('a version without a command that has run logs an error, also from its own snapshots and backups', async () => {
+test('a version that lacks an already applied command logs an error, also from its own snapshots and backups', async () => {
   const told: string[] = []
   const rolledBack = async (chunks: Iterable<Uint8Array>): Promise<Replica> => {
     const warnings = new Warnings((text, level) => told.push(`${level} ${text.slice(0, 18)}`))

@@ -77,7 +77,7 @@ test('a random value comes back as the manual promises, or is reported', async (
   }
 })
 
-test('the deepest input can be saved, and a deeper one is refused', async () => {
+test('an input at the nesting limit can be saved, and a deeper one is rejected', async () => {
   const { replica, write } = opened()
   write('push', nested(MAX_INPUT_DEPTH))
   assert.equal(
@@ -93,13 +93,13 @@ test('the deepest input can be saved, and a deeper one is refused', async () => 
   }
 })
 
-test('a deeper input in the log is applied, and only keeps snapshots from being taken', () => {
+test('a logged input beyond the nesting limit is applied, but makes snapshots fail', () => {
   const { replica, send } = opened()
   assert.deepEqual(send([`["push",${'['.repeat(100_000)}${']'.repeat(100_000)}]`]), ['[]'])
   assert.throws(() => [...replica.snapshot()], { name: 'StateNotSaved', message: /too deeply/ })
 })
 
-test('a session keeps only so much of its results, and the hash is that of all', async () => {
+test('a session caches results up to a size limit, but the hash covers all of them', async () => {
   const { replica, apply } = opened()
   const fits = MAX_KEPT_LENGTH - '[""]'.length
   const batch = (request: number, ...sizes: number[]) =>

@@ -65,7 +65,7 @@ const leftovers = {
 }
 
 for (const [what, left] of Object.entries(leftovers)) {
-  test(`after ${what} at any step there is the old set or the new, whole`, async () => {
+  test(`after ${what} at any step, the disk has the complete old data or the complete new data`, async () => {
     const { whole, old, recovered } = await oldOne()
     const random = seeded(7)
     const seen = { old: 0, new: 0 }

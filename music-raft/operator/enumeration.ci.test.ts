@@ -33,7 +33,7 @@ function enumerate(advisor: Advisor): Enumeration {
   return enumeration
 }
 
-test('with up to two troubled nodes, the advice does no harm, ends, and is right about health', () => {
+test('with up to two faulty nodes, doctor’s advice is safe, terminates, and reports health correctly', () => {
   const { taken } = enumerate(ADVISOR)
   for (const kind of ['start', 'restart', 'inspect', 'manual', 'save', 'refill', 'recover']) {
     assert(taken.has(kind), `no situation needed the step ${kind}`)
@@ -61,7 +61,7 @@ test('a sixth member that runs, and that the settings lack, is not told to start
 
 const BLIND = seeing(() => ({ replacedBy: null }))
 
-test('if the survey does not read the disk under a running node, the guard alone names the loss', () => {
+test('if doctor does not read the disk under a running node, the repair guard still reports the data loss', () => {
   const enumeration = new Enumeration({ advisor: BLIND })
   enumeration.check(some(5, MOUNTED_LATE))
   assert(enumeration.taken.has('guard'))
@@ -114,7 +114,7 @@ const FAULTS: Record<string, readonly [Advisor, RegExp]> = {
 }
 
 for (const [fault, [advisor, complaint]] of Object.entries(FAULTS)) {
-  test(`the enumeration fails if ${fault}`, () => {
+  test(`the exhaustive check of doctor’s advice catches this bug: ${fault}`, () => {
     assert.throws(() => enumerate(advisor), complaint)
   })
 }

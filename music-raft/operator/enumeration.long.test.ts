@@ -6,17 +6,17 @@ import { Enumeration } from './test/follow-advice.ts'
 
 const SAMPLES = isThorough ? 20_000 : 500
 
-test('with two troubled nodes, the advice is right for every numbering of the nodes', () => {
+test('with two faulty nodes, doctor’s advice is right for every numbering of the nodes', () => {
   const enumeration = new Enumeration({ renamed: false })
   for (const situation of sampleOf(situations(MUSIC_NODES, 2), 7)) enumeration.check(situation)
 })
 
-test('with three troubled nodes, the advice does no harm, ends, and is right about health', () => {
+test('with three faulty nodes, doctor’s advice is safe, terminates, and reports health correctly', () => {
   const enumeration = new Enumeration()
   for (const situation of sampleOf(situations(MUSIC_NODES, 3), 211)) enumeration.check(situation)
 })
 
-test('the same holds if all five disks are lost, so that the music is at most in a memory', () => {
+test('doctor’s advice is safe and terminates if all five disks are lost and the data are at most in memory', () => {
   const enumeration = new Enumeration()
   const isLost = ({ disk }: Trouble) => ['empty', 'damaged-log', 'deleted'].includes(disk)
   for (const situation of sampleOf(situations(MUSIC_NODES, 5, isLost), 211))
@@ -24,7 +24,7 @@ test('the same holds if all five disks are lost, so that the music is at most in
 })
 
 for (const count of [4, 5]) {
-  test(`the same holds for ${SAMPLES} situations with ${count} troubled nodes`, () => {
+  test(`doctor’s advice is safe and terminates in ${SAMPLES} situations with ${count} faulty nodes`, () => {
     const enumeration = new Enumeration()
     const random = seeded(count)
     const draw = (below: number) => Math.floor(random() * below)

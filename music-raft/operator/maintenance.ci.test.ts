@@ -99,7 +99,7 @@ test('if all disks are empty, a repair does not call the node sound', async () =
   })
 })
 
-test('a repair replaces a disk of the pictures, and keeps it aside', async () => {
+test('a repair replaces a disk that belongs to the picture cluster, and keeps its old content', async () => {
   await restore(1)
   await rm(directoryOf(2), { recursive: true })
   await mkdir(join(directoryOf(2), 'pictures'), { recursive: true })

@@ -65,8 +65,8 @@ async function survivor() {
   return found
 }
 
-describe('without the word for it nothing is changed', () => {
-  test('who reads only the first lines of it does no harm', { skip: needsShell }, async () => {
+describe('forced recovery changes nothing without confirmation', () => {
+  test('a closed output pipe causes no error', { skip: needsShell }, async () => {
     await oldDisk(directory, { snapshotAt: 4 })
     const tool = join(import.meta.dirname, '../server/recover.js')
     const env = { PATH: process.env['PATH'], NODE_ID: '1', PEERS, DATA_DIR: directory }
@@ -91,7 +91,7 @@ describe('without the word for it nothing is changed', () => {
     assert.match(printed, /Nothing was changed\..*Here: term 3, index 13\./s)
   })
 
-  test('not even a torn tail is cut', async () => {
+  test('a dry run does not even truncate a torn log tail', async () => {
     const { machine } = await oldDisk(directory)
     const folder = await dataFolder(directory)
     const segment = (await readdir(folder)).find((name) => name.endsWith('.log')) ?? ''
@@ -105,9 +105,9 @@ describe('without the word for it nothing is changed', () => {
   })
 })
 
-describe('a disk becomes the only member of a new cluster', () => {
+describe('forced recovery makes a node the only member of a new cluster', () => {
   for (const snapshotAt of [0, 4, 13]) {
-    test(`with all that it holds, its snapshot being at ${snapshotAt}`, async () => {
+    test(`all data are kept, with the snapshot at ${snapshotAt}`, async () => {
       const old = await oldDisk(directory, { snapshotAt })
       const before = await contents(await dataFolder(directory))
       const printed = await run(DO)
@@ -130,7 +130,7 @@ describe('a disk becomes the only member of a new cluster', () => {
     })
   }
 
-  test('a request that is repeated after it still takes effect once', async () => {
+  test('a request retried after the recovery still takes effect once', async () => {
     await oldDisk(directory)
     await run(DO)
     const replica = new Replica()
@@ -143,7 +143,7 @@ describe('a disk becomes the only member of a new cluster', () => {
     await storage.close()
   })
 
-  test('what was done is not done again', async () => {
+  test('a completed recovery is not repeated', async () => {
     await oldDisk(directory)
     await run(DO)
     const before = await contents()
@@ -151,7 +151,7 @@ describe('a disk becomes the only member of a new cluster', () => {
     assert.deepEqual(await contents(), before)
   })
 
-  test('what lies beside the data of the node stays where it is', async () => {
+  test('other files in the data directory are left alone', async () => {
     await oldDisk(directory)
     await writeFile(join(directory, 'notes.txt'), 'mine')
     await run(DO)
@@ -176,7 +176,7 @@ test('the node starts with the new data', async () => {
   assert.match(lines, /Node 1 begins in term 5 with a log up to 13/)
 })
 
-describe('what is not fit for it is refused, and stays as it is', () => {
+describe('forced recovery rejects an unsuitable disk and leaves it unchanged', () => {
   /** Checks that the recovery is refused. `always`: also when its option is given. */
   async function refused(why: RegExp | (new (...args: never[]) => Error), always = true) {
     const before = await contents()
@@ -186,17 +186,17 @@ describe('what is not fit for it is refused, and stays as it is', () => {
     assert.deepEqual(await contents(), before)
   }
 
-  test('a disk on which no node has begun', async () => {
+  test('rejects a disk that was never bootstrapped', async () => {
     await refused(RecoveryRefused)
     await refused(/belongs to no cluster yet/)
   })
 
-  test('a disk without an entry', async () => {
+  test('rejects a disk with an empty log', async () => {
     await oldDisk(directory, { entries: [] })
     await refused(/The log in .* is empty/, false)
   })
 
-  test('a disk that was lost before and has not caught up, but for a word of its own', async () => {
+  test('rejects a wiped disk that has not caught up, unless --despite-lost-disk is given', async () => {
     const { machine } = await oldDisk(directory, { recovering: 77 })
     await refused(/had lost its disk and had not caught up.*--despite-lost-disk/, false)
     assert.match(await run(LOOK), /Warning: It had lost its disk before/)
@@ -206,33 +206,33 @@ describe('what is not fit for it is refused, and stays as it is', () => {
     assert.equal(now.recovering, false)
   })
 
-  test('the disk of another node', async () => {
+  test('rejects the disk of another node', async () => {
     await oldDisk(directory)
     const before = await contents()
     await assert.rejects(run(DO, configOf(directory, 2)), /NODE_ID is "2": allowed is 1/)
     assert.deepEqual(await contents(), before)
   })
 
-  test('a damaged disk', async () => {
+  test('rejects a damaged disk', async () => {
     await oldDisk(directory, { snapshotAt: 4 })
     await rm(join(await dataFolder(directory), 'snapshot'))
     await refused(CorruptLog)
   })
 
-  test('a disk in use', async () => {
+  test('rejects a disk that is in use', async () => {
     await oldDisk(directory)
     await using _node = await openDataDirectory(directory, 'Node 1')
     await refused(DataDirectoryInUse)
   })
 
-  test('a folder that is not there, which is not made', async () => {
+  test('rejects a missing directory, and does not create it', async () => {
     const nowhere = join(directory, 'nowhere')
     await assert.rejects(run(LOOK, configOf(nowhere)), ConfigError)
     await assert.rejects(run(DO, configOf(nowhere)), /DATA_DIR is ".*nowhere": allowed is/)
     assert.deepEqual(await readdir(directory), [])
   })
 
-  test('a disk that does not say which of its data count', async () => {
+  test('rejects a disk whose `current` file is missing or invalid', async () => {
     await oldDisk(directory)
     await rm(join(directory, 'current'))
     await refused(CorruptLog)
@@ -241,7 +241,7 @@ describe('what is not fit for it is refused, and stays as it is', () => {
   })
 })
 
-test('a node that was no voter is told of', async () => {
+test('forced recovery warns if the node was not a voter', async () => {
   await oldDisk(directory, { voters: [2, 3, 4, 5], entries: exampleLog().slice(0, 5) })
   assert.match(await run(LOOK), /Warning: It was no voter of its cluster/)
 })

@@ -7,7 +7,7 @@ import { MAX_VOTES, MIN_VOTES } from './track.ts'
 
 const added = { id: 'a', title: 'Title of a', artist: 'Me', votes: 0, duration: 100 }
 
-test('queue: a new track is queued last, with no votes, in the words of the original', () => {
+test('queue: a new track is queued last, with no votes and the original reply message', () => {
   const replica = new Replica()
   const outcome = replica.do(ADD('a'))
   assert.deepEqual(outcome, {
@@ -35,7 +35,7 @@ test('queue: an id already queued changes nothing and says so', () => {
   assert.equal(replica.machine.track('a')?.title, added.title)
 })
 
-test('queue: votes descending, then arrival', () => {
+test('queue: tracks are ordered by votes descending, then by arrival', () => {
   const replica = new Replica()
   for (const id of ['a', 'b', 'c', 'd']) replica.do(ADD(id))
   assert.equal(replica.do(VOTE('c')).position, 1)
@@ -113,7 +113,7 @@ test('queue: votes stay within int32', () => {
   }
 })
 
-test('the bound of the queue is that of the command', () => {
+test('the queue length limit is taken from the command', () => {
   const replica = new Replica()
   replica.do(ADD('a', { maxTracks: 2 }))
   replica.do(ADD('b', { maxTracks: 2 }))
@@ -127,7 +127,7 @@ test('the bound of the queue is that of the command', () => {
   assert.equal(replica.do(ADD('d', { maxTracks: 3 })).code, 'OK')
 })
 
-test('the history keeps the newest that the command says', () => {
+test('the history keeps the newest tracks, up to the limit in the command', () => {
   const replica = new Replica()
   for (let i = 0; i < 100; i++) replica.do(ADD(`${i}`))
   for (let i = 0; i < 50; i++) replica.do(PLAY(50))

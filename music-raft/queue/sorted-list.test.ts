@@ -38,7 +38,7 @@ test('sorted list: like an array that is sorted after each change', () => {
   )
 })
 
-test('sorted list: from empty to many and back', () => {
+test('sorted list: grows from empty to many items and shrinks back', () => {
   const list = new SortedList(byNumber)
   assert.deepEqual([list.size, list.first, list.slice()], [0, undefined, []])
   for (let i = 0; i < 5000; i++) list.add((i * 1237) % 5000)

@@ -4,7 +4,7 @@ import type { NodeId } from './messages.ts'
 import { isUpToDate, majorityIndex, quorum, tally } from './quorum.ts'
 import { ids } from './test/build.ts'
 
-test('quorum: any two majorities share a server, and no fewer do, up to nine servers', () => {
+test('quorum: any two majorities intersect, and smaller sets need not, for up to nine servers', () => {
   assert.deepEqual(ids(9).map(quorum), [1, 2, 2, 3, 3, 4, 4, 5, 5])
   for (const n of ids(9)) {
     assert(quorum(n) * 2 > n, 'two quorums overlap')
@@ -12,7 +12,7 @@ test('quorum: any two majorities share a server, and no fewer do, up to nine ser
   }
 })
 
-test('majorityIndex: numbers, not text: [20, 3, 10] → 10', () => {
+test('majorityIndex: sorts numerically, so [20, 3, 10] gives 10', () => {
   const table: [number[], number][] = [
     [[], 0],
     [[7], 7],

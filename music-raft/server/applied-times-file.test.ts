@@ -31,7 +31,7 @@ async function applyAndStop(directory = folder): Promise<void> {
   await file.close()
 }
 
-test('the time without a process counts only as far as both clocks agree', async () => {
+test('downtime counts as elapsed only as far as wall clock and system uptime agree', async () => {
   await applyAndStop()
   for (const [wallMs, uptimeMs, elapsedMs] of [
     [1_060_000, 560_000, 59_000],

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { ManualClock } from '../../common/event-stream/test/world.ts'
 import { AppliedTimes } from './applied-times.ts'
 
-test('says how far the log was applied some time ago: never too far', () => {
+test('AppliedTimes returns the applied index of a past time, and never overestimates it', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   assert.equal(times.before(0), 0)
@@ -19,7 +19,7 @@ test('says how far the log was applied some time ago: never too far', () => {
   assert.equal(times.before(10_000), 0)
 })
 
-test('the last entry of a burst counts from its own time on', () => {
+test('the last entry of a burst is recorded with its own apply time', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   for (let index = 1; index <= 50; index += 1) times.applied({ index })
@@ -27,7 +27,7 @@ test('the last entry of a burst counts from its own time on', () => {
   assert.equal(times.before(4000), 50)
 })
 
-test('a summary is short, and what goes on from it never says too much', () => {
+test('a summary is short, and resuming from it never overestimates the applied index', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   for (let index = 1; index <= 9000; index += 1) {

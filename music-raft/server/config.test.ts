@@ -23,7 +23,7 @@ describe('configuration of a Raft node', () => {
     )
   })
 
-  test('JOIN: no member from birth', () => {
+  test('with JOIN, a node is not in the initial configuration', () => {
     const config = readRaftConfig({ ...GOOD, JOIN: 'true' })
     assert.deepEqual(config.initialConfiguration, { voters: [], learners: [] })
     assert.equal(config.members.length, 3)
@@ -47,7 +47,7 @@ describe('configuration of a Raft node', () => {
     ['a peer without a number', { PEERS: 'a=h:1,2=h:2' }, /PEERS is "a=h:1,2=h:2": .*node ids/],
     ['a peer twice', { PEERS: '2=h:1,2=h:2' }, /PEERS is/],
     ['a peer without a port', { PEERS: '2=h' }, /PEERS is "2=h"/],
-    ['one port for two things', { PORT: '50050' }, /PORT is "50050": .* must differ/],
+    ['one port for two listeners', { PORT: '50050' }, /PORT is "50050": .* must differ/],
     ['no directory', { DATA_DIR: '' }, /DATA_DIR is not set/],
     [
       'election timeout below the heartbeat',
@@ -55,13 +55,13 @@ describe('configuration of a Raft node', () => {
       /ELECTION_TIMEOUT_MIN_MS is "1000": allowed is more than HEARTBEAT_INTERVAL_MS/,
     ],
     [
-      'no room for chance',
+      'no range to randomize the election timeout in',
       { ELECTION_TIMEOUT_MAX_MS: '1500' },
       /ELECTION_TIMEOUT_MAX_MS is "1500": allowed is more than ELECTION_TIMEOUT_MIN_MS/,
     ],
     ['a number with a unit', { SNAPSHOT_ENTRIES: '10k' }, /SNAPSHOT_ENTRIES is "10k"/],
     ['a short token, which is not shown', { ADMIN_TOKEN: 'short' }, /ADMIN_TOKEN is not allowed/],
-    ['a word that is none', { JOIN: 'yes' }, /JOIN is "yes": allowed is one of true, false/],
+    ['an unknown keyword', { JOIN: 'yes' }, /JOIN is "yes": allowed is one of true, false/],
   ]
   for (const [what, environment, expected] of refused) {
     test(`refused: ${what}`, () => {

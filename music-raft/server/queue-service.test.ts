@@ -30,7 +30,7 @@ test('a request that has timed out says who was too slow, and which setting help
   await assert.rejects(failing('AddTrack', unknown, '5', 600_000), { detail: '' }, 'not late')
 })
 
-test('a write that could not be sent to the leader keeps the words of its reply', async () => {
+test('a write that could not be forwarded fails with NO_LEADER and its usual message', async () => {
   const unsent = new Refused('notLeader', null)
   const reply = { message: 'No Leader Elected Yet', code: 'NO_LEADER' }
   assert.deepEqual(await failing('AddTrack', unsent, '5'), { ...reply, detail: WHY })

@@ -8,7 +8,7 @@ const identity = { clientId: 'c', requestId: 1, maxSessions: 10 }
 const track = { id: 't', title: 'T', artist: 'A', duration: 1 }
 const data = encodeCommand({ identity, operation: { kind: 'ADD', maxTracks: 10, ...track } })
 
-test('what is Raft’s own changes nothing', () => {
+test('NOOP and CLUSTER entries do not change the queue', () => {
   const replica = new Replica()
   const apply = (command: string) => {
     const given = { index: 1, term: 1, command, data }
@@ -31,7 +31,7 @@ test('a leader takes only commands that it can read', () => {
   }
 })
 
-test('a retry says since when it was tried', () => {
+test('a retry is a REPEAT entry that records how long ago the first attempt was', () => {
   const retry = new Replica().asRetry(data, 70)
   assert.equal(retry.command, 'REPEAT')
   assert.equal(decodeCommand(retry.data, 100)?.identity?.triedAgo, 30)

@@ -32,7 +32,7 @@ test('an answer lists the first 50 tracks as they are now, and the one it is abo
   assert.equal(told(replica.do(ADD('new'))).message, 'Queued by Leader')
 })
 
-test('an answer to several tracks has a code for each, in the words of clients', () => {
+test('the response to a batch of tracks has a client-facing code for each track', () => {
   const { replica, answers } = queueOf(1)
   const bytes = answers.encode('AddTracks', replica.do(ADDS(['0', 'a', 'b'], 2)), false)
   const { message, code, codes, total } = AddTracks.responseDeserialize(bytes)

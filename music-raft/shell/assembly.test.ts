@@ -19,7 +19,7 @@ function named(name: string, kinds: Record<string, number> = { ADD: 1 }): ListMa
   return Object.assign(new ListMachine(), { name, kinds })
 }
 
-test('a node replicates any machine, and its disk is refused by another one', async () => {
+test('a node replicates any state machine, and another state machine rejects its disk', async () => {
   const disk = { directory, fileSystem: new MemoryDisk() }
   for (const expected of ['1', '2']) {
     const { node, wire } = await lonelyNode(disk, 1, named('list', { ADD: 1, UNUSED: 7 }))

@@ -14,7 +14,7 @@ import { RaftStorage } from './storage/raft-storage.ts'
 import { run, save } from './storage/test/build.ts'
 import { lonelyNode } from './test/open-node.ts'
 
-test('a node that is asked before its core is there says what its disk holds', async () => {
+test('before its Raft core starts, a node answers peers with the state of its disk', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'before-begin-'))
   const folder = await dataFolder(directory)
   const { storage } = await RaftStorage.open({ directory: folder })
@@ -30,7 +30,7 @@ test('a node that is asked before its core is there says what its disk holds', a
   await rm(directory, { recursive: true })
 })
 
-test('nobody names the cluster of a node that does not know whether it has begun', async () => {
+test('before bootstrap is decided, a node adopts no cluster id and rejects messages with STARTING', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'before-begin-'))
   const { node, endpoint } = await lonelyNode({ directory }, 3)
   node.member.membership.adoptCluster('another')
@@ -44,7 +44,7 @@ test('nobody names the cluster of a node that does not know whether it has begun
   await rm(directory, { recursive: true })
 })
 
-test('an empty disk that has heard of its cluster still knows it after a crash', async () => {
+test('a cluster id that an empty node has learned survives a crash', async () => {
   const fileSystem = new MemoryDisk()
   const { node, wire } = await lonelyNode({ directory: '/data', fileSystem }, 3)
   const log = { lastIndex: 1, term: 1, hasNoWrites: false, absentAt: 0 }

@@ -45,18 +45,18 @@ async function concludes(
   return { ...begun, log }
 }
 
-test('one node that belongs to a cluster is enough to join it', async () => {
+test('an empty node joins an existing cluster as soon as one peer belongs to it', async () => {
   const found = await concludes([empty, empty, empty, { ...inUse, clusterId: 'a' }])
   assert.equal(found.clusterId, 'a')
 })
 
-test('a majority of empty disks begins a cluster; fewer wait', async () => {
+test('a majority of empty nodes bootstraps a cluster; a minority waits', async () => {
   const found = await concludes([empty, null, null, null], [empty, null, empty, null])
   assert.equal(found.clusterId, '')
   assert.match(found.log, /2 of 5 heard/)
 })
 
-test('of two clusters neither is adopted, until there is one', async () => {
+test('an empty node joins no cluster while its peers report two different ones', async () => {
   const [old, recovered] = ['old', 'new'].map((clusterId) => ({ ...inUse, clusterId }))
   const both = [old ?? null, empty, null, recovered ?? null]
   const found = await concludes(both, both, [null, empty, null, recovered ?? null])
@@ -64,7 +64,7 @@ test('of two clusters neither is adopted, until there is one', async () => {
   assert.match(found.log, /hears of several clusters, old and new: stop the nodes of all but one/)
 })
 
-test("entries of an election keep nobody waiting, if every node answers and none has a client's command", async () => {
+test('election entries alone do not delay bootstrap, if every node answers and none has a client command', async () => {
   const elected = { ...empty, lastIndex: 1, term: 2 }
   const found = await concludes([elected, empty, empty, null], [elected, empty, empty, empty])
   assert.deepEqual([found.clusterId, found.term], ['', 2])
@@ -73,7 +73,7 @@ test("entries of an election keep nobody waiting, if every node answers and none
   assert.equal((await concludes([inUse, empty, empty, empty], later)).clusterId, 'a')
 })
 
-test('a cluster whose nodes need seconds to answer begins all the same', async () => {
+test('a cluster bootstraps even if its nodes take seconds to answer', async () => {
   const position = async (_id: number, withinMs: number) => (withinMs > 5000 ? empty : null)
   const { log } = createLogger({ node: '1', level: 'silent', format: 'json' })
   const signal = AbortSignal.timeout(5000)
@@ -81,7 +81,7 @@ test('a cluster whose nodes need seconds to answer begins all the same', async (
   assert(!signal.aborted)
 })
 
-test('a majority of empty disks waits a while for a node that starts more slowly, and then begins', async () => {
+test('a majority of empty nodes waits a grace period for a slow node, and then bootstraps', async () => {
   const { log } = createLogger({ node: '1', level: 'silent', format: 'json' })
   const { signal } = new AbortController()
   for (const [answersAt, clusterId] of [
@@ -123,12 +123,12 @@ test('while one node does not listen yet, the others are asked only once', async
   assert.deepEqual(found, { clusterId: '', now: 800, answered: 4 })
 })
 
-test('a node that is down delays a new cluster by the grace, and joining one not at all', async () => {
+test('a node that is down delays bootstrap by the grace period, but does not delay a join', async () => {
   assert.equal((await starts((id) => (id === 5 ? null : empty))).now, 5000)
   assert.equal((await starts((id) => (id === 5 ? null : { ...inUse, clusterId: 'a' }))).now, 0)
 })
 
-test('a cluster that another node finds at the end of the grace is joined', async () => {
+test('a cluster that another node reports at the end of the grace period is joined', async () => {
   const member = { ...empty, clusterId: 'a' }
   const found = await starts((id, now) => (id === 5 ? null : now < 5000 ? empty : member))
   assert.equal(found.clusterId, 'a')

@@ -35,7 +35,7 @@ function compare(leader: Replica, follower: Replica, prevLogIndex = leader.log.l
   return verdict
 }
 
-test('one other entry shows wherever it is, and wherever the message begins', () => {
+test('log digests detect one differing entry at any index, wherever AppendEntries begins', () => {
   for (let prev = 0; prev <= 4; prev += 1) {
     assert.equal(compare(replica('abcd'), replica('abcd'), prev), 'same')
     for (const other of ['Xbcd', 'aXcd', 'abcX', 'bacd']) {
@@ -44,7 +44,7 @@ test('one other entry shows wherever it is, and wherever the message begins', ()
   }
 })
 
-test('a digest outlives the entries: in memory, by the saved one, and by the leader’s', () => {
+test('a log digest survives compaction: in memory, on disk, or taken from the leader', () => {
   for (const [texts, verdict] of [
     ['abcd', 'same'],
     ['Xbcd', 'different'],
@@ -62,7 +62,7 @@ test('a digest outlives the entries: in memory, by the saved one, and by the lea
   }
 })
 
-test('logs of one history never differ, however they are cut, compacted, replaced and restarted', () => {
+test('digests of the same history always match, across truncation, compaction, snapshots and restarts', () => {
   const history = Array.from({ length: 30 }, (_, at) => add(at + 1, 2, `${at}`))
   const kinds = ['append', 'stray', 'compact', 'install', 'restart', 'send', 'send'] as const
   const step = fc.tuple(fc.constantFrom(...kinds), fc.nat(2), fc.nat(2), fc.nat(30))

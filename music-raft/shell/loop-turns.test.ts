@@ -38,7 +38,7 @@ function restarted(): RaftNode {
   )
 }
 
-test('a long log is applied over many turns, between which others get theirs', async () => {
+test('applying a long log yields to the event loop between batches', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'loop-'))
   const { storage } = await RaftStorage.open({ directory, segmentBytes: 64 * 1024 })
   const { loop } = openLoop({

@@ -110,8 +110,8 @@ async function elect({
   await eventually('it leads', () => events.some(({ kind }) => kind === 'becameLeader'))
 }
 
-describe('the loop pays in order', () => {
-  test('a vote leaves when it is on disk, and not before', async () => {
+describe('the Raft loop orders disk writes, messages and applies', () => {
+  test('a vote is sent only after it is on disk', async () => {
     const { loop, sent, finish } = opened()
     loop.submit({ kind: 'receive', message: vote(2, 1) })
     await settle()
@@ -132,7 +132,7 @@ describe('the loop pays in order', () => {
     assert.deepEqual([sent.length, machine.list.length], [1, 2])
   })
 
-  test('what comes while a save is on its way is the next one, together', async () => {
+  test('changes that arrive during a save are batched into the next save', async () => {
     const { loop, disk, sent, finish } = opened()
     loop.submit({ kind: 'receive', message: append(0, ['a'], 0) })
     await settle()
@@ -212,7 +212,7 @@ describe('the loop pays in order', () => {
     await stop
   })
 
-  test('the log goes when the snapshot that replaces it is on disk, and reads wait for it', async () => {
+  test('the log is discarded only once the snapshot that replaces it is on disk, and reads wait for that', async () => {
     const snapshotPieces = [Buffer.from(JSON.stringify(Array(9).fill('t')))]
     const [bytes = Buffer.of()] = snapshotPieces
     const { loop, disk, sent, machine, finish } = opened({ snapshotPieces })

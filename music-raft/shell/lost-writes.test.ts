@@ -82,7 +82,7 @@ function readIndex(term: number, index: number, sequence = 1): Message {
   }
 }
 
-test('a later leader with another entry in the place of a committed one proves a loss, which is said once', () => {
+test('a later leader that conflicts with a committed entry proves a lost write, which is reported once', () => {
   for (const message of [append(5, 4, 2, 5), append(5, 5, 5), append(5, 3, 3), append(5, 6, 1)]) {
     const { detector, member, errors } = restarted()
     detector.applied(entry(1, 1))
@@ -92,14 +92,14 @@ test('a later leader with another entry in the place of a committed one proves a
   }
 })
 
-test('a message of a non-member, or a malformed one, proves nothing', () => {
+test('a malformed message, or one from a non-member, is no evidence of a lost write', () => {
   const { detector, errors } = restarted(5)
   assert(detector.admits({ ...append(5, 5, 5), from: 9 }))
   assert(detector.admits(append(2 ** 53, 5, 5)))
   assert.deepEqual(errors, [])
 })
 
-test('a failover that replaces later entries proves nothing, and neither does a stale leader', () => {
+test('neither a failover that replaces uncommitted entries nor a stale leader is evidence of a lost write', () => {
   const { detector, member, errors } = restarted()
   for (const message of [append(5, 5, 2, 5), append(5, 3, 1, 2, 2, 5), append(3, 4, 2, 3)]) {
     assert(detector.admits(message))
@@ -107,14 +107,14 @@ test('a failover that replaces later entries proves nothing, and neither does a 
   assert.deepEqual([member.identity.lostWrite, errors], [undefined, []])
 })
 
-test('a node whose state includes the lost entry ends', async () => {
+test('a node that has applied a lost entry stops', async () => {
   const { detector, fatals } = restarted(5)
   assert.equal(detector.admits(append(5, 4, 2, 5)), false)
   await nextTurn()
   assert(fatals[0] instanceof CorruptLog)
 })
 
-test('a node that goes on after a loss does not end when its state reaches that index', () => {
+test('a node that continues after a lost write does not stop when it applies that index', () => {
   const { detector, member, fatals } = restarted(4)
   assert(detector.admits(append(5, 4, 2, 5)))
   detector.applied(entry(5, 5))
@@ -122,7 +122,7 @@ test('a node that goes on after a loss does not end when its state reaches that 
   assert.deepEqual([member.identity.forked, fatals], [undefined, []])
 })
 
-test('other entries with the same terms and indexes end the node for good, whatever its state includes', async () => {
+test('different entries with the same term and index stop the node permanently, applied or not', async () => {
   for (const message of [append(2, 5, 2), append(5, 5, 2), readIndex(2, 5)]) {
     assert(restarted(0, 2).detector.admits(from('abcde', message)))
     const { detector, member, errors, fatals } = restarted(0, 2)
@@ -135,7 +135,7 @@ test('other entries with the same terms and indexes end the node for good, whate
   }
 })
 
-test('only the leader is believed that the logs differ', () => {
+test('a log digest mismatch counts only if it comes from the leader', () => {
   const message = from('abcXe', append(2, 5, 2))
   assert(restarted(5, 3).detector.admits(message), 'a leader of an earlier term')
   assert(restarted(5, 2, 3).detector.admits(message), 'a second leader of this term')
@@ -143,7 +143,7 @@ test('only the leader is believed that the logs differ', () => {
   assert(!restarted(5, 2, 2).detector.admits(message))
 })
 
-test('a read index before a committed entry proves a loss, unless the read was asked for earlier', () => {
+test('a read index below the commit index proves a lost write, unless the read was requested earlier', () => {
   const { detector, member } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })
@@ -156,7 +156,7 @@ test('a read index before a committed entry proves a loss, unless the read was a
   assert.equal(member.identity.forked, true)
 })
 
-test('a repeated read counts from its first copy, also if an older request was sent in between', () => {
+test('a retried ReadIndex is dated by its first attempt, even if an older request was sent in between', () => {
   const { detector } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })

@@ -28,19 +28,19 @@ function follower(third: Membership): Membership {
   return second
 }
 
-test('a follower that becomes leader takes new kinds if its leader knew that all members can read them', () => {
+test('a new leader accepts new entry kinds if the previous leader knew that all members support them', () => {
   assert.equal(follower(node(3)).allSupport('NEW'), true)
   assert.equal(follower(node(3, { OLD: 1 })).allSupport('NEW'), false)
   assert.equal(node(2).allSupport('NEW'), false)
 })
 
-test("a member's own word counts more than a leader's", () => {
+test('a member’s own report of the entry kinds it supports overrides the leader’s', () => {
   const second = follower(node(3))
   send(node(3, { OLD: 1 }), second)
   assert.equal(second.allSupport('NEW'), false)
 })
 
-test("a leader's word does not cover a member that is added later", () => {
+test('the leader’s report of supported entry kinds does not cover a member added later', () => {
   const second = follower(node(3))
   second.configuration = { ...second.configuration, learners: [member(4)] }
   assert.equal(second.allSupport('NEW'), false)

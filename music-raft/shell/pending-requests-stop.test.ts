@@ -18,7 +18,7 @@ function open(requests: PendingRequests<null>, kind: 'read' | 'propose') {
 
 const requests = () => new PendingRequests<null>(1000, 10)
 
-test('when the node stops, a write may yet take effect, and a read was refused', async () => {
+test('when the node stops, a pending write has an unknown outcome and a pending read is rejected', async () => {
   const pending = requests()
   const [write, read] = [open(pending, 'propose'), open(pending, 'read')]
   pending.rejectAll(new CodedError('STOPPING'))

@@ -19,8 +19,8 @@ function opened(timeoutMs = 1000, most = 10) {
 const code = (expected: string) => (error: unknown) =>
   error instanceof CodedError && error.code === expected
 
-describe('requests on their way', () => {
-  test('done when their entry is applied, in their term', async () => {
+describe('pending requests', () => {
+  test('a request succeeds when its entry is applied with the same term', async () => {
     const { requests, open } = opened()
     const done = open()
     requests.answer(at(1, 5, 2))
@@ -32,7 +32,7 @@ describe('requests on their way', () => {
     assert.equal(requests.size, 0)
   })
 
-  test('another entry applied at their place: they took no effect', async () => {
+  test('a request had no effect if another entry is applied at its index', async () => {
     const { requests, open } = opened()
     const done = open()
     requests.answer(at(1, 5, 2))
@@ -40,7 +40,7 @@ describe('requests on their way', () => {
     await assert.rejects(done, (error) => error instanceof Refused && error.reason === 'replaced')
   })
 
-  test('Figure 3.7 another entry merely taken at their place: nobody knows', async () => {
+  test('Figure 3.7: the outcome is unknown if another entry is only appended at the request’s index', async () => {
     const { requests, open } = opened()
     const [first, second] = [open(), open()]
     requests.answer(at(1, 5, 2))
@@ -50,7 +50,7 @@ describe('requests on their way', () => {
     assert.equal((await second).index, 5)
   })
 
-  test('covered by a snapshot: nobody knows', async () => {
+  test('the outcome is unknown if a snapshot covers the request’s index', async () => {
     const { requests, open } = opened()
     const [covered, later] = [open(), open()]
     requests.answer(at(1, 5, 2))
@@ -71,7 +71,7 @@ describe('requests on their way', () => {
     assert.equal(requests.size, 0)
   })
 
-  test('more than may wait are refused at once and never submitted', async () => {
+  test('requests beyond the pending limit are rejected at once and never submitted', async () => {
     const { requests, inputs, open } = opened(1000, 2)
     const waiting = [open(), open()]
     await assert.rejects(open(), code('OVERLOADED'))

@@ -32,7 +32,7 @@ async function entryOf(command: string, triedFrom: number, oldest: number): Prom
   return code || written
 }
 
-test('a write waits until all members know its kind, also inside a retry that they know', async () => {
+test('a write waits until all members support its entry kind, even when it is wrapped in a retry', async () => {
   const byVersion = (command: string, triedFrom: number) =>
     Promise.all([1, 2, 3].map((oldest) => entryOf(command, triedFrom, oldest)))
   const WAITS = 'UPGRADE_UNFINISHED'

@@ -34,7 +34,7 @@ function learner(told: { clusterId: string; absentAt: number }) {
   return { check, world, isRemovedAt }
 }
 
-test('a node asks only while it hears no leader, and a leader outranks the answer', async () => {
+test('a node asks whether it was removed only while it hears no leader, and a leader overrides the answer', async () => {
   const { check, world, isRemovedAt } = learner({ clusterId: 'a', absentAt: 8 })
   check.received({ type: 'AppendEntries' })
   assert.deepEqual([await isRemovedAt(999), world.asked], [false, 0])
@@ -46,7 +46,7 @@ test('a node asks only while it hears no leader, and a leader outranks the answe
   assert.deepEqual([await asking, world.asked], [false, 2])
 })
 
-test('an older configuration and another cluster are not believed', async () => {
+test('a removal is ignored if it comes from an older configuration or another cluster', async () => {
   assert.equal(await learner({ clusterId: 'a', absentAt: 4 }).isRemovedAt(0), false)
   assert.equal(await learner({ clusterId: 'b', absentAt: 8 }).isRemovedAt(0), false)
 })

@@ -60,7 +60,7 @@ async function node1(
   }
 }
 
-test('a disk that lacks what its node has confirmed is an older copy, also after a restart of the others', async () => {
+test('a disk that lacks acknowledged entries is detected as rolled back, even after the peers restart', async () => {
   const { accepts, confirms, identity, again } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 4 }), true)
   assert.equal(await accepts({ disk: 'a', term: 2, index: 3 }), false, 'it has told of more')
@@ -76,7 +76,7 @@ test('a disk that lacks what its node has confirmed is an older copy, also after
   assert.equal(await restarted.accepts({ disk: 'a', term: 3, index: 8 }), true)
 })
 
-test('a disk never comes back when another one has taken its place', async () => {
+test('a disk that has been replaced is never accepted again', async () => {
   const { accepts, again } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
   assert.equal(await accepts({ disk: 'b', term: 2, index: 10 }), true)
@@ -84,14 +84,14 @@ test('a disk never comes back when another one has taken its place', async () =>
   assert.equal(await (await again()).accepts({ disk: 'a', term: 9, index: 9 }), false)
 })
 
-test('a node that may be of another cluster takes the place of no disk', async () => {
+test('a node that may belong to another cluster does not replace a member’s known disk id', async () => {
   const { accepts } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
   assert.equal(await accepts({ disk: 'stranger', term: 1, index: 1 }, false), true)
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
 })
 
-test('what is remembered of others leaves the rest of the identity as it is', async () => {
+test('saving the peers’ positions leaves the rest of the identity file unchanged', async () => {
   const { accepts, fileSystem } = await node1()
   const before = (await readIdentity('/node1', fileSystem)) as Identity
   await accepts({ disk: 'a', term: 2, index: 9 })
@@ -99,14 +99,14 @@ test('what is remembered of others leaves the rest of the identity as it is', as
   assert.deepEqual(await readIdentity('/node1', fileSystem), { ...before, cluster: 'c', heard })
 })
 
-test('an old disk of which a node has never heard does not shut the right one out', async () => {
+test('an old disk with an unknown id does not get the current disk rejected', async () => {
   const { accepts } = await node1()
   await accepts({ disk: 'right', term: 2, index: 9 })
   await accepts({ disk: 'old', term: 2, index: 3 })
   assert.equal(await accepts({ disk: 'right', term: 2, index: 9 }), true)
 })
 
-test('a node that was too slow at the start is asked again before its requests are taken', async () => {
+test('a peer that missed the rollback check at startup is asked again before its requests are accepted', async () => {
   for (const knownIndex of [0, 5]) {
     const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false, absentAt: 0 }
     const answers = [null, { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex }]
@@ -123,14 +123,14 @@ test('a node that was too slow at the start is asked again before its requests a
   }
 })
 
-test('what a node confirms counts before it has told the name of its disk', async () => {
+test('a peer’s acks count for rollback detection even before its disk id is known', async () => {
   const { accepts, confirms } = await node1()
   confirms(1, 4)
   assert.equal(await accepts({ disk: 'a', term: 1, index: 3 }), false)
   assert.equal(await accepts({ disk: 'a', term: 1, index: 4 }), true)
 })
 
-test('the only member of a recovered cluster asks the nodes that it awaits', async () => {
+test('the only member of a recovered cluster runs the rollback check with the nodes that it awaits', async () => {
   const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false, absentAt: 0 }
   const known = { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex: 5 }
   const peers = { position: async (id: number) => (id === 4 ? known : null) }
@@ -140,7 +140,7 @@ test('the only member of a recovered cluster asks the nodes that it awaits', asy
   await assert.rejects(node.start(), OlderCopy)
 })
 
-test('a copy from before the first election is an older copy too', async () => {
+test('a disk copy from before the first election is detected as rolled back', async () => {
   const log = { clusterId: 'c', lastIndex: 7, term: 1, hasNoWrites: false, absentAt: 0 }
   for (const knownTerm of [0, 1]) {
     const peers = { position: async () => ({ ...log, ...NOTHING_KNOWN, knownTerm }) }

@@ -105,7 +105,7 @@ test('a write whose time is up before it was sent is refused, and not sent any m
   assert.equal(sent, 1)
 })
 
-test('a client hears that nothing was sent before its own time is up', async () => {
+test('a client is told before its deadline that its write was not sent', async () => {
   const patience: number[] = []
   const unreached = router({
     leader: () => 2,
@@ -119,7 +119,7 @@ test('a client hears that nothing was sent before its own time is up', async () 
   for (const ms of patience) assert(ms <= 900, `${ms} of 1000 ms`)
 })
 
-test('an identified write that may have taken effect goes to the next leader; a refusal there changes nothing', async () => {
+test('an idempotent write with an unknown outcome is retried on the next leader; a rejection there leaves it unknown', async () => {
   let leader = 2
   const lost = new CodedError('OUTCOME_UNKNOWN')
   const after = (second: () => Promise<ForwardResult>) =>
@@ -139,7 +139,7 @@ test('an identified write that may have taken effect goes to the next leader; a 
   await assert.rejects(answering.route(write, FOREVER), lost)
 })
 
-test('a repeat says from where on the first attempt may be in the log; once its answer is forgotten, it ends', async () => {
+test('a retry carries triedFrom, and fails with SessionExpired once its result is forgotten', async () => {
   const sent: number[] = []
   const forgetful = router({
     leader: () => 2,
@@ -174,7 +174,7 @@ test('a patient write waits for a leader, and is repeated until it is answered o
   await assert.rejects(leaderless.route(patient, 150), Refused)
 })
 
-test('a repeat is an entry of its own kind, as soon as all members know it', async () => {
+test('a retry uses its own entry kind once all members support it', async () => {
   const proposed: string[] = []
   const known = ['ADD']
   const proposer = new Proposer<number>({

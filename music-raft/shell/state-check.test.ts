@@ -16,13 +16,13 @@ function replica(hash: string, first = 1, stored: Comparison | null = null) {
   return { check, compare }
 }
 
-test('equal states agree, and leave nothing to store', () => {
+test('matching state hashes report no divergence and store nothing', () => {
   const { check, compare } = replica('aa')
   assert.deepEqual([compare(1024, 'aa'), check.verdict], [null, null])
   assert.equal(String(check.latest), '2048 aa 1')
 })
 
-test('another state is found out, and only the hash of another node clears it', () => {
+test('a diverged state is detected, and only a matching hash from another node clears it', () => {
   const { compare } = replica('bb')
   const divergence = { index: 1024, own: 'bb', leader: 'aa' }
   assert.deepEqual(compare(1024, 'aa'), divergence)
@@ -49,6 +49,6 @@ test('the no-op of a new leader gets a hash only after entry 1,024', () => {
   assert.deepEqual(latest, ['null', '1025 aa 1'])
 })
 
-test('a state that came by snapshot has no past to compare', () => {
+test('state hashes from before an installed snapshot are not compared', () => {
   assert.equal(replica('bb', 1025).compare(1024, 'aa'), null)
 })

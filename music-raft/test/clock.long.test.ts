@@ -78,7 +78,7 @@ describe('the wall clock of a process jumps', { timeout: 300_000 }, () => {
     assert.deepEqual((await away.ids()).toSorted(), others.toSorted())
   })
 
-  test('what a client asked before the jump is remembered after it', async () => {
+  test('a request from before the clock jump is still deduplicated after it', async () => {
     const leader = await cluster.leader()
     const id = others[0] ?? ''
     const sent = { 'x-client-id': '5b0b1a5e-7bd1-4a1e-a5d1-08c3a4f0a001', 'x-request-id': '7' }

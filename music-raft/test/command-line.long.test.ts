@@ -24,7 +24,7 @@ describe('the command line while nodes are silent', { timeout: 300_000 }, () => 
     })
   }
 
-  test('the first endpoint stands still: every command is done in three seconds', async () => {
+  test('if the first endpoint hangs, every command still finishes in three seconds', async () => {
     const leader = await cluster.leader()
     const [first] = cluster.nodes
     assert(first !== undefined)

@@ -6,7 +6,7 @@ import { LONG_TIMEOUTS, RaftCluster } from './cluster.ts'
 const MORE_THAN_ENOUGH = '1000000'
 
 describe('the log of real processes does not grow for ever', { concurrency: 2 }, () => {
-  test('by entries, with a queue that is empty again and again', async () => {
+  test('the log is compacted by entry count, even if the queue stays small', async () => {
     const env = { ...LONG_TIMEOUTS, SNAPSHOT_ENTRIES: '100', LOG_LEVEL: 'warn' }
     await using cluster = await RaftCluster.start({ size: 3, env })
     const leader = await cluster.leader()
@@ -25,7 +25,7 @@ describe('the log of real processes does not grow for ever', { concurrency: 2 },
     assert.deepEqual(await leader.ids(), [])
   })
 
-  test('by time, where hardly anything happens', async () => {
+  test('the log is compacted by time when there are few writes', async () => {
     const env = {
       ...LONG_TIMEOUTS,
       SNAPSHOT_ENTRIES: MORE_THAN_ENOUGH,

@@ -20,7 +20,7 @@ function connections({ nodes }: RaftCluster): Set<string> {
 
 // They wait more than they work.
 describe('connections between nodes', { concurrency: 2, timeout: 300_000 }, () => {
-  test('a peer that was down for long is reached again at once, by no more connections', async () => {
+  test('a peer that was down for long is reconnected at once, without extra connections', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const leader = await cluster.leader()
     const [away] = cluster.followers(leader)
@@ -47,7 +47,7 @@ describe('connections between nodes', { concurrency: 2, timeout: 300_000 }, () =
 
   // Ten minutes at the shipped timers are some 200 pings to a connection, which is too long for a
   // test. Who counts pings allows two too many, and cuts at the third: some more are as good.
-  test('connections without a call outlast the pings that keep them, and serve', async () => {
+  test('idle connections survive their keepalive pings and still work', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     await cluster.agree()
     for (const node of cluster.nodes) await node.add(`warm-${node.id}`)

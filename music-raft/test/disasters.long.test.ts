@@ -86,7 +86,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     await assertWhole(cluster, ['song-0', 'song-1'])
   })
 
-  test('all is lost but a backup, which is restored one node at a time', async () => {
+  test('a cluster that has lost all disks is restored from a backup, one node at a time', async () => {
     await using cluster = await filled()
     const sent = { 'x-client-id': '11111111-1111-4111-8111-111111111111', 'x-request-id': '1' }
     const vote = async () =>
@@ -118,7 +118,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
   })
 
   for (const inContainers of sampleOf([true, false], 2)) {
-    test(`all disks are copies${inContainers ? ', in containers' : ''}`, async () => {
+    test(`the cluster recovers when all disks are copies${inContainers ? ', in containers' : ''}`, async () => {
       await using cluster = await filled()
       const putBack = [await copyOf(cluster.node(1)), await copyOf(cluster.node(2))]
       await new Client(cluster).add('after')
@@ -138,7 +138,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     })
   }
 
-  test('a write that an older copy has lost is reported when the leader returns, and a failover is not', async () => {
+  test('a write lost to a rolled-back disk is reported when the leader returns; an ordinary failover is not', async () => {
     await using cluster = await filled()
     const operator = new Operator(cluster)
     const first = await cluster.leader()
@@ -183,7 +183,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     await assertWhole(cluster, ['before'])
   })
 
-  test('damaged, empty and swapped disks, and a lost majority', async () => {
+  test('the cluster recovers from damaged, empty and swapped disks, and from a lost majority', async () => {
     await using cluster = await filled()
     const operator = new Operator(cluster)
     const [one, two, three] = [cluster.node(1), cluster.node(2), cluster.node(3)]

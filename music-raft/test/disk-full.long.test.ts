@@ -90,7 +90,7 @@ async function pages(node: Node): Promise<{ ids: string[]; pages: number }> {
 
 // They wait more than they work.
 describe('real processes on small disks', { concurrency: 2, timeout: 300_000 }, () => {
-  test('a leader whose disk fills gives way, the others go on; it heals by itself', {
+  test('a leader with a full disk hands over, the others continue, and it recovers by itself', {
     skip,
   }, async () => {
     await using disk = await mountDisk(64)
@@ -139,7 +139,7 @@ describe('real processes on small disks', { concurrency: 2, timeout: 300_000 }, 
     assert.equal(back.reply.code, 'APPLIED')
   })
 
-  test('nobody to give way to: refused in words, read by the page, healed', {
+  test('a leader with a full disk and no successor rejects writes, serves paged reads, and recovers', {
     skip,
   }, async () => {
     await using disk = await mountDisk(64)

@@ -12,7 +12,7 @@ interface Answer {
   readonly queue: readonly { readonly id: string }[]
 }
 
-describe('at the edge of a node', { timeout: 300_000 }, () => {
+describe('input validation and access control of a node', { timeout: 300_000 }, () => {
   let cluster: RaftCluster
   let node: Node
   let client: string
@@ -41,7 +41,7 @@ describe('at the edge of a node', { timeout: 300_000 }, () => {
     await assert.rejects(call, /UNIMPLEMENTED/)
   })
 
-  test('every field is checked and named', async () => {
+  test('every request field is validated, and named in the error', async () => {
     const refused = async (method: string, request: object, field: RegExp, sent = {}) => {
       const call = node.call('queue', method, request, { sent })
       await assert.rejects(call, (error: grpc.ServiceError) => {
@@ -93,7 +93,7 @@ describe('at the edge of a node', { timeout: 300_000 }, () => {
     assert.equal((await node.http('/livez')).status, 200)
   })
 
-  test('unknown ids get the answers of the original', async () => {
+  test('unknown track ids get the replies of the original system', async () => {
     const { reply: none } = await node.call<{ id: string }>('queue', 'GetMetadata', { id: 'none' })
     assert.equal(none.id, '')
     const { reply } = await node.call<{ message: string; code: string }>('queue', 'RemoveTrack', {
@@ -125,7 +125,7 @@ describe('at the edge of a node', { timeout: 300_000 }, () => {
     assert.equal((await node.status()).id, node.id)
   })
 
-  test('HTTP tells what it knows and nothing else', async () => {
+  test('HTTP serves /status and /metrics, and rejects unknown paths', async () => {
     const { body } = await node.http('/status')
     assert.equal(body['id'], node.id)
     assert.equal(body['role'], 'leader')
@@ -153,7 +153,7 @@ describe('at the edge of a node', { timeout: 300_000 }, () => {
     assert.equal((await node.add('still-there')).message, 'Queued by Leader')
   })
 
-  test('a data directory has one process, and one node', async () => {
+  test('a data directory rejects a second process and a different node', async () => {
     const twin = (env: Record<string, string>) =>
       new Child('twin', 'music-raft/server/main.js', {
         NODE_ID: String(node.id),

@@ -19,7 +19,7 @@ describe('five processes', { timeout: 180_000 }, () => {
   })
   after(() => cluster.stop())
 
-  test('every node takes a write and shows it at once, and the lines tell', async () => {
+  test('every node accepts a write, shows it at once, and logs the RPCs', async () => {
     const leader = await cluster.leader()
     const [follower] = cluster.followers(leader)
     assert(follower !== undefined)
@@ -103,7 +103,7 @@ describe('five processes', { timeout: 180_000 }, () => {
     }
   })
 
-  test('leadership moves where it is sent, with writes under way', async () => {
+  test('leadership is transferred to the requested node while writes are in flight', async () => {
     const leader = await cluster.leader()
     const [target] = cluster.followers(leader)
     assert(target !== undefined)
@@ -125,7 +125,7 @@ describe('five processes', { timeout: 180_000 }, () => {
   })
 
   const cannotPause = process.platform === 'win32' && 'Windows cannot pause a process'
-  test('a leader that is stopped is replaced, and steps down when it goes on', {
+  test('a paused leader is replaced, and steps down when it resumes', {
     skip: cannotPause,
   }, async () => {
     const leader = await cluster.leader()

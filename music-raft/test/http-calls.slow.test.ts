@@ -108,7 +108,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     assert.equal(gone['id'], '')
   })
 
-  test('what the original’s answers do not know is told by the catalogue', async () => {
+  test('invalid arguments and foreign origins get their error codes and HTTP statuses', async () => {
     const leader = await cluster.leader()
     const bad = await post(leader, 'queue/AddTrack', { id: 'é'.repeat(65) })
     assert.deepEqual([bad.status, bad.json['code']], [400, 'INVALID_ARGUMENT'])
@@ -126,7 +126,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     ])
   })
 
-  test('nothing is read under a name that a stranger made to point here; probes by service name work', async () => {
+  test('reads under a foreign Host are rejected (DNS rebinding); probes by service name work', async () => {
     const { httpPort } = await cluster.leader()
     const ask = (path: string, host: string) =>
       saying(httpPort, `GET ${path} HTTP/1.1\r\nhost: ${host}\r\nconnection: close\r\n\r\n`)
@@ -184,7 +184,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     assert.equal(unknown.status, 404)
   })
 
-  test('administration is the leader’s, and needs the token', async () => {
+  test('admin calls must go to the leader, and need the token', async () => {
     const leader = await cluster.leader()
     const [follower] = cluster.followers(leader)
     assert.ok(follower !== undefined)
@@ -264,7 +264,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     }
   })
 
-  test('a backup of a running node begins a new cluster, once and whole', async () => {
+  test('a running node’s backup restores as a new cluster, but not if truncated or onto a used disk', async () => {
     const leader = await cluster.leader()
     const [follower] = cluster.followers(leader)
     assert.ok(follower !== undefined)

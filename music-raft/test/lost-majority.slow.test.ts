@@ -4,7 +4,7 @@ import { eventually } from '../../test/child.ts'
 import { Client } from './client.ts'
 import { RaftCluster } from './cluster.ts'
 
-describe('more nodes die than the cluster can miss', { timeout: 180_000 }, () => {
+describe('a majority of the nodes dies', { timeout: 180_000 }, () => {
   let cluster: RaftCluster
   const acknowledged: string[] = []
 
@@ -18,7 +18,7 @@ describe('more nodes die than the cluster can miss', { timeout: 180_000 }, () =>
   })
   after(() => cluster.stop())
 
-  test('a minority commits nothing; what it took may still take effect', async () => {
+  test('a minority commits nothing; the writes that it accepted may still commit later', async () => {
     const leader = await cluster.leader()
     const [a, b, c] = cluster.followers(leader)
     assert(a !== undefined && b !== undefined && c !== undefined)
@@ -45,7 +45,7 @@ describe('more nodes die than the cluster can miss', { timeout: 180_000 }, () =>
     assert.deepEqual(now, acknowledged)
   })
 
-  test('all killed at once come back with everything', async () => {
+  test('no data are lost when all nodes are killed at once', async () => {
     const writing = Array.from({ length: 30 }, (_, i) => cluster.node(1 + (i % 5)).add(`last-${i}`))
     const settled = Promise.allSettled(writing)
     await Promise.race(writing)

@@ -58,7 +58,7 @@ describe('a majority is lost for good', { timeout: 180_000 }, () => {
     }
   }
 
-  test('two of five cannot write, and the tool refuses while their nodes run', async () => {
+  test('two of five nodes cannot write, and forced recovery is refused while they run', async () => {
     for (let i = 0; i < 30; i += 1) await add(`before-${i}`)
     await cluster.agree()
     oldClusterId = (await survivor.status()).clusterId
@@ -70,7 +70,7 @@ describe('a majority is lost for good', { timeout: 180_000 }, () => {
     assert.match(text, /is in use by Node 1 .*; stop it/)
   })
 
-  test('it tells what a disk holds, and changes it only when told to', async () => {
+  test('the recovery tool shows what a disk holds, and changes it only with confirmation', async () => {
     for (const { child } of [survivor, stale]) await child.end('SIGKILL')
     for (const node of [survivor, stale]) {
       const { code, text } = await recovery(node)

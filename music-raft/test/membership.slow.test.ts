@@ -66,7 +66,7 @@ describe('members come and go', { timeout: 180_000 }, () => {
     expected.push('by-the-sixth')
   })
 
-  test('changes that make no sense are refused in words', async () => {
+  test('invalid membership changes are rejected with a reason', async () => {
     const leader = await cluster.leader()
     const refused = (method: string, request: object, why: RegExp) =>
       assert.rejects(leader.call('admin', method, request), why)

@@ -97,7 +97,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     }
   }
 
-  test('an absurd term in the right cluster: taken up by nobody', async () => {
+  test('no node adopts an implausibly high term, even with the right cluster id', async () => {
     const terms = [2 ** 40, Number.MAX_SAFE_INTEGER, 2 ** 53, 2 ** 62]
     // Left unanswered, answered with the own term, or no number at all.
     const expected = [grpc.DEADLINE_EXCEEDED, grpc.OK, grpc.INVALID_ARGUMENT]
@@ -107,7 +107,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     await Promise.all(all)
   })
 
-  test('stale terms, 0 and 1, in the right cluster: refused with the term that is', async () => {
+  test('a node rejects the stale terms 0 and 1 and returns the current one', async () => {
     for (const term of [0, 1]) {
       await undisturbed(
         ({ id: to }) => ({ clusterId, from: OUTSIDER, to, term }),
@@ -116,19 +116,19 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     }
   })
 
-  test('a name of a node that it is not: refused by all', () =>
+  test('every node rejects a message that claims to come from itself', () =>
     undisturbed(
       ({ id: to }) => ({ clusterId, from: to, to, term: found.term + 1 }),
       [grpc.FAILED_PRECONDITION],
     ))
 
-  test('for a node that is another: refused by all', () =>
+  test('every node rejects a message addressed to another node', () =>
     undisturbed(
       ({ id }) => ({ clusterId, from: OUTSIDER, to: id + 1, term: found.term + 1 }),
       [grpc.FAILED_PRECONDITION],
     ))
 
-  test('of another cluster, also under the name of a member: refused by all', async () => {
+  test('every node rejects a message from another cluster, even with a member’s id', async () => {
     const another = '00000000-0000-4000-8000-000000000000'
     for (const from of [OUTSIDER, (leader.id % 3) + 1]) {
       await undisturbed(
@@ -138,7 +138,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     }
   })
 
-  test('votes in the next term, asked of nodes that hear their leader: none, and no new term', async () => {
+  test('nodes that hear their leader grant no vote and keep their term', async () => {
     const { RequestVote } = definition
     for (const { id: to, peerAddress } of cluster.nodes) {
       const envelope = { clusterId, from: OUTSIDER, to, sequence: 7 }
@@ -152,7 +152,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     assert.equal((await leader.status()).term, found.term)
   })
 
-  test('a write under way to the leader writes what its method says and nothing else', async () => {
+  test('a forwarded write can append only the entry kind of its method', async () => {
     const { Forward } = definition
     const envelope = { clusterId, from: OUTSIDER, to: leader.id, sequence: 0 }
     const written = async (method: string, command: string) => {
@@ -199,7 +199,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     assert(about.length > 0 && about.length < 200, `${about.length} lines`)
   })
 
-  test('and the cluster serves as before', async () => {
+  test('the cluster still serves after all messages from the non-member', async () => {
     for (const node of cluster.nodes) {
       assert.equal((await node.add(`after-${node.id}`)).code, 'APPLIED')
     }

@@ -33,7 +33,7 @@ async function termOf(node: Node): Promise<number> {
 
 // They wait more than they work.
 describe('SIGSTOP of real processes', { concurrency: 2, timeout: 300_000 }, () => {
-  test('1 and 5 seconds, the leader and a follower: nothing lost, nothing twice, nothing stale', async () => {
+  test('pausing the leader or a follower for 1 and 5 s causes no lost write, duplicate or stale read', async () => {
     await using cluster = await RaftCluster.start({ env: LONG_TIMEOUTS })
     const others: string[] = []
     for (const ms of [1000, 5000]) {
@@ -53,7 +53,7 @@ describe('SIGSTOP of real processes', { concurrency: 2, timeout: 300_000 }, () =
     }
   })
 
-  test('30 seconds, the leader and a follower at once: the others go on, both catch up', async () => {
+  test('while the leader and a follower are paused for 30 s the others serve, and both catch up', async () => {
     await using cluster = await RaftCluster.start({ env: LONG_TIMEOUTS })
     const leader = await cluster.leader()
     const [follower] = cluster.followers(leader)

@@ -60,7 +60,7 @@ test('the command line shows the status, and without a certificate it says what 
   assert.match(await status({}), /not reachable: .* want a certificate/)
 })
 
-test('on the peer port nobody speaks for a node but that node', async () => {
+test('on the peer port, no caller can impersonate another node', async () => {
   const [other] = cluster.followers(node)
   assert.ok(other)
   assert.equal(await speakAs(other.child.name, other.id), 'OK')

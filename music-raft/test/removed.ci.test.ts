@@ -64,7 +64,7 @@ describe('a removed node', { timeout: 300_000 }, () => {
     assert.match(alone.stdout, new RegExp(`^ *${node.id} +\\S+ +no member `, 'm'))
   }
 
-  test('a follower says so, also after a restart, and the command line goes on to a member', async () => {
+  test('a removed follower reports its removal, even after a restart, and the CLI fails over to a member', async () => {
     const node = await follower()
     await eventually('it serves', () => isServing(node))
     await remove(node)
@@ -88,13 +88,13 @@ describe('a removed node', { timeout: 300_000 }, () => {
     assert.deepEqual(await node.ids(), ['first', 'second'])
   })
 
-  test('a leader says so', async () => {
+  test('a removed leader reports its removal', async () => {
     const leader = await cluster.leader(members())
     await remove(leader)
     await saysItIsNoMember(leader)
   })
 
-  test('one that was down meanwhile learns it from the others', async () => {
+  test('a node that was down during its removal learns of it from the others', async () => {
     const node = await follower()
     await node.child.end('SIGKILL')
     await remove(node)

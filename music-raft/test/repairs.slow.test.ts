@@ -23,7 +23,7 @@ async function faults(inventory: Inventory) {
 }
 
 describe('the doctor and real processes', { timeout: 600_000 }, () => {
-  test('the last copy is in the memory of a node that has not even applied it', async () => {
+  test('repair saves the last copy of the log from the memory of a node that has not applied it', async () => {
     await using cluster = await filled()
     const last = cluster.node(3)
     await kill(...cluster.nodes)
@@ -73,7 +73,7 @@ describe('the doctor and real processes', { timeout: 600_000 }, () => {
     assert.deepEqual((await maintenance.planRepair(inventory, own, { from: null })).actions, [])
   })
 
-  test('a node that is cut off needs a person', async () => {
+  test('a partitioned node needs manual intervention', async () => {
     await using cluster = await filled(true)
     const [apart = assert.fail()] = cluster.followers(await cluster.leader())
     const { name } = apart.child

@@ -37,7 +37,7 @@ describe('request ids', { timeout: 300_000 }, () => {
   const votes = async () =>
     (await leader.call<Track__Output>('queue', 'GetMetadata', { id: 'ballot' })).reply.votes
 
-  test('repeated on every node, and at once on two connections: counts once', async () => {
+  test('a request retried on every node, and concurrently on two connections, is applied once', async () => {
     const all = cluster.nodes.flatMap((node) => [vote(node, by(1, 1)), vote(node, by(1, 1))])
     assert.deepEqual(new Set(await Promise.all(all)), new Set(['APPLIED']))
     assert.equal(await votes(), 1)
@@ -49,13 +49,13 @@ describe('request ids', { timeout: 300_000 }, () => {
     assert.equal(await votes(), 3)
   })
 
-  test('reordered: the older is stale, wherever it arrives, and not applied', async () => {
+  test('an older request id that arrives late is stale on any node, and not applied', async () => {
     assert.equal(await vote(follower, by(2, 9)), 'APPLIED')
     for (const node of cluster.nodes) assert.equal(await vote(node, by(2, 8)), 'STALE_REQUEST')
     assert.equal(await votes(), 4)
   })
 
-  test('reused for another request: refused in words, also where a reply has none', async () => {
+  test('a request id reused for another request is rejected with a reason, even if the reply has no message field', async () => {
     for (const node of cluster.nodes) {
       assert.equal(await add(node, 'another', by(2, 9)), 'REQUEST_ID_REUSED')
       await assert.rejects(node.call('queue', 'PlayNext', {}, by(2, 9)), {
@@ -66,7 +66,7 @@ describe('request ids', { timeout: 300_000 }, () => {
     assert.equal(await votes(), 4)
   })
 
-  test('at, below and beyond its limits, with half an identity and with none', async () => {
+  test('request ids are validated at their limits, and with one or both headers missing', async () => {
     const sent = (id: string | undefined, client: string | undefined = `${CLIENT}4`) => ({
       sent: {
         ...(client === undefined ? {} : { 'x-client-id': client }),
@@ -98,7 +98,7 @@ describe('request ids', { timeout: 300_000 }, () => {
     assert.equal(await votes(), 7)
   })
 
-  test('a consistency nobody knows is the strong one', async () => {
+  test('an unknown consistency level is treated as linearizable', async () => {
     await follower.add('seen')
     for (const word of ['', 'strong', 'STALE', 'stale ']) {
       assert((await follower.ids('GetQueue', { 'x-consistency': word })).includes('seen'))
@@ -106,7 +106,7 @@ describe('request ids', { timeout: 300_000 }, () => {
   })
 })
 
-test('a late repetition is applied while nobody is forgotten, and never a second time', {
+test('a late retry is applied if no session was evicted, and never twice', {
   timeout: 120_000,
 }, async () => {
   await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '5' } })
@@ -119,7 +119,7 @@ test('a late repetition is applied while nobody is forgotten, and never a second
   await assert.rejects(node.add('late', { sent }), /its answer is forgotten/)
 })
 
-test('after a restart, a recent repetition is applied although many clients are forgotten, and an old one is not', {
+test('after a restart with many evicted sessions, a recent retry is applied and an old one is not', {
   timeout: 120_000,
 }, async () => {
   await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '10' } })

@@ -83,7 +83,7 @@ describe('restarts', { timeout: 180_000 }, () => {
   })
 
   // A follower that receives a damaged snapshot stops, because it takes its own disk for damaged.
-  test('a damaged snapshot of the leader stops nobody: it is told of, and replaced', async () => {
+  test('a damaged snapshot on the leader is reported and replaced, and stops no node', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: { SNAPSHOT_ENTRIES: '40' } })
     const leader = await cluster.leader()
     const [away] = cluster.followers(leader)
@@ -103,7 +103,7 @@ describe('restarts', { timeout: 180_000 }, () => {
     assert.deepEqual(await away.ids(), ids)
   })
 
-  test('three of five begin without the others, which join as they come', async () => {
+  test('three of five nodes bootstrap the cluster, and the others join as they start', async () => {
     await using cluster = await RaftCluster.create()
     const [a, b, c, d, e] = cluster.nodes
     assert(a && b && c && d && e)

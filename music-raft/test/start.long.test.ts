@@ -23,10 +23,10 @@ async function startInOrder(cluster: RaftCluster, order: readonly number[]): Pro
   return cluster.leader()
 }
 
-describe('a start', { concurrency: 3, timeout: 300_000 }, () => {
+describe('startup', { concurrency: 3, timeout: 300_000 }, () => {
   for (const order of ORDERS) {
     const back = order.toReversed()
-    test(`with empty disks in the order ${order}, with full ones in the order ${back}`, async () => {
+    test(`nodes start with empty disks in the order ${order}, and with their data in the order ${back}`, async () => {
       await using cluster = await RaftCluster.create({ size: 3 })
       await startInOrder(cluster, order)
       for (const node of cluster.nodes) {
@@ -49,7 +49,7 @@ describe('a start', { concurrency: 3, timeout: 300_000 }, () => {
     })
   }
 
-  test('with wrong values of its environment: all of them told, exit 2, nothing touched', async () => {
+  test('invalid environment variables are all reported, with exit 2 and no change on disk', async () => {
     await using cluster = await RaftCluster.create({ size: 1 })
     const dataDir = join(cluster.folder, 'untouched')
     const env = {
@@ -77,7 +77,7 @@ describe('a start', { concurrency: 3, timeout: 300_000 }, () => {
     assert(!existsSync(dataDir))
   })
 
-  test('with a data directory that is a file: it ends and says why', async () => {
+  test('a node exits with a reason if its data directory is a file', async () => {
     await using cluster = await RaftCluster.create({ size: 1 })
     const { child } = cluster.node(1)
     child.start({ DATA_DIR: '/dev/null/raft' })
@@ -85,7 +85,7 @@ describe('a start', { concurrency: 3, timeout: 300_000 }, () => {
     await child.line(/\/dev\/null\/raft/)
   })
 
-  test('on a port that is taken: it ends and names the port', async () => {
+  test('a node exits and names the port if that is in use', async () => {
     await using cluster = await RaftCluster.start({ size: 1 })
     const node = cluster.node(1)
     const [peer = 0, http = 0] = await freePorts(2)

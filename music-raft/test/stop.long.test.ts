@@ -9,7 +9,7 @@ describe('SIGTERM', () => {
   })
   after(() => cluster.stop())
 
-  test('all nodes at once: each ends well, and none that stops campaigns', async () => {
+  test('nodes that are all stopped at once exit cleanly, and none campaigns while stopping', async () => {
     const leader = await cluster.leader()
     await leader.add('kept')
     const printed = new Map(cluster.nodes.map(({ id, child }) => [id, child.lines.length]))
@@ -27,7 +27,7 @@ describe('SIGTERM', () => {
     assert.deepEqual(await next.ids(), ['kept'])
   })
 
-  test('the best successor stops as well: the one after it leads', async () => {
+  test('if the best successor is stopping too, the next best becomes leader', async () => {
     const leader = await cluster.leader()
     const [first, ...others] = cluster.followers(leader)
     assert(first !== undefined)

@@ -27,12 +27,12 @@ async function stopAll(cluster: RaftCluster, leader: Node): Promise<void> {
   await Promise.all(cluster.running.map(({ child }) => child.end()))
 }
 
-describe('two histories in one term', { timeout: 600_000 }, () => {
+describe('divergent logs in one term', { timeout: 600_000 }, () => {
   for (const [first, second] of [
     [1, 4],
     [3, 3],
   ] as const) {
-    test(`leaders ${first} and ${second}: the nodes that return end, and keep their disks`, async () => {
+    test(`leaders ${first} and ${second}: the returning nodes stop, and keep their disks`, async () => {
       await using cluster = await RaftCluster.create({ env: { HEARTBEAT_INTERVAL_MS: '500' } })
       const { nodes } = cluster
       const [returning, others] = [nodes.slice(0, 2), nodes.slice(2)]

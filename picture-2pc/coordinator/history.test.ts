@@ -45,7 +45,7 @@ test('a commit of an earlier incarnation is shown, without its votes', () => {
   assert.deepEqual([view?.decision, view?.filename, view?.endedAt], ['commit', 'a', null])
 })
 
-test('it keeps all that are under way, and the last thousand that are over', () => {
+test('the history keeps all active transactions and the last thousand finished ones', () => {
   const history = new History()
   history.observe(began('open'), 0)
   for (let index = 0; index < 1500; index++) {

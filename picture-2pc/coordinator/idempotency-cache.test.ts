@@ -61,7 +61,7 @@ test('the last ten thousand commits are remembered, also after a restart', async
   assert.equal(transactionId, 'T2')
 })
 
-test('a request that could not begin leaves its key free', async () => {
+test('a request that started no transaction does not use up its idempotency key', async () => {
   const { keys, run } = coordinator()
   const refused = () => Promise.reject(new Error('overloaded'))
   await assert.rejects(keys.once('key', 'like a.png', refused), /overloaded/)

@@ -164,7 +164,7 @@ test('a participant that was away is connected to when it is back', async (t) =>
   await eventually('it is connected again', () => link.connected)
 })
 
-test('a refusal rejects with its sentence, and so does an empty answer', async (t) => {
+test('a participant’s error rejects the request with its message; an empty response rejects too', async (t) => {
   const { fake, link, vote } = await start(t)
   const refused = { code: 'UNKNOWN_TRANSACTION', details: 'never prepared' }
   fake.onBatch = (stream, { messages }) =>

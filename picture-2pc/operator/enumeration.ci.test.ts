@@ -11,12 +11,12 @@ function* upToTwo(): Generator<Situation> {
 }
 
 // enumeration.long.test.ts tries all situations with two troubled nodes, and every `--from` in each.
-test('with up to two troubled nodes, the advice does no harm, has an end, and "healthy" is true', () => {
+test('with up to two faulty nodes, doctor’s advice is safe, terminates, and reports health correctly', () => {
   const checker = new Checker()
   for (const situation of upToTwo()) checker.check(situation, isFirstOfItsKind(situation))
 })
 
-test('a right coordinator is kept when refilled disks and a foreign one fence it', () => {
+test('repair keeps an intact coordinator that is fenced by refilled disks and a disk of another cluster', () => {
   new Checker().check({
     'http-node1': { disk: 'sound', process: 'hangs' },
     'grpc-node1': { disk: 'foreign', process: 'runs' },
@@ -32,7 +32,7 @@ test('the memory of a coordinator is saved also when no participant has data', (
   })
 })
 
-test('a foreign disk gives way, with consent, to the only memory that answers', () => {
+test('with consent, a disk of another cluster is replaced from the only reachable in-memory copy', () => {
   new Checker().check({
     'grpc-node1': { disk: 'deleted', process: 'runs' },
     'grpc-node2': { disk: 'foreign', process: 'runs' },
@@ -148,7 +148,7 @@ const FAULTS: Record<string, [Partial<typeof PRODUCT>, Situation, RegExp]> = {
 }
 
 for (const [fault, [product, situation, complaint]] of Object.entries(FAULTS)) {
-  test(`the enumeration fails if ${fault}`, () => {
+  test(`the exhaustive check of doctor’s advice catches this bug: ${fault}`, () => {
     assert.throws(() => new Checker(product).check(situation), complaint)
   })
 }

@@ -6,19 +6,19 @@ import { Checker, isFirstOfItsKind } from './test/follow.ts'
 
 const SAMPLES = isThorough ? 10_000 : 500
 
-test('with two troubled nodes, every --from is safe whichever participant has which trouble', () => {
+test('with two faulty nodes, every repair --from is safe, whichever participant has which fault', () => {
   const checker = new Checker()
   for (const situation of sampleOf(situations(PICTURE_NODES, 2), 7)) checker.check(situation)
 })
 
-test('with three troubled nodes, the advice does no harm, has an end, and "healthy" is true', () => {
+test('with three faulty nodes, doctor’s advice is safe, terminates, and reports health correctly', () => {
   const checker = new Checker()
   for (const situation of sampleOf(situations(PICTURE_NODES, 3), 211)) {
     checker.check(situation, isFirstOfItsKind(situation))
   }
 })
 
-test(`the same holds for ${SAMPLES} situations in which all four nodes are troubled`, () => {
+test(`doctor’s advice is safe and terminates in ${SAMPLES} situations with all four nodes faulty`, () => {
   const checker = new Checker()
   const random = new Random(1, 'situations')
   for (let drawn = 0; drawn < SAMPLES; drawn += 1) {

@@ -38,7 +38,7 @@ function participantsWith(
   return { participants, known }
 }
 
-test('all that are in doubt are decided at once, those that are proven as the records say', async () => {
+test('settle decides all in-doubt transactions at once, and follows the records where they prove an outcome', async () => {
   const { participants, known } = participantsWith(
     {
       open: ['prepared', 'prepared'],

@@ -118,7 +118,7 @@ test('each request is answered by itself, answers share a message, and each has 
   ])
 })
 
-test('a refusal has its code and sentence, is logged like that of a call, and the stream goes on', async (t) => {
+test('a rejection on the stream has its code and message, is logged, and leaves the stream open', async (t) => {
   const { open, lines } = await start(t, {
     vote: () => Promise.reject(new Error('a secret path')),
   })

@@ -27,8 +27,8 @@ function answerOf(node: Coordinator) {
     .at(-1)
 }
 
-describe('coordinator: on disk at restart', () => {
-  test('nothing: any question about it is answered with abort', () => {
+describe('coordinator: recovery from its log', () => {
+  test('without a record of a transaction, a DecisionRequest is answered with abort', () => {
     const node = coordinator([start])
     assert.deepEqual(effects(node.step({ kind: 'tick' }, 10_000)), [])
     assert.deepEqual(answerOf(node), {
@@ -61,7 +61,7 @@ describe('coordinator: on disk at restart', () => {
     assert.equal(node.committing, 0)
   })
 
-  test('`commit`, `end`: it is forgotten', () => {
+  test('a transaction with `commit` and `end` records is forgotten', () => {
     const node = coordinator([start, commitRecord(), end])
     assert.deepEqual(node.step({ kind: 'tick' }, 10_000), [])
     assert.deepEqual(node.unfinished(), [])
@@ -87,7 +87,7 @@ describe('coordinator: on disk at restart', () => {
   })
 })
 
-describe('coordinator: whom the participants accept', () => {
+describe('coordinator: the Hello handshake', () => {
   const hellos = (outputs: readonly CoordinatorOutput[]) =>
     outputs.flatMap((output): (readonly [string, Hello['supersedes']])[] =>
       output.kind === 'send' && output.message.kind === 'Hello'
@@ -99,7 +99,7 @@ describe('coordinator: whom the participants accept', () => {
     return output?.kind === 'answer' && output.answer === 'abort'
   }
 
-  test('all are asked first, and asked to accept when the last one has answered', () => {
+  test('it queries all participants first, and only then asks them to accept its incarnation', () => {
     const node = coordinator([start], {}, [])
     assert.deepEqual(hellos(helloReply(node, 'n1', logPosition(1))), [])
     assert.deepEqual(hellos(helloReply(node, 'n2', null)), [])
@@ -115,7 +115,7 @@ describe('coordinator: whom the participants accept', () => {
     assert.equal(presumes(node), true)
   })
 
-  test('questions from a participant that has yet to answer Hello bring no more of them', () => {
+  test('DecisionRequests from a participant with an unanswered Hello trigger no further Hello', () => {
     const node = coordinator([start], {}, [])
     for (const from of nodes) node.step({ kind: 'connection', from, trouble: '' }, 0)
     // As many as a participant asks at a time. Every Hello lists all unfinished commits, so one for each DecisionRequest kept
@@ -130,7 +130,7 @@ describe('coordinator: whom the participants accept', () => {
     }
   })
 
-  test('a participant that asks under the name of another incarnation gets one Hello', () => {
+  test('a DecisionRequest from another incarnation of a participant triggers one Hello', () => {
     const node = coordinator()
     const from = { name: 'n2', incarnation: 'n2.2' }
     const ask = () =>
@@ -142,7 +142,7 @@ describe('coordinator: whom the participants accept', () => {
     assert.deepEqual(hellos(ask()), [])
   })
 
-  test('an older copy of the disk finds out, and begins and presumes nothing', () => {
+  test('a coordinator on a rolled-back disk detects it, starts no transaction and presumes no abort', () => {
     const node = coordinator([start], {}, [])
     helloReply(node, 'n1', logPosition(1))
     // The log had a fifth record when n2 last received its position; this copy ends after the first.
@@ -190,7 +190,7 @@ describe('coordinator: whom the participants accept', () => {
     )
   })
 
-  test('one that has restarted since the transaction began has no vote, even if it had voted yes', () => {
+  test('a participant that restarted during the transaction loses its vote, even a yes', () => {
     const node = coordinator()
     begin(node)
     node.step({ kind: 'connection', from: 'n3', trouble: '' }, 0)
@@ -202,7 +202,7 @@ describe('coordinator: whom the participants accept', () => {
     assert.equal(node.outcome('T1')?.decision, 'abort')
   })
 
-  test('abort is presumed without all participants for a transaction that this same incarnation began', () => {
+  test('abort is presumed for a transaction of this incarnation even before all participants have accepted it', () => {
     const node = coordinator([], {}, ['n1', 'n2'])
     assert.equal(presumes(node), true)
     const earlier = decisionRequest({ origin: origin(1, 'c.0') })

@@ -67,7 +67,7 @@ const firstCommit = firstIncarnations.map(({ name, incarnation }) => ({
 }))
 
 describe('coordinator: preparing', () => {
-  test('a transaction begins by asking all, and writes nothing', () => {
+  test('a transaction starts by sending VoteRequest to all participants, and logs nothing', () => {
     assert.deepEqual(begin(coordinator()), [
       event({ kind: 'began', transactionId: 'T1', filename: 'a.png', operation: 'delete' }),
       ...firstIncarnations.map(({ name, incarnation }) => ({
@@ -78,7 +78,7 @@ describe('coordinator: preparing', () => {
     ])
   })
 
-  test('the last yes forces the decision before anybody hears it', () => {
+  test('after the last yes vote, the commit record is forced before the decision is sent', () => {
     const node = coordinator()
     begin(node)
     for (const from of ['n2', 'n1']) {
@@ -95,7 +95,7 @@ describe('coordinator: preparing', () => {
     assert.equal(node.committing, 1)
   })
 
-  test('the request key of the client is in the record', () => {
+  test('the commit record contains the client’s idempotency key', () => {
     const node = coordinator()
     const requestKey = { key: 'k', fingerprint: 'f' }
     const rest = { transactionId: 'T1', filename: 'a.png', requestKey, callId: 1 }
@@ -150,7 +150,7 @@ describe('coordinator: preparing', () => {
     assert.equal(node.outcome('T1'), null)
   })
 
-  test('too many at a time, or a full disk: refused before anything begins', () => {
+  test('a transaction is rejected before it starts if too many are active or the disk is full', () => {
     const node = coordinator([], { maxOpen: 1 })
     begin(node)
     assert.deepEqual(begin(node, 'T2'), [{ kind: 'refuse', callId: 1, reason: 'OVERLOADED' }])
@@ -263,7 +263,7 @@ describe('coordinator: aborting', () => {
   }
   const none = { vote: 'none', reason: 'gone' } as const
 
-  test('it is answered once all that voted have acknowledged, and forgotten without a record', () => {
+  test('an abort is reported once all voters have acknowledged it, and forgotten without a record', () => {
     const node = aborting([noFound, none])
     assert.deepEqual(effects(ack(node, 'n1')), [])
     const details = ['ACK', 'FAILED', 'ACK'] as const
@@ -319,14 +319,14 @@ describe('coordinator: DecisionRequest', () => {
     assert.equal(asked(node, { transactionId: 'T9', origin: origin(9) }), 'abort')
   })
 
-  test('no presumption for what another coordinator, or another log, began', () => {
+  test('abort is not presumed for a transaction of another coordinator or another log', () => {
     const node = coordinator()
     assert.equal(asked(node, { coordinatorId: 'd' }), 'unknown')
     assert.equal(asked(node, { origin: { ...origin(1), log: 'a disk before' } }), 'unknown')
     assert.equal(asked(node, { origin: null, from: { name: 'n2', incarnation: '' } }), 'abort')
   })
 
-  test('what a new incarnation of a participant says before the handshake is not taken for the earlier one', () => {
+  test('messages of a restarted participant before the handshake are not attributed to its previous incarnation', () => {
     const node = coordinator()
     begin(node)
     allYes(node)
@@ -352,7 +352,7 @@ describe('coordinator: DecisionRequest', () => {
   })
 })
 
-describe('coordinator: what is finished', () => {
+describe('coordinator: finished commits', () => {
   /** What the Hellos among these outputs call unfinished. */
   const unfinished = (outputs: readonly CoordinatorOutput[]) =>
     outputs.flatMap((output) =>

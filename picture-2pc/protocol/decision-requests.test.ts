@@ -4,7 +4,7 @@ import { DecisionRequests } from './decision-requests.ts'
 import { decisionRequestTiming } from './test/build.ts'
 
 describe('DecisionRequests', () => {
-  test('the first question comes after its delay, once', () => {
+  test('the first DecisionRequest is sent once, after its delay', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     decisionRequests.begin('T1', 10)
     assert.deepEqual([...decisionRequests.start(109, true)], [])
@@ -27,7 +27,7 @@ describe('DecisionRequests', () => {
     }
   })
 
-  test('a round is over with its last answer; others do not count', () => {
+  test('a round of DecisionRequests ends with its last response; unrelated responses are ignored', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     decisionRequests.begin('T1', 0)
     assert.equal(decisionRequests.answered('T1', 'n2'), null, 'nobody was asked')
@@ -39,7 +39,7 @@ describe('DecisionRequests', () => {
     assert.equal(decisionRequests.answered('T2', 'n3'), null)
   })
 
-  test('what is settled is not asked about, and makes room', () => {
+  test('a decided transaction is no longer queried, and frees its slot', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     for (let number = 0; number < 100; number += 1) decisionRequests.begin(`T${number}`, 0, 0)
     const asked: string[] = []
@@ -64,7 +64,7 @@ describe('DecisionRequests', () => {
     assert.deepEqual([...decisionRequests.start(0, false)].slice(0, 1), ['T66'])
   })
 
-  test('ten thousand in doubt: a bounded number in flight, all asked in the end', () => {
+  test('with ten thousand transactions in doubt, requests in flight are bounded and all are eventually sent', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     for (let number = 0; number < 10_000; number += 1) decisionRequests.begin(`T${number}`, 0, 0)
     const open: string[] = []

@@ -6,7 +6,7 @@ import { nodes } from './test/build.ts'
 const timing = { ackTimeout: 500, first: 50, most: 200 }
 
 describe('delivery', () => {
-  test('all are due at once, in order, and then not before the call must have failed', () => {
+  test('a decision is sent to all at once, in order, and not resent before the call has timed out', () => {
     const delivery = new Delivery(nodes, 10, timing)
     assert.deepEqual(delivery.due(9), [])
     assert.deepEqual(delivery.due(10), nodes)
@@ -27,7 +27,7 @@ describe('delivery', () => {
     assert.deepEqual(delivery.due(200), ['n1'])
   })
 
-  test('who has acknowledged is done: not due, not failing, counted once', () => {
+  test('a participant that has acknowledged gets no redelivery, and is counted once', () => {
     const delivery = new Delivery(['n1', 'n2'], 0, timing)
     assert.equal(delivery.acknowledge('n1'), true)
     assert.equal(delivery.acknowledge('n1'), false)

@@ -4,7 +4,7 @@ import { decisionRequest, hasPicture } from './test/build.ts'
 import { deliver, stores, TestCoordinator, TestParticipant } from './test/harness.ts'
 
 describe('disks of the coordinator', () => {
-  test('a second process on an empty disk leaves the participants to the one with the data', () => {
+  test('a second coordinator on an empty disk does not take over from the one with the data', () => {
     const participants = stores()
     const right = new TestCoordinator(participants)
     right.begin('T1')
@@ -32,7 +32,7 @@ describe('disks of the coordinator', () => {
     assert.deepEqual(successor.told, ['commit', 'commit'])
   })
 
-  test('of two coordinators on copies of one disk, the one that was left tells no client of a commit', () => {
+  test('of two coordinators on copies of one disk, the superseded one reports no commit to a client', () => {
     const participants = stores()
     const left = new TestCoordinator(participants)
     left.begin('T1')
@@ -99,7 +99,7 @@ function marked(participants: ReadonlyMap<string, TestParticipant>): readonly st
 }
 
 describe('disks of a participant', () => {
-  test('an empty disk is marked even if that of the coordinator is empty too, and a filled one is not', () => {
+  test('an empty disk is marked as missing data even under an empty coordinator, and a restored one is not', () => {
     const participants = stores()
     new TestCoordinator(participants).begin('T1')
     assert.deepEqual(marked(participants), [])
@@ -109,7 +109,7 @@ describe('disks of a participant', () => {
     assert.deepEqual(marked(participants), ['n1'])
   })
 
-  test('a disk that a restore has left out is marked', () => {
+  test('a disk that a restore has skipped is marked as missing data', () => {
     const participants = stores()
     participants.set('n1', restored('n1'))
     new TestCoordinator(participants)
@@ -143,7 +143,7 @@ describe('disks of a participant', () => {
     assert.equal(put(new TestParticipant('n1', back.disk)).isOutdated, true)
   })
 
-  test('a filled disk that never committed is refused once another one has', () => {
+  test('a restored disk that never committed is rejected once another disk has committed', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.begin('T1')
@@ -176,7 +176,7 @@ describe('disks of a participant', () => {
     )
   })
 
-  test('a filled disk goes on if it has committed what was in doubt, and its Ack was lost', () => {
+  test('a restored disk is accepted if it has committed an in-doubt transaction and its Ack was lost', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.late = []
@@ -219,7 +219,7 @@ describe('disks of a participant', () => {
     })
   }
 
-  test('the right disk goes on if it repeats its yes after a restart', () => {
+  test('a participant on its current disk is not fenced when it repeats its yes vote after a restart', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.begin('T1')

@@ -15,7 +15,7 @@ function undelivered() {
   return { world, original, copy }
 }
 
-test('a restarted coordinator tells a commit before its handshake, and a copy without it is fenced', () => {
+test('a restarted coordinator sends a commit before its handshake, and a disk copy without it is fenced', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', new Process(original.disk))
   assert.equal(world.decisionOf('n1', 'T0'), 'commit')
@@ -25,7 +25,7 @@ test('a restarted coordinator tells a commit before its handshake, and a copy wi
   assert(stale.core.fenced)
 })
 
-test('once a copy has presumed abort, the commit of the original disk does not count', () => {
+test('once a copy of the coordinator has presumed abort, the original’s commit is not accepted', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', world.start(copy))
   assert.equal(world.decisionOf('n1', 'T0'), 'abort')
@@ -33,7 +33,7 @@ test('once a copy has presumed abort, the commit of the original disk does not c
   world.assertAgreement()
 })
 
-test('a start on an empty disk does not make the participants forget the copy that they had accepted', () => {
+test('a coordinator on an empty disk does not make participants forget the coordinator copy that they accepted', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', world.start(copy))
   assert.equal(world.decisionOf('n1', 'T0'), 'abort')
@@ -44,7 +44,7 @@ test('a start on an empty disk does not make the participants forget the copy th
   assert(back.core.fenced)
 })
 
-test('nor do they forget it if the transaction begins only afterwards', () => {
+test('participants remember the accepted coordinator copy even for a transaction begun after an empty coordinator started', () => {
   const world = new CoordinatorDisks()
   const original = world.start([])
   world.decide(original)

@@ -39,7 +39,7 @@ function firstOf(rows: Record<string, readonly [boolean, string]>, used: Set<str
   return verdict
 }
 
-test('the coordinator judges every reply as its table says', () => {
+test('the coordinator classifies every Hello reply according to its decision table', () => {
   const used = new Set<string>()
   for (const given of combinations({
     accepted: [null, NOW, HAS, ...LACKS, OTHER],
@@ -69,7 +69,7 @@ test('the coordinator judges every reply as its table says', () => {
   assert.equal(used.size, 9)
 })
 
-test('the verdicts on any three participants fence the coordinator as its table says', () => {
+test('the replies of any three participants fence the coordinator according to its decision table', () => {
   const used = new Set<string>()
   const judged = combinations({
     verdict: ['accepted', 'supersede', 'fenced', 'foreign'] as const,
@@ -91,7 +91,7 @@ test('the verdicts on any three participants fence the coordinator as its table 
   assert.equal(used.size, 5)
 })
 
-test('the participant judges every Hello as its table says', () => {
+test('the participant classifies every Hello according to its decision table', () => {
   const used = new Set<string>()
   const [sender, before, stranger] = [at('c', 'c.2', 7), at('c', 'c.1', 4), at('d', 'd', 1)]
   const [latest, overtaken, ofEarlierProcess] = [NOW, at('own', 'now', 8), at('own', 'own', 9)]

@@ -11,7 +11,7 @@ function written(...incarnations: readonly (readonly [string, number])[]): Linea
   return lineage
 }
 
-test('a log covers every position that it has reached, and no other', () => {
+test('a log’s lineage covers exactly the positions that the log has reached', () => {
   const lineage = written(['A', 50], ['B', 10])
   assert.deepEqual(lineage.end, { log: 'A', incarnation: 'B', position: 60 })
   for (const [incarnation, position, covered] of [
@@ -25,14 +25,14 @@ test('a log covers every position that it has reached, and no other', () => {
   }
 })
 
-test('a log shows that it is an older copy, also when it has grown since', () => {
+test('a rolled-back log is detected even if it has grown since', () => {
   const log = written(['A', 65])
   const copy = written(['A', 50], ['B', 100])
   assert.equal(copy.covers(log.end), false)
   assert.equal(log.covers(copy.end), false)
 })
 
-test('a checkpoint gives back what it took', () => {
+test('the lineage round-trips through a checkpoint', () => {
   const lineage = written(['A', 3], ['B', 4])
   const again = new Lineage(JSON.parse(JSON.stringify(lineage.snapshot())))
   assert.deepEqual(again.snapshot(), lineage.snapshot())

@@ -27,8 +27,8 @@ import {
 
 const acked = (position: number) => ({ kind: 'ack', callId: 2, position })
 
-describe('participant: on disk at restart', () => {
-  test('nothing: nothing is locked and nothing is asked', () => {
+describe('participant: recovery from its log', () => {
+  test('without records, it holds no lock and sends no DecisionRequest', () => {
     const node = restarted()
     assert.deepEqual(node.step({ kind: 'tick' }, 10_000), [])
     assert.equal(node.state.locks.size, 0)
@@ -37,7 +37,7 @@ describe('participant: on disk at restart', () => {
     ])
   })
 
-  test('`prepare`: in doubt; the lock stays, it asks at once', () => {
+  test('with only a `prepare` record it is in doubt, keeps the lock, and asks for the decision at once', () => {
     const node = restarted([hasPicture, prepare])
     assert.deepEqual([...node.state.locks], [['a.png', 'T1']])
     const from = { name: 'n1', incarnation: 'n1.2' }
@@ -111,7 +111,7 @@ describe('participant: on disk at restart', () => {
     assert.doesNotThrow(() => participant(log))
   })
 
-  test('what was forgotten comes back with the log, and is forgotten again', () => {
+  test('forgotten transactions reappear on log replay, and are forgotten again', () => {
     const node = restarted([hasPicture, prepare, commit])
     assert.deepEqual([...node.state.committed.keys()], ['T1'])
     handshake(node, hello())

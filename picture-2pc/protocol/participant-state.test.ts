@@ -27,7 +27,7 @@ function copy(state: ParticipantState): ParticipantState {
 }
 
 describe('participant state', () => {
-  test('what each record does to the pictures, and which files it frees', () => {
+  test('each record type updates the pictures and frees the right files', () => {
     const state = new ParticipantState(null)
     assert.deepEqual(state.apply(hasPicture), [])
     const next = picture({ blob: 'next', likes: 0 })
@@ -135,7 +135,7 @@ describe('participant state', () => {
     )
   })
 
-  test('an older release has stored who told a commit before its handshake, and that is the position of the commit', () => {
+  test('the `by` field in an older release’s commit record is read as the coordinator’s commit position', () => {
     const by = logPosition(9, 'c.2')
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(5) },
@@ -160,7 +160,7 @@ describe('participant state', () => {
     assert.equal(state.committed.size, 10_000, 'nobody else has a word about them')
   })
 
-  test('a checkpoint gives back what it took', () => {
+  test('the participant state round-trips through a checkpoint', () => {
     const state = fold(
       { type: 'start', incarnation: 'n1.1' },
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(1) },

@@ -43,7 +43,7 @@ const refused = (reason: Refusal) => ({
 const second = { transactionId: 'T2', origin: origin(2) }
 
 describe('participant: VoteRequest', () => {
-  test('a yes is forced before it is said', () => {
+  test('the prepare record is forced before the yes vote is sent', () => {
     const transactionId = 'T1'
     assert.deepEqual(vote(participant(), voteRequest()), [
       { kind: 'force', record: prepare },
@@ -60,7 +60,7 @@ describe('participant: VoteRequest', () => {
     ])
   })
 
-  test('a yes to a like says how many there will be', () => {
+  test('a yes vote on a like carries the resulting like count', () => {
     const message = voteRequest({ operation: { kind: 'like' } })
     assert.deepEqual(effects(vote(participant(), message)).at(-1), granted(5))
   })
@@ -95,7 +95,7 @@ describe('participant: VoteRequest', () => {
   ]
   for (const [reason, records, change, bytes, space] of refusals) {
     const operation = change.operation?.kind ?? 'delete'
-    test(`a no to a ${operation}, ${reason}, disk ${space}, costs no disk, and stays`, () => {
+    test(`a no vote on a ${operation} (${reason}, disk ${space}) writes nothing and is final`, () => {
       const node = participant(records)
       node.step({ kind: 'space', space }, 0)
       const message = voteRequest(change)
@@ -119,19 +119,19 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(effects(vote(node, voteRequest())).at(-1), granted(4))
   })
 
-  test('too many prepared: refused', () => {
+  test('a VoteRequest is refused if too many transactions are prepared', () => {
     const node = participant([hasPicture], { maxPrepared: 0 })
     assert.deepEqual(vote(node, voteRequest()).at(-1), refused('OVERLOADED'))
   })
 
-  test('repeated before the decision: the same yes, and nothing is written again', () => {
+  test('a duplicate VoteRequest before the decision gets the same yes, without another write', () => {
     const node = participant()
     vote(node, voteRequest())
     assert.deepEqual(vote(node, voteRequest()), [granted(4)])
     assert.deepEqual([...node.state.locks], [['a.png', 'T1']])
   })
 
-  test('repeated after the decision: the same vote', () => {
+  test('a duplicate VoteRequest after the decision gets the same vote', () => {
     const committed = participant([hasPicture, prepare, commit])
     assert.deepEqual(vote(committed, voteRequest()), [granted(0, 5)])
     const refusing = participant([])
@@ -140,7 +140,7 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(vote(refusing, voteRequest()), [refused('PICTURE_NOT_FOUND')])
   })
 
-  test('late, after its abort: no', () => {
+  test('a VoteRequest that arrives after its abort gets a no', () => {
     const node = participant()
     assert.deepEqual(decide(node, decision('GlobalAbort')), [
       { kind: 'unstage', transactionId: 'T1' },
@@ -150,7 +150,7 @@ describe('participant: VoteRequest', () => {
     assert.equal(node.state.locks.size, 0)
   })
 
-  test('late, when the commit is finished and forgotten: no', () => {
+  test('a VoteRequest for a finished and forgotten commit gets a no', () => {
     const node = participant()
     vote(node, voteRequest())
     decide(node, decision('GlobalCommit'))
@@ -170,7 +170,7 @@ describe('participant: VoteRequest', () => {
     }
   })
 
-  test('only configured coordinators are heard', () => {
+  test('only configured coordinators may request a vote', () => {
     const node = participant()
     const refuse = (callId: number) => [{ kind: 'refuse', callId, reason: 'UNKNOWN_COORDINATOR' }]
     assert.deepEqual(vote(node, voteRequest({ coordinatorId: 'x' })), refuse(1))
@@ -179,7 +179,7 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(ask(node, decisionRequest({ coordinatorId: 'x' })), [answer])
   })
 
-  test('an incarnation that this node has not accepted is refused, and proves nothing', () => {
+  test('a VoteRequest from a coordinator incarnation that was not accepted is refused, and proves nothing', () => {
     const node = participant()
     const copy = voteRequest({ origin: origin(1, 'copy') })
     assert.deepEqual(vote(node, copy), [refused('COORDINATOR_FENCED')])
@@ -199,7 +199,7 @@ describe('participant: VoteRequest', () => {
 describe('participant: GlobalCommit and GlobalAbort', () => {
   const refuse = (reason: Refusal) => [{ kind: 'refuse', callId: 2, reason }]
 
-  test('a commit is forced before its Ack; the file goes after that', () => {
+  test('a commit is forced before its Ack, and the file is deleted afterwards', () => {
     const node = participant([hasPicture, prepare])
     const rest = { transactionId: 'T1', filename: 'a.png', by: 'c', asked: false } as const
     const event = { kind: 'decided', decision: 'commit', ...rest } as const
@@ -273,7 +273,7 @@ describe('participant: the handshake', () => {
     helloReply: { accepted, committed, log: { ...log, position } },
   })
 
-  test('it accepts an incarnation that names the one before, as soon as that is on the disk', () => {
+  test('it accepts a coordinator incarnation that names its predecessor, after forcing an accept record', () => {
     const node = participant()
     const second = logPosition(6, 'c.2')
     assert.deepEqual(handshake(node, hello()), [
@@ -296,14 +296,14 @@ describe('participant: the handshake', () => {
     assert.equal(vote(node, voteRequest({ ...second, filename: 'b.png' })).length, 2)
   })
 
-  test('a commit that a peer tells is not credited to the empty coordinator that this peer has accepted', () => {
+  test('a commit learned from a peer is not attributed to the empty coordinator that the peer has accepted', () => {
     const by = { log: 'empty', incarnation: 'empty', position: 1 }
     const told = { type: 'commit', transactionId: 'T1', position: 0, by } as const
     const { state } = participant([hasPicture, prepare, told])
     assert.equal(state.coordinators.get('c')?.committed?.log, logPosition(1).log)
   })
 
-  test('an older copy, or a disk that was replaced, stops', () => {
+  test('a participant on a rolled-back or replaced disk stops', () => {
     const reach = (
       known: Partial<typeof log>,
       records = [hasPicture],
@@ -375,7 +375,7 @@ describe('participant: what it tells its operator', () => {
     assert.equal(state(told), 'aborted')
   })
 
-  test('a commit is told as long as it is remembered', () => {
+  test('a transaction is reported as committed for as long as it is remembered', () => {
     const node = participant()
     vote(node, voteRequest())
     decide(node, decision('GlobalCommit'))
@@ -400,7 +400,7 @@ describe('participant: what it tells its operator', () => {
     assert.equal(state(node), 'aborted')
   })
 
-  test('what it calls aborted heuristically never gets its yes', () => {
+  test('it never votes yes on a transaction that it has aborted heuristically', () => {
     const node = participant()
     node.step({ kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' }, 0)
     assert.deepEqual(vote(node, voteRequest()), [refused('TRANSACTION_ABORTED')])
@@ -421,7 +421,7 @@ describe('participant: what it tells its operator', () => {
     }
   })
 
-  test('the opposite is also reported when the old disk is found after a new one was used', () => {
+  test('a conflict with a heuristic decision is also reported when the old disk returns after a new one was used', () => {
     const node = orphaned(participant([hasPicture, prepare]))
     node.step({ kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' }, 0)
     const log = { log: 'old', incarnation: 'old', position: 9 }
@@ -431,12 +431,12 @@ describe('participant: what it tells its operator', () => {
   })
 })
 
-describe('participant: plain operations', () => {
+describe('participant: non-transactional operations', () => {
   const plain = { callId: 9, filename: 'a.png' }
   const next = picture({ blob: 'next', likes: 0 })
   const other = picture({ blob: 'other', likes: 0 })
 
-  test('they are forced before they are done', () => {
+  test('an operation is forced to the log before it is acknowledged', () => {
     const node = participant()
     assert.deepEqual(node.step({ kind: 'like', ...plain }, 0), [
       { kind: 'force', record: { type: 'like', filename: 'a.png' } },
@@ -462,7 +462,7 @@ describe('participant: plain operations', () => {
     }
   })
 
-  test('they are refused while the picture is locked', () => {
+  test('an operation is rejected while the picture is locked', () => {
     const node = participant([hasPicture, prepare])
     const refuse = { kind: 'refuse', callId: 9, reason: 'PICTURE_LOCKED' }
     assert.deepEqual(node.step({ kind: 'delete', ...plain }, 0), [refuse])
@@ -471,7 +471,7 @@ describe('participant: plain operations', () => {
     assert.deepEqual(node.step({ kind: 'upload', ...plain, picture: next }, 0), [discard, refuse])
   })
 
-  test('a full disk refuses them; deletes may use what is kept back for them', () => {
+  test('operations are rejected on a full disk, but deletes may use the reserve', () => {
     const node = participant()
     const refuse = { kind: 'refuse', callId: 9, reason: 'DISK_FULL' }
     node.step({ kind: 'space', space: 'deletesOnly' }, 0)

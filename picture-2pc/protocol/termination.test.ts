@@ -91,7 +91,7 @@ describe('participant: in doubt', () => {
     assert.equal(effects(node.step({ kind: 'tick' }, 0)).length, 1)
   })
 
-  test('what the sender of Hello began itself is not asked about: its decision is under way', () => {
+  test('Hello triggers no DecisionRequest for transactions that the same incarnation began', () => {
     const node = participant()
     vote(node, voteRequest())
     handshake(node, hello({ log: logPosition(6), supersedes: 'c.1' }))
@@ -106,7 +106,7 @@ describe('participant: in doubt', () => {
     assert.equal(node.step({ kind: 'tick' }, decisionRequestTiming.first).length, 1)
   })
 
-  test('what is decided while a question is open is settled', () => {
+  test('a decision that arrives while a DecisionRequest is pending settles the transaction', () => {
     const node = participant([hasPicture, prepare])
     node.step({ kind: 'tick' }, 0)
     decide(node, decision('GlobalCommit'))
@@ -128,7 +128,7 @@ describe('participant: in doubt', () => {
     return participant(records.flat())
   }
 
-  test('decisions that come by themselves make room for the questions about others', () => {
+  test('unsolicited decisions free slots for the DecisionRequests of other transactions', () => {
     const node = inDoubt(65)
     assert.equal(node.step({ kind: 'tick' }, 0).length, 64)
     const message = decision('GlobalAbort', { transactionId: 'T0', filename: '0.png' })
@@ -172,7 +172,7 @@ describe('participant: asked by a peer', () => {
     by: logPosition(position),
   })
 
-  test('prepared: in doubt as well; committed: commit', () => {
+  test('it answers "in doubt" if it is prepared, and "commit" if it has committed', () => {
     assert.deepEqual(ask(participant([hasPicture, prepare]), decisionRequest()), [
       answer('inDoubt'),
     ])
@@ -180,7 +180,7 @@ describe('participant: asked by a peer', () => {
     assert.deepEqual(ask(committed, decisionRequest()), [answer('commit', 5)])
   })
 
-  test('it voted no, or was told to abort: abort', () => {
+  test('it answers "abort" if it voted no or was told to abort', () => {
     const refusing = participant([])
     vote(refusing, voteRequest())
     assert.deepEqual(ask(refusing, decisionRequest()), [answer('abort')])
@@ -190,7 +190,7 @@ describe('participant: asked by a peer', () => {
     assert.deepEqual(ask(told, decisionRequest()), [answer('abort')])
   })
 
-  test('never voted: abort, and a late VoteRequest is refused, also after a restart', () => {
+  test('it answers "abort" if it never voted, and refuses a late VoteRequest, even after a restart', () => {
     const node = participant()
     assert.deepEqual(ask(node, decisionRequest()), [
       { kind: 'unstage', transactionId: 'T1' },
@@ -206,7 +206,7 @@ describe('participant: asked by a peer', () => {
     }
   })
 
-  test('a later incarnation does not know whether an earlier one voted: unknown', () => {
+  test('it answers "unknown" if an earlier incarnation may have voted', () => {
     // 1. n1 votes yes. 2. Its disk is replaced by a copy of the day before, or by a new one. 3. The
     // coordinator is down, and n2, in doubt, asks n1.
     assert.deepEqual(ask(restarted(), decisionRequest()), [answer('unknown')])
@@ -214,7 +214,7 @@ describe('participant: asked by a peer', () => {
     assert.deepEqual(ask(participant(), decisionRequest({ origin: null })), [answer('unknown')])
   })
 
-  test('committed, finished and forgotten: unknown, never abort', () => {
+  test('it answers "unknown", never "abort", for a finished and forgotten commit', () => {
     const node = participant()
     vote(node, voteRequest())
     decide(node, decision('GlobalCommit'))

@@ -9,7 +9,7 @@ const ref = (number: number, incarnation?: string) => ({
   origin: origin(number, incarnation),
 })
 
-test('the last ten thousand are remembered; an older one counts as a yes, which proves nothing', () => {
+test('VoteCache keeps the last ten thousand votes, and conservatively reports an evicted one as yes', () => {
   const heard = new VoteCache()
   assert.equal(heard.lookup(ref(1)), null)
   for (let number = 1; number <= 10_002; number += 1) heard.record(ref(number), 'PICTURE_LOCKED')
@@ -19,7 +19,7 @@ test('the last ten thousand are remembered; an older one counts as a yes, which 
   assert.equal(heard.lookup(ref(1, 'c.2')), null, 'another incarnation of the coordinator')
 })
 
-test('what was said last counts', () => {
+test('VoteCache returns the latest vote recorded for a transaction', () => {
   const heard = new VoteCache()
   heard.record(ref(1), 'yes')
   heard.record(ref(1), 'TRANSACTION_ABORTED')

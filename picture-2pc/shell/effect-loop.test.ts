@@ -66,7 +66,7 @@ function looped({
   return { loop, events, save, settle, fail: (error: Error) => (failure = error) }
 }
 
-test('what follows a forced record waits until that is on the disk', async () => {
+test('effects after a forced record wait until it is on disk', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ force: 'a' }, { say: 'voted' }])
   await settle()
@@ -75,7 +75,7 @@ test('what follows a forced record waits until that is on the disk', async () =>
   assert.deepEqual(events, ['saved a', 'voted'])
 })
 
-test('an output that submits an input lets no later answer overtake the write', async () => {
+test('an input submitted by an effect does not let a later response overtake the log write', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ submit: [{ force: 'a' }, { say: 'voted' }] }])
   await settle()
@@ -86,7 +86,7 @@ test('an output that submits an input lets no later answer overtake the write', 
   assert.deepEqual(events, ['saved a', 'voted', 'voted again'])
 })
 
-test('an output that submits an input lets no checkpoint overtake a record that it includes', async () => {
+test('an input submitted by an effect does not let a checkpoint overtake a record that it includes', async () => {
   const { loop, events, save } = looped({ checkpointDue: true })
   loop.submit([{ write: 'a' }, { submit: [] }])
   await save()
@@ -127,7 +127,7 @@ test('a read sees no change that a crash could undo', async () => {
   assert.deepEqual(events, ['saved a', 'seen'])
 })
 
-test('a log that cannot be written ends the loop: nothing behind it is done', async () => {
+test('a failed log write stops the loop, and no later effect runs', async () => {
   const { loop, events, save, settle, fail } = looped()
   fail(new Error('EIO'))
   loop.submit([{ force: 'a' }, { say: 'never' }])
@@ -163,7 +163,7 @@ test('it stops when all inputs are done and all records written, and takes no mo
   assert.deepEqual(events, ['1', 'saved a', 'closed'])
 })
 
-test('the core gets ticks only while it waits for a time', async () => {
+test('the core gets ticks only while it has a timer pending', async () => {
   const timers: (() => void)[] = []
   let needsTicks = false
   const { loop, events, settle } = looped({

@@ -6,7 +6,7 @@ const request = { transactionId: 't1', coordinatorId: 'http-node1', filename: 'd
 const atNode = (rpc: string, peer = 'http-node1') => ({ rpc, node: 'grpc-node1', peer, request })
 const fromCoordinator = (rpc: string) => ({ rpc, node: 'http-node1', peer: 'grpc-node1', request })
 
-test('the coordinator logs in the words of the original system', () => {
+test('the coordinator’s log lines match those of the original system', () => {
   for (const rpc of ['VoteRequest', 'GlobalCommit', 'GlobalAbort']) {
     const { text, fields } = coordinatorLogFormatter.sends(fromCoordinator(rpc))
     assert.equal(text, `Node http-node1 sends RPC ${rpc} to Node grpc-node1 · t1`)
@@ -15,7 +15,7 @@ test('the coordinator logs in the words of the original system', () => {
   assert.equal(coordinatorLogFormatter.replies(fromCoordinator('GlobalCommit'), {}), null)
 })
 
-test('a participant logs in the words of the original system', () => {
+test('a participant’s log lines match those of the original system', () => {
   const vote = participantLogFormatter.receives(atNode('VoteRequest'))
   assert.equal(
     vote.text,
@@ -39,7 +39,7 @@ test('a participant logs in the words of the original system', () => {
   )
 })
 
-test('the reason of a no follows the line; a client of the original system is named by its message', () => {
+test('the log line of a no vote ends with its reason; a client of the original system is named from its message', () => {
   const no = { voteGranted: false, reason: 'PICTURE_LOCKED' }
   const said = participantLogFormatter.replies(atNode('VoteRequest', 'unknown'), no)?.text ?? ''
   assert.match(said, /to Phase Voting of Node http-node1 · PICTURE_LOCKED · t1$/)

@@ -96,7 +96,7 @@ test('bytes of two different pictures are never mixed', async () => {
   assert.equal((await read({ until: 5, error: gone }, other, {})).text, '0123456789')
 })
 
-test('damage that only the end shows is not passed on as a whole picture', async () => {
+test('a download fails if corruption is detected only at its end', async () => {
   const wrong = { bytes: Buffer.from('x123456789'), sha256: hashOf(PICTURE) }
   for (const answers of [
     [wrong, {}],
@@ -146,7 +146,7 @@ test('an abandoned call is cancelled, but not while the participant verifies the
   assert.equal(call.cancels, 1)
 })
 
-test('if nobody has the picture, that is the error; if somebody may have it, the error says who', async () => {
+test('a failed read says that no participant has the picture, or names those that might', async () => {
   assert.equal((await read(missing, missing)).error?.code, 'PICTURE_NOT_FOUND')
   const { error } = await read(missing, damaged, missing)
   assert.deepEqual([error?.code, error?.detail], ['DAMAGED_PICTURE', 'a.png on node2'])

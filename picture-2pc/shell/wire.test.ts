@@ -133,7 +133,7 @@ test('a decision arrives as it was sent', () => {
   )
 })
 
-test('a question arrives as it was asked', () => {
+test('a DecisionRequest round-trips through the wire format', () => {
   const message = record({ ...reference, from: participant, to: incarnationOrNone })
   fc.assert(
     fc.property(message, (asked: DecisionRequest) => {
@@ -145,7 +145,7 @@ test('a question arrives as it was asked', () => {
   )
 })
 
-test('a greeting and its answer arrive as they were sent', () => {
+test('Hello and its reply round-trip through the wire format', () => {
   const { requestDeserialize, requestSerialize, responseDeserialize, responseSerialize } =
     pictureService.definition.Exchange
   const message = record({
@@ -184,7 +184,7 @@ test('a greeting and its answer arrive as they were sent', () => {
   )
 })
 
-test('an answer arrives as it was given; an unknown one counts as "unknown"', () => {
+test('a DecisionRequest’s reply round-trips; an unrecognized value is read as "unknown"', () => {
   const all: readonly DecisionAnswer[] = ['commit', 'abort', 'pending', 'inDoubt', 'unknown']
   const { responseDeserialize, responseSerialize } = decisionService.definition.DecisionRequest
   const travelled = (reply: DecisionReply) => responseDeserialize(responseSerialize(reply))

@@ -49,10 +49,10 @@ async function abandon(method: string, path: string): Promise<void> {
   assert.equal(statusCode, 200)
 }
 
-test('complete downloads disturb nobody', () =>
+test('complete downloads do not affect other requests', () =>
   disturbsNobody(async () => assert.equal((await cluster.get('/download/small')).status, 200)))
 
-test('HEAD requests and abandoned downloads disturb nobody', () => {
+test('HEAD requests and abandoned downloads do not affect other requests', () => {
   let count = 0
   return disturbsNobody(() => abandon(count++ % 2 === 0 ? 'HEAD' : 'GET', '/download/medium'))
 })
@@ -69,7 +69,7 @@ async function beginUpload(filename: string) {
   return upload
 }
 
-test('abandoned uploads disturb nobody', async () => {
+test('abandoned uploads do not affect other requests', async () => {
   const slow = await beginUpload('slow')
   const answered = once(slow, 'response')
   const sending = setInterval(() => slow.write(Buffer.alloc(8192)), 100)

@@ -10,7 +10,7 @@ import { restoreBackup } from '../operator/restore-backup.ts'
 import { readParticipantConfig } from '../participant/config.ts'
 import { PictureCluster } from './cluster.ts'
 
-test('a backup that is taken while clients work begins a new cluster', async () => {
+test('a backup taken under load can be restored as a new cluster', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('liked.bin', 'bytes')
   for (let likes = 0; likes < 2; likes += 1) await cluster.like('liked.bin')

@@ -71,7 +71,7 @@ test('a backup goes on when the participant that sends it dies, and ends alone w
   assert.ok(cluster.coordinator.running)
 })
 
-test('one participant alone is not believed to have all pictures, but can be asked for what it has', async () => {
+test('a backup does not assume that a lone participant has all pictures, but can be taken from it on request', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('old.png', 'bytes')
   const replaced = cluster.participant('grpc-node3')

@@ -50,7 +50,7 @@ function start(ofCoordinator: Disk, ofParticipant: Disk): string {
   return results.join(', ')
 }
 
-test('each pair of disks has the result that the manual names', () => {
+test('each combination of coordinator and participant disks behaves as the manual says', () => {
   const page = readFileSync(PAGE, 'utf8')
   const rows = DISKS.map(
     (own) => `| **${own}** | ${DISKS.map((its) => start(own, its)).join(' | ')} |`,

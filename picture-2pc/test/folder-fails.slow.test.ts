@@ -8,7 +8,7 @@ const PRELOAD = pathToFileURL(join(import.meta.dirname, 'failing-folder.js')).hr
 
 // Linux reports such a failure only once. If the participant went on, the next upload would be taken for safe, although
 // its file may still disappear.
-test('a participant whose folder of pictures cannot be forced ends with 74, and does not vote', async () => {
+test('a participant exits with 74 and does not vote if the fsync of its picture folder fails', async () => {
   await using cluster = await PictureCluster.create()
   const [first, ...others] = cluster.participants
   assert.ok(first !== undefined)

@@ -102,7 +102,7 @@ test('a path with a plain slash in the name, or without a name, is not found', a
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('the same holds for the filename of an upload, to all and to one', async () => {
+test('invalid filenames are rejected in uploads to all nodes and to one', async () => {
   const names: (string | Buffer)[] = [
     ...['.', '..', `../${ESCAPE}`, `..\\\\${ESCAPE}`, `/tmp/${ESCAPE}`, `a/../../${ESCAPE}`],
     ...['a\0b', 'a%0Ab', 'a%0D%0Ab', '\u0085', '\u2028', 'x'.repeat(256), 'é'.repeat(128)],

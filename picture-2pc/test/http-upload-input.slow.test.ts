@@ -75,7 +75,7 @@ const REFUSED: readonly (readonly [string, string | Uint8Array, number, string])
     'PICTURE_TOO_LARGE',
   ],
   [
-    'far too many',
+    'far too many bytes',
     multipart([file('big.png', 'x'.repeat(MAX_BYTES * 3))]),
     413,
     'PICTURE_TOO_LARGE',
@@ -135,7 +135,7 @@ const REFUSED: readonly (readonly [string, string | Uint8Array, number, string])
 ]
 
 for (const [what, body, status, code] of REFUSED) {
-  test(`refused, nothing kept: ${what}`, async () => {
+  test(`an invalid upload is rejected and leaves nothing: ${what}`, async () => {
     for (const decisionRequest of QUERIES) {
       for (const chunked of [false, true]) {
         const answer = await post(body, { decisionRequest, chunked })
@@ -146,7 +146,7 @@ for (const [what, body, status, code] of REFUSED) {
   })
 }
 
-test('the original sentences: No file provided, Empty filename', async () => {
+test('uploads keep the original error messages: No file provided, Empty filename', async () => {
   assert.equal((await post(multipart([]), {})).error, 'No file provided')
   assert.equal((await post(multipart([file('')]), {})).error, 'Empty filename')
 })

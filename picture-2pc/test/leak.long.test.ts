@@ -18,7 +18,7 @@ async function memoryOf(child: Child): Promise<{ live: number; resident: number 
   return JSON.parse((await line).slice('memory '.length))
 }
 
-test('no node holds more after a collection, however long it has worked', {
+test('no node’s heap grows under prolonged load, measured after garbage collection', {
   skip: needsShell || needsThorough,
 }, async (t) => {
   const preload = `--import=${new URL('../../test/report-heap.js', import.meta.url)}`

@@ -148,7 +148,7 @@ describe('commands of the operator', { concurrency: 2 }, () => {
     assert.equal((await cluster.deleteEverywhere('a.png')).status, 200)
   })
 
-  test('two disks are lost while the coordinator is down: the copy is not made of the other empty one', async () => {
+  test('with two disks lost and the coordinator down, a participant is not copied from the other empty one', async () => {
     await using cluster = await startCrashCluster()
     assert.equal((await cluster.upload('a.png', 'bytes')).status, 200)
     await settled(cluster)
@@ -164,7 +164,7 @@ describe('commands of the operator', { concurrency: 2 }, () => {
     assert.match(shown, /gets everything that grpc-node3 holds/)
   })
 
-  test('a disk is damaged while an upload is in doubt: the copy of another one waits for the decision too', async () => {
+  test('a participant rebuilt from a peer while an upload is in doubt also waits for the decision', async () => {
     await using cluster = await startCrashCluster()
     await arm(cluster, cluster.coordinator, 'after commit')
     await assert.rejects(cluster.upload('new.png', 'new bytes'))

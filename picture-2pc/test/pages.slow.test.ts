@@ -24,7 +24,7 @@ function form(filename: string, bytes: Buffer | string): FormData {
   return data
 }
 
-test('the first request for metrics already gets those of the process', async () => {
+test('the first request for metrics already includes the process metrics', async () => {
   const text = await (await fetch(`${cluster.url}/metrics`)).text()
   assert.match(text, /^process_cpu_seconds_total [\d.]+$/m)
   assert.match(text, /^nodejs_eventloop_lag_seconds \d/m)
@@ -108,7 +108,7 @@ test('a delete that names no node deletes from all, as a transaction', async () 
   assert.equal((await cluster.request('DELETE', '/delete/w.png?node=grpc-node2')).status, 200)
 })
 
-test('a picture is shown if its bytes are one, can run no script, and is not sent twice', async () => {
+test('only real images are shown inline, cannot run scripts, and are not resent if cached', async () => {
   await cluster.upload('drawing.svg', SVG)
   await cluster.upload('page.png', '<!doctype html><script>alert(1)</script>')
   const shown = await fetch(`${cluster.url}/picture/a.png`)

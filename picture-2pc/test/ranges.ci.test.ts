@@ -31,7 +31,7 @@ async function ask(path: string, headers: Record<string, string> = {}, method = 
   return { status: answer.statusCode, headers: answer.headers, body: await buffer(answer) }
 }
 
-test('a range has its bytes, and the type and tag of the whole picture', async () => {
+test('a range response has the requested bytes, and the type and ETag of the whole picture', async () => {
   const { etag } = (await ask('/picture/a.gif')).headers
   for (const route of ROUTES) {
     for (const [range, start, end] of [
@@ -69,7 +69,7 @@ test('a range behind the end gets 416; several ranges and HEAD get the whole pic
   }
 })
 
-test('a client that names its copy never gets the rest of another picture', async () => {
+test('a conditional range request never gets the rest of a different picture', async () => {
   for (const route of ROUTES) {
     const path = `${route}/b.gif`
     const range = 'bytes=10-'

@@ -110,7 +110,7 @@ async function away(cluster: PictureCluster, t: TestContext): Promise<void> {
 }
 
 // They wait more than they work.
-describe('real processes recover from much', { concurrency: 3 }, () => {
+describe('real processes recover at scale', { concurrency: 3 }, () => {
   test('with as many transactions in doubt as there can be, all are decided soon after the coordinator starts', async (t) => {
     await using cluster = await PictureCluster.create({ participants: 1 })
     await prepareMany(join(cluster.folder, 'grpc-node1'))

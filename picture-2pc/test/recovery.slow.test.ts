@@ -104,7 +104,7 @@ describe('real processes recover', { concurrency: 3 }, () => {
     assert.equal((await agreement(cluster)).get('kept.png')?.likes, 1)
   })
 
-  test('one has never voted: the others learn from it to abort, while the coordinator is down', async () => {
+  test('while the coordinator is down, prepared participants abort after asking one that never voted', async () => {
     const env = { VOTE_TIMEOUT_MS: '60000' }
     await using cluster = await startCrashCluster({ env, relayed: true })
     assert.equal((await cluster.upload('freed.png', 'bytes')).status, 200)

@@ -90,7 +90,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.equal((await cluster.request('/like/a', { method: 'POST' })).status, 200)
   })
 
-  test('--verify reads the logs of running nodes, also from another container, and their memory mends them', async () => {
+  test('--verify checks the logs of running nodes, also from another container, and they are repaired from memory', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.upload('alone', `?node=${ONE}`)
@@ -120,7 +120,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
   })
 
-  test('only the memory of a participant has the list, and only a damaged disk has the files', async () => {
+  test('repair combines the picture list in one participant’s memory with the files on another’s damaged disk', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.request('/like/a', { method: 'POST' })
@@ -167,7 +167,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.deepEqual(await cluster.holders(), { a: 3, b: 3, c: 3 })
   })
 
-  test('the question to the coordinator does not wait behind downloads', async () => {
+  test('a repair’s query to the coordinator does not queue behind downloads', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('large', '', randomBytes(8 * MIB))
     // More than the coordinator sends at a time. Nobody reads them, and those that wait keep the queue full.

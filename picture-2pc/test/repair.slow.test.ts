@@ -21,8 +21,8 @@ async function backupOf(cluster: OperatedCluster): Promise<Buffer> {
 }
 
 // They wait more than they work.
-describe('the findings of the doctor lead to health', { concurrency: 3 }, () => {
-  test('the machine with the coordinator and a participant is lost, and both start empty', async () => {
+describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, () => {
+  test('after the coordinator and a participant are lost and both start empty', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.upload('b')
@@ -50,7 +50,7 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
     assert.deepEqual(await cluster.holders(), { a: 3, alone: 1, b: 3, c: 3 })
   })
 
-  test('an older copy starts while the coordinator has an empty disk', async () => {
+  test('after a participant starts on a rolled-back disk while the coordinator’s disk is empty', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('deleted')
     await cluster.upload('kept')
@@ -69,7 +69,7 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
   })
 
   for (const where of ['on one machine', 'in containers']) {
-    test(`all disks are copies of running folders, ${where}`, async () => {
+    test(`after all disks are replaced by copies taken from running nodes, ${where}`, async () => {
       await using cluster = await OperatedCluster.start()
       const copies: (() => Promise<void>)[] = []
       for (const [index, name] of [ONE, THREE, TWO, COORDINATOR].entries()) {
@@ -93,7 +93,7 @@ describe('the findings of the doctor lead to health', { concurrency: 3 }, () => 
     })
   }
 
-  test('swapped disks, a bad checksum, a repair that was killed, and an older coordinator', async () => {
+  test('after swapped disks, a bad checksum, a killed repair, and a rolled-back coordinator', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.stop(ONE, TWO)

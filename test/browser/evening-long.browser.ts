@@ -4,7 +4,7 @@ import { playEvening } from './evening.ts'
 
 // A fault outlasts the keepalive, so that the nodes also give up their connections to a paused one.
 test(
-  'a long evening: what the pages call done is there once, and what they call failed is not',
+  'in a long session with faults, writes shown as done exist once, and writes shown as failed do not',
   { skip: needsThorough },
   (t) => playEvening(t, { musicNodes: 5, faultMs: 20_000, curious: 1 }),
 )

@@ -39,7 +39,7 @@ async function press(page: Page, word: 'Kill' | 'Start', nodes: readonly string[
   }
 }
 
-test('an evening in a room: nobody is stranded, and what the pages call done is there once', {
+test('in a room session with faults, no guest gets stuck, and writes shown as done exist once', {
   skip: needsNamespaces || needsThorough,
 }, async (t) => {
   await using room = await Room.open()

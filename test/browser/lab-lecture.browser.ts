@@ -137,7 +137,7 @@ test('lab: the lecture view shows votes in large type, slows elections down, and
     .waitFor()
 })
 
-test('lab: in free play, the run that was found begins shortly before the lamp goes out', async () => {
+test('lab: in free play, a counterexample starts shortly before the invariant is violated', async () => {
   await using tab = await projector()
   await openLesson(tab.page, 'free-raft', 'mouse')
   await tab.page.locator(byId('rule')).selectOption('O4-minority-elects')

@@ -40,7 +40,7 @@ for (const [name, hand, button] of [
   ['leader-killed', 'n1', 'Add song'],
   ['in-doubt', 'n1', 'The coordinator does not answer'],
 ] as const) {
-  test(`lab: the recording ${name} opens without a server, and goes on in another way`, async () => {
+  test(`lab: the recording ${name} opens without a server, and can be forked`, async () => {
     await using tab = await openLab(browser, { size: 'laptop' })
     const { page } = tab
     await give(page, sample(name))

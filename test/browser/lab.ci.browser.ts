@@ -35,7 +35,7 @@ test('lab: a lesson of each protocol can be played with the keyboard alone, in t
 
 for (const size of ['desktop', 'phone'] as const) {
   for (const colors of ['light', 'dark'] as const) {
-    test(`lab: nothing serious for axe, nothing beyond the edge: ${colors}, ${size}`, async () => {
+    test(`lab: no serious axe violation and no overflow: ${colors}, ${size}`, async () => {
       await using tab = await opened({ size, colors, reducedMotion: true })
       for (const { lesson } of PLAYS) {
         await choose(tab.page, lesson)
@@ -109,7 +109,7 @@ test('lab: if the viewer goes back and does something else, the first run is kep
   assert.deepEqual(await playlists(tab.page), first)
 })
 
-test('lab: without a rule, the search finds clicks that break a promise, and plays them', async () => {
+test('lab: with a rule disabled, the search finds and plays clicks that violate an invariant', async () => {
   await using tab = await opened()
   await openLesson(tab.page, 'free-raft', 'mouse')
   await tab.page.locator(byId('rule')).selectOption('O4-minority-elects')

@@ -47,7 +47,7 @@ async function atWork(looked: Looked, least: number, run: () => Promise<void>): 
 /** The tests that both pages must pass. Their titles begin with `name`. */
 export function testLooks(name: string, looked: () => Looked): void {
   for (const look of LOOKS) {
-    test(`${name}: nothing serious for axe, nothing beyond the edge: ${look.colors}, ${look.size}`, async () => {
+    test(`${name}: no serious axe violation and no overflow: ${look.colors}, ${look.size}`, async () => {
       await using tab = await opened(looked(), look)
       for (const each of await panels(tab)) {
         await each.show()

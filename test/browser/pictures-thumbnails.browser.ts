@@ -20,7 +20,7 @@ const drawn = (url: string) => `new Promise((resolve, reject) => {
   }
 })`
 
-test('each odd picture looks the same as a thumbnail', NEEDS_SHARP, async (t) => {
+test('the thumbnail of each unusual picture looks like its original', NEEDS_SHARP, async (t) => {
   await using cluster = await PictureCluster.start({ participants: 1, env: PATIENT })
   const browser = await openBrowser()
   t.after(() => browser.close())

@@ -87,7 +87,7 @@ const look = (isHidden: boolean) => `
   Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true })
   document.dispatchEvent(new Event('visibilitychange'))`
 
-test('a tab that nobody looks at gives its stream back, and goes on when it is looked at', async () => {
+test('a hidden tab closes its event stream, and resumes when it is visible again', async () => {
   const { shown } = await cast()
   await using raft = await RaftPage.open(browser, shown)
   await raft.page.evaluate(look(true))

@@ -54,7 +54,7 @@ for (const screen of SCREENS) {
     await raft.assertLooksRight('the result')
   })
 
-  test(`${size}: a chosen file that is in doubt offers fixes, and one that is no list says so`, async () => {
+  test(`${size}: an ambiguous file offers fixes, and one that is not a list is reported`, async () => {
     await using raft = await RaftPage.open(browser, leader, screen)
     const { page } = raft
     await raft.show('Queue')

@@ -28,7 +28,7 @@ before(async () => {
 
 after(() => rm(folder, { recursive: true, force: true }))
 
-test('without a file named, compose is about both clusters; .env reaches no node', async () => {
+test('compose without -f covers both clusters; .env reaches no node', async () => {
   const services = async (...files: readonly string[]) =>
     (await command('docker', 'compose', ...files, 'config', '--services')).split('\n').toSorted()
   assert.deepEqual(await services(), [...PICTURES, ...MUSIC].toSorted())

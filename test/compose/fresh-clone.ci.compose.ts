@@ -56,7 +56,7 @@ test('the gateway finds the nodes by name, and serves their page', async () => {
   await eventually('the page comes', async () => /<!doctype html>/i.test(await page()))
 })
 
-test('every container is healthy behind such a proxy, and none starts Node.js to find out', async () => {
+test('every container is healthy behind a proxy that refuses everything, and no health check starts Node.js', async () => {
   for (const name of ALL) {
     const isHealthy = async () => (await compose.inspect(name)).State.Health?.Status === 'healthy'
     await eventually(`${name} is healthy`, isHealthy)

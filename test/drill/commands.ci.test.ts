@@ -34,7 +34,7 @@ before(async () => {
 })
 after(() => at[Symbol.asyncDispose]())
 
-test('backup saves both halves or one, says what is in it, and replaces no file', async () => {
+test('backup saves both clusters or one, lists the contents, and overwrites no file', async () => {
   assert.match(await at.succeed('backup', 'both.tar'), /is verified\. It holds 1 picture.*; 1 /)
   await refused(['backup', 'both.tar'], /exists/)
   const { code, stdout } = await at.run(['backup', '-', '--cluster', 'raft'])
@@ -42,7 +42,7 @@ test('backup saves both halves or one, says what is in it, and replaces no file'
   await writeFile(file('music'), gunzipSync(stdout))
 })
 
-test('a node that is down is a fault with its command, and no half is saved as the whole', async () => {
+test('a node that is down is reported with the command to run, and a partial backup is not saved as complete', async () => {
   await at.order('kill', ['http-node1'])
   await refused(
     ['doctor'],
@@ -117,7 +117,7 @@ test('no node starts after an interrupted restore; repeated, it gives the whole 
     assert.deepEqual(await missing(at, cluster, ['one']), [])
 })
 
-test('--yes accepts no loss', async () => {
+test('--yes does not consent to data loss', async () => {
   const lost = ['raft-node3', 'raft-node4', 'raft-node5']
   await at.order('kill', lost)
   for (const node of lost) await rm(join(at.data, node), { recursive: true })

@@ -95,7 +95,7 @@ for (const early of sampleOf(EARLY, 3)) {
   })
 }
 
-test('full disks are named in both halves, until there is space', {
+test('doctor reports full disks in both clusters until there is space', {
   skip: (await whyNoDisks()) ?? false,
 }, async () => {
   await using disk = await mountDisk(64)

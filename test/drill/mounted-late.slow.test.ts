@@ -58,7 +58,7 @@ async function assertWhole(at: Installation): Promise<void> {
   for (const cluster of CLUSTERS) assert.deepEqual(await missing(at, cluster, NAMES), [], cluster)
 }
 
-test('doctor advises a restart, repair refuses, and nothing is lost', async () => {
+test('for disks mounted after the start, doctor advises a restart, repair refuses, and nothing is lost', async () => {
   await using at = await Installation.create()
   await (await startUnmounted(at))()
   const { clusters } = await at.doctor()
@@ -74,7 +74,7 @@ test('doctor advises a restart, repair refuses, and nothing is lost', async () =
   await assertWhole(at)
 })
 
-test('if nobody acts, the music nodes end at their snapshot, and nothing is lost', {
+test('music nodes whose disks were mounted late stop at their next snapshot, and nothing is lost', {
   skip: needsThorough,
 }, async () => {
   await using at = await Installation.create()
@@ -89,7 +89,7 @@ test('if nobody acts, the music nodes end at their snapshot, and nothing is lost
 })
 
 // The enumerations check the same over their models.
-test('with a survey that does not read these disks, the guard alone prevents the loss', {
+test('if doctor does not read late-mounted disks, the repair guard still prevents data loss', {
   skip: needsThorough,
 }, async () => {
   await using at = await Installation.create()
@@ -154,7 +154,7 @@ test('consent does not cover a disk that came after the plan was shown', async (
   await assertWhole(at)
 })
 
-test('if the empty clusters were written to, the loss needs consent, and the manual has the way back', {
+test('discarding writes made before a late mount needs consent, and the manual’s steps restore the data', {
   skip: needsLinux,
 }, async () => {
   await using at = await Installation.create()

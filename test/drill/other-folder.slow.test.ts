@@ -55,7 +55,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
   })
   after(() => at[Symbol.asyncDispose]())
 
-  test('in a copy, no command believes or stops the nodes of the original, and each names its folder', async () => {
+  test('commands on a copied folder neither trust nor stop the original’s nodes, and each names its folder', async () => {
     const copy = join(at.folder, 'copy')
     await copyDisk(at.data, copy)
     assert.deepEqual(await findingsIn(copy), ['other-data', 'other-data'])
@@ -82,7 +82,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     await assertWhole()
   })
 
-  test('a link to the folder is the folder', async () => {
+  test('a symbolic link to the data folder is treated as that folder', async () => {
     await symlink(at.data, join(at.folder, 'link'))
     assert.match(
       await at.succeed('nodes', '--data', join(at.folder, 'link')),

@@ -114,7 +114,7 @@ test('plain doctor names pictures whose files are gone, or that a download has f
   assert.deepEqual(await missing(at, '2pc', ['one']), [])
 })
 
-test('after certificates beside running nodes, doctor asks for a restart and nothing else', async () => {
+test('after certificates are created while nodes run, doctor advises only a restart', async () => {
   await at.succeed('certificates')
   const { clusters } = await at.doctor()
   assert.deepEqual(

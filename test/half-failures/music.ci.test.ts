@@ -3,7 +3,10 @@ import { checkCell } from './music.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 
 // music.long.test.ts has the whole table, with five nodes.
-describe('the music under a lasting fault', { skip: needsSlowDisk, concurrency: true }, () => {
+describe('the Raft cluster under a lasting fault', {
+  skip: needsSlowDisk,
+  concurrency: true,
+}, () => {
   for (const [role, fault] of [
     ['leader', 'packets to its peer port are dropped'],
     ['follower', 'links of 128 kbit/s'],

@@ -5,7 +5,10 @@ import { needsSlowDisk } from './slow-disk.ts'
 /** Longer than usual, for a busy machine. pictures.long.test.ts has the whole table, with the defaults. */
 const env = { VOTE_TIMEOUT_MS: '6000' }
 
-describe('the pictures under a lasting fault', { skip: needsSlowDisk, concurrency: true }, () => {
+describe('the 2PC cluster under a lasting fault', {
+  skip: needsSlowDisk,
+  concurrency: true,
+}, () => {
   for (const [node, fault] of [
     ['grpc-node1', 'forced writes hang'],
     [COORDINATOR, 'forced writes hang'],

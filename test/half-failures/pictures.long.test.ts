@@ -7,7 +7,7 @@ import { checkCell, FAULTS, ROLES, startWith } from './pictures.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 
 // The cells mostly wait, so several run at a time.
-describe('the pictures under a lasting fault', { skip: needsSlowDisk, concurrency: 3 }, () => {
+describe('the 2PC cluster under a lasting fault', { skip: needsSlowDisk, concurrency: 3 }, () => {
   const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[]
   const cells = faults.flatMap((fault) => ROLES.map((node) => [fault, node] as const))
   for (const [fault, node] of sampleOf(cells, 4))

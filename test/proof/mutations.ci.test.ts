@@ -14,7 +14,7 @@ const CHECKERS = 8
 const build = join(import.meta.dirname, '../..')
 const compiled = (module: string) => join(build, module.replace(/\.ts$/, '.js'))
 
-test('mutations: enough of them, each of its own name, each fits the code as it is', () => {
+test('mutations: there are enough, their ids are unique, and each patch applies to the current code', () => {
   assert(mutations.length >= MIN)
   assert.equal(new Set(mutations.map(({ id }) => id)).size, mutations.length)
   for (const { id, story, edits, killer } of mutations) {
@@ -56,7 +56,7 @@ test('mutations: a bug that no test sees is reported as survived', async () => {
   assert.match(survival(mutation, { ...run, patched: [], seconds: 0 }) ?? '', /not loaded/)
 })
 
-test('each checker of the simulation of Raft has a known bug to see', () => {
+test('each checker of the Raft simulation has a mutation that it must catch', () => {
   const seen = mutations.map(asSeenBySimulation).filter((mutation) => mutation !== null)
   assert(seen.length >= CHECKERS)
 })

@@ -48,7 +48,7 @@ describe('no mutation can be switched on in production', () => {
     }
   })
 
-  test('only the mains read the environment, and no code is made from text', () => {
+  test('only entry points read the environment, and no code is evaluated from strings', () => {
     const reading = files.filter(
       ({ path, text }) => path.endsWith('.js') && /\bprocess\.env\b/.test(text),
     )

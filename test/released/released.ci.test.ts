@@ -27,7 +27,7 @@ function unpack(commit: string, into: string): void {
 
 describe('data of released builds', () => {
   for (const commit of RELEASED) {
-    test(`pictures of ${commit}: names, bytes, likes, remembered keys, and what was in doubt`, async () => {
+    test(`picture data of ${commit} keep names, bytes, likes, idempotency keys and in-doubt transactions`, async () => {
       await using cluster = await PictureCluster.create({ env: NO_VOTE_TIMEOUT })
       unpack(commit, cluster.folder)
       for (const child of cluster.all) child.start()
@@ -56,7 +56,7 @@ describe('data of released builds', () => {
   }
 
   for (const commit of MUSIC) {
-    test(`music of ${commit}: the queue with its votes, the history, a remembered request`, async () => {
+    test(`music data of ${commit} keep the queue with its votes, the history and a client session`, async () => {
       const data = join(folder, commit)
       execFileSync('mkdir', [data])
       unpack(commit, data)

@@ -100,7 +100,7 @@ test('PlayTrack waits for the last older node, also as a retry, and PlayNext wor
   await cluster.agree()
 })
 
-test('the songs, votes and history of 520a455 arrive by the commands that its refusal names', {
+test('the songs, votes and history of 520a455 are migrated by the commands in the error message', {
   skip,
 }, async () => {
   await using cluster = await RaftCluster.create({ size: 1 })

@@ -43,7 +43,7 @@ describe('a room', { skip: needsNamespaces }, () => {
     }
   })
 
-  test('every route of both halves is closed to a guest, unless it is listed', async () => {
+  test('every route of both clusters is closed to a guest, unless it is on the allowlist', async () => {
     const open: string[] = []
     // Neither these headers nor the laptop's own address make a teacher.
     const headers = { host: 'localhost:18080', 'x-forwarded-for': '127.0.0.1' }

@@ -85,7 +85,7 @@ describe('the limits of a room', { skip: needsNamespaces }, () => {
     })
   }
 
-  test('a guest who holds all that it can get leaves room for the others', async (context) => {
+  test('a guest who exhausts its own limits leaves capacity for the others', async (context) => {
     const head = (line: string, more = '') => `${line} HTTP/1.1\r\nHost: ${LAPTOP}\r\n${more}\r\n`
     const begun = (type: string) => `Content-Type: ${type}\r\nContent-Length: 1000\r\n`
     const unfinished = [

@@ -112,7 +112,7 @@ test('the job of a command that was killed is replaced by the next one', async (
   assert(!(await exists()))
 })
 
-test('a node whose command the advice of an earlier release has replaced twice gets it back', async () => {
+test('a node’s service command is restored after the advice of an earlier release has replaced it twice', async () => {
   for (const words of ['doctor', 'repair raft-node1 --yes']) {
     await shell.succeed(
       `docker service update --detach --replicas 1 --no-healthcheck --restart-condition none --env-add STARTED_BY=swarm-update --args 'votelab ${words}' music_raft-node1`,

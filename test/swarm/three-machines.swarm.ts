@@ -88,14 +88,14 @@ async function without(
   context.diagnostic(`pictures: ${pictures.committed} committed, ${pictures.aborted} aborted`)
 }
 
-test('a machine loses its power, and comes back', (context) =>
+test('the clusters survive a machine’s power loss and restart', (context) =>
   without(
     context,
     () => machine('crash', 2),
     () => machine('start', 2),
   ))
 
-test('a machine is cut off, and connected again', (context) =>
+test('the clusters survive a machine being partitioned and reconnected', (context) =>
   without(
     context,
     () => machine('unplug', 1),

@@ -59,7 +59,7 @@ test('durations and counts are written for people', () => {
   assert.deepEqual([7, 1234, 1_234_567].map(countText), ['7', '1\u202f234', '1\u202f234\u202f567'])
 })
 
-test('the offset of a clock is the smallest one of the last time', () => {
+test('the clock offset is the minimum of the recent samples', () => {
   const offset = new ClockOffset()
   for (let second = 0; second < 10; second += 1) {
     offset.take(second * 1000, second * 1000 + 5000 + (second === 4 ? 3 : 400))

@@ -35,7 +35,7 @@ test('the state is that of the snapshot or status with the highest sequence', ()
   assert.deepEqual(stream.node('a')?.state, { value: 50 })
 })
 
-test('only a state changes the state, and an event from before it counts as repeated', () => {
+test('only state events change the state, and older events count as duplicates', () => {
   const stream = reader()
   stream.take(snapshot(4, 40), 1)
   stream.take(event(5, 'plain', { state: { value: 51 } }), 1)
@@ -65,7 +65,7 @@ test('events left out at the beginning of a stream are no gap, but events left o
   assert.equal(stream.take(event(36, 'plain', {}, 'b'), 1)?.gap, 2)
 })
 
-test('the beginning of a stream ends with its second status', () => {
+test('the initial replay of a stream ends with its second status event', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)
@@ -133,7 +133,7 @@ test('the gap after a report of dropped events is not counted again', () => {
   assert.equal(stream.take(event(11, 'plain'), 1)?.gap, 2)
 })
 
-test('a new start of a process is a restart, and its state begins anew', () => {
+test('a new incarnation of a process counts as a restart and resets its state', () => {
   const stream = reader()
   stream.take(snapshot(900, 1), 1)
   const taken = stream.take(snapshot(2, 7, 's2'), 2)

@@ -5,7 +5,7 @@ import type { Part } from '../../../common/recording/format.ts'
 import { RequestWords } from '../../raft/requests.ts'
 import { ALL, kept, openCommit, openRaft, repeated, SAMPLES } from './shown.ts'
 
-test('kept recordings can be replayed: promises hold, and this build does the same to the end', async () => {
+test('stored recordings replay identically on this build and violate no invariant', async () => {
   const names = (await readdir(SAMPLES)).filter((name) => name.endsWith('.recording'))
   assert.ok(names.length >= 2)
   for (const name of names) {
@@ -44,7 +44,7 @@ test('a yes counts although its voter died right after it', async () => {
   assert.match(repeated(openCommit({ ...recording, parts })).why, ALL)
 })
 
-test('a build that does something else says where it begins to differ, and what it does', async () => {
+test('a replay that diverges from the recording reports where and how', async () => {
   const recording = await kept('leader-killed.recording')
   const isTimeout = ([, , , answer]: Part['turns'][number]) => answer[0] === 'electionTimeout'
   const parts = recording.parts.map((part) => {
@@ -79,7 +79,7 @@ test('clocks of machines may differ: nothing arrives before it was sent', async 
   assert.ok(Math.abs(other.until - same.until) < 1000)
 })
 
-test('the replay ends where a node had no room for more, because nobody knows its later state', async () => {
+test('the replay ends where one node’s recording reached its size limit', async () => {
   const recording = await kept('leader-killed.recording')
   const parts = recording.parts.map((part) =>
     part.node === '2' ? { ...part, turns: part.turns.slice(0, 3), isFull: true } : part,
@@ -89,7 +89,7 @@ test('the replay ends where a node had no room for more, because nobody knows it
   assert.deepEqual(seen.power, [])
 })
 
-test('requests of an older recording are told as far as it knows them', () => {
+test('requests in an older recording are described with the details that it has', () => {
   const words = new RequestWords()
   const told = (command: string, text = '') => words.of({ command, text })?.what
   assert.equal(told('ADD', 'Hey, Jude'), 'song Hey, Jude')
@@ -104,7 +104,7 @@ test('requests of an older recording are told as far as it knows them', () => {
   assert.deepEqual([told('NOOP'), told('CHECK')], [undefined, undefined])
 })
 
-test('no promise counts as broken because the part of a node is missing', async () => {
+test('a node missing from a recording causes no false invariant violation', async () => {
   const recording = await kept('in-doubt.recording')
   const parts = recording.parts.filter(({ node }) => node !== 'grpc-node2')
   assert.equal(parts.length, recording.parts.length - 1)

@@ -48,7 +48,7 @@ test('the chapters name elections, stops and starts, and the recording opens jus
   assert.ok(openingOf(chapters) < kill.at && openingOf(chapters) > kill.at - 1_000)
 })
 
-test('the chapters of the pictures name transactions and doubts', () => {
+test('the chapters of a 2PC recording name transactions and in-doubt periods', () => {
   const titles = chaptersOf(commit, repeated(openCommit(pictures)).recording).map(
     ({ title }) => title,
   )
@@ -103,7 +103,7 @@ test('idle time is skipped, but not the time around an event', () => {
   assert.deepEqual(shown, [1_200, 399_200, 399_900, 500_000])
 })
 
-test('a leader without a part is unknown, and the others tell its term, its songs and its end', () => {
+test('a leader missing from a recording is described from its followers: term, songs and stop', () => {
   const parts = music.parts.filter(({ node }) => node !== KILLED)
   const { seen, lines, story, chapters } = told({ ...music, parts, missing: [KILLED] })
   assert.match(
@@ -121,13 +121,13 @@ test('a leader without a part is unknown, and the others tell its term, its song
   assert.equal(lookAt(silent?.at ?? assert.fail()), 'Unknown, Not heard')
 })
 
-test('disks are not counted if the parts of the followers are missing', () => {
+test('replicas are not counted if the followers are missing from the recording', () => {
   const parts = music.parts.filter(({ node }) => node === KILLED)
   const { story } = told({ ...music, parts, missing: ['1', '2', '4', '5'] })
   assert.match(story, /Song Heartbeat is on most disks/)
 })
 
-test('a node whose part was read from its folder stops where that part ends', () => {
+test('a node whose recording was read from its folder is shown as stopped where that ends', () => {
   const [first, second] = music.parts.filter(({ node }) => node === KILLED)
   assert(first !== undefined)
   const others = music.parts.filter((part) => part !== first && part !== second)
@@ -135,7 +135,7 @@ test('a node whose part was read from its folder stops where that part ends', ()
   assert.match(story, /Node 3 took song Quorum.*Node 3 stopped/s)
 })
 
-test('of a participant without a part, the coordinator tells the vote', () => {
+test('the vote of a participant missing from a recording is taken from the coordinator', () => {
   const parts = pictures.parts.filter(({ node }) => node !== 'grpc-node2')
   const run = openCommit({ ...pictures, parts, missing: ['grpc-node2'] })
   assert.equal(repeated(run).recording.moment('n2', run.now)?.health, 'unknown')

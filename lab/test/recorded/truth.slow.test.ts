@@ -71,7 +71,7 @@ test('an idle participant stops when it was killed, and not at its last input', 
   )
 })
 
-test('lists, votes, plays and removals get their sentences, and the leader stops at the time of the kill', async () => {
+test('lists, votes, plays and removals get captions, and the leader stops at the time of the kill', async () => {
   await using cluster = await RaftCluster.start({ env })
   const leader = await cluster.leader()
   const tracks = Array.from({ length: 10 }, (_, n) => ({

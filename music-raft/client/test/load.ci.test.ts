@@ -107,7 +107,7 @@ test('rows that are refused are told by row and line, and the rest is loaded', a
   )
 })
 
-test('a heading that ends otherwise than the rows does not make them one', async () => {
+test('a header with a different line ending does not merge the rows into one', async () => {
   await writeFile(file, 'id,title\r\na,A\nb,B\nc,C\n')
   assert.equal((await load()).stdout, '3 rows: 3 added, 0 already queued, 0 refused\n')
   await writeFile(file, 'id,title\nd,D\r\ne,E\r\n')
@@ -146,7 +146,7 @@ test('a song whose id is queued under another title is named', async () => {
   assert.deepEqual(names, ['row 2 (line 3) left out: its id a1 is already queued as Blue / Me'])
 })
 
-test('songs that lose to the row numbers of another list are refused, and the advice queues each once', async () => {
+test('songs whose ids collide with another list’s row numbers are rejected, and the advice queues each once', async () => {
   const numbered = (titles: readonly string[]) =>
     `id,title,artist\n${titles.map((title, at) => `${at + 1},${title},Me\n`).join('')}`
   await writeFile(file, numbered(names(0, 600)))
@@ -202,7 +202,7 @@ test('a bad quote late in a file costs one row', async () => {
   assert.deepEqual(queued(), [...names(0, 5000), 'last'])
 })
 
-test('a file that is not there', async () => {
+test('loading a missing file fails', async () => {
   const missing = await load()
   assert.equal(missing.code, 1)
   assert.match(missing.stderr, /^music-queue: .*no such file/)
@@ -246,7 +246,7 @@ test('seconds that may be meant as milliseconds are loaded with a warning', asyn
   assert.doesNotMatch((await load()).stderr, /--durations/)
 })
 
-test('the options that a refusal shows load the list', async () => {
+test('the options suggested by a rejection make the list load', async () => {
   await writeFile(file, '7,Me,Blue,225\n8,You,Red,183\n')
   const refused = await load()
   const [, options = ''] = /Say (.*?)(?: or |$)/m.exec(refused.stderr) ?? []
@@ -261,7 +261,7 @@ test('the options that a refusal shows load the list', async () => {
   )
 })
 
-test('--no-heading is missed if npm has taken it', async () => {
+test('load exits with 2 if npm has swallowed --no-heading', async () => {
   await writeFile(file, rows(1))
   const terminal = new FakeTerminal(cluster)
   const environment = { ...terminal.environment, npm_config_heading: 'false' }

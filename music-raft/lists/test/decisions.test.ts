@@ -105,7 +105,7 @@ for (const [what, list, said, ...expected] of [
     'Blue / Me / 0',
   ],
   [
-    'two columns of clocks',
+    'two columns of times',
     'Title,Artist,A,B\nBlue,Me,3:45,1:00',
     /Say --duration-column A or --duration-column B or/,
     BLUE,
@@ -130,7 +130,7 @@ for (const [what, list, said, ...expected] of [
     ...UNTIMED,
   ],
   [
-    'no heading, but an artist who comes again',
+    'no heading, but a repeated artist',
     'Blue\tMe\nRed\tMe',
     /Say --no-heading --title-column 1 --artist-column 2 or/,
     'Blue / Me / 0',
@@ -187,7 +187,7 @@ for (const [what, list, said, ...expected] of [
     ...UNTIMED,
   ],
 ] as const) {
-  test(`the advice on a list with ${what} settles it`, async () => {
+  test(`the suggested options resolve a list with ${what}`, async () => {
     const advice = await adviceOn(list)
     assert(advice !== undefined)
     assert.match(adviceText(advice), said)
@@ -197,7 +197,7 @@ for (const [what, list, said, ...expected] of [
   })
 }
 
-test('places in a mix and times of day are not taken for durations', async () => {
+test('offsets in a mix and times of day are not read as durations', async () => {
   for (const times of [
     ['0:00', '3:45'],
     ['21:10', '20:30'],
@@ -231,7 +231,7 @@ test('an artist that is a web address is read as it stands, with a warning', asy
   )
 })
 
-test('what the user says counts more than the list', async () => {
+test('explicit options override what is detected in the list', async () => {
   const list = 'Party\nid,title,artist,Len,Who\n7,Me,Blue,225,You\n'
   assert.deepEqual(await read(list, { title: 'ARTIST', artist: 2, id: 'who' }), [`You: ${BLUE}`])
   assert.deepEqual(await read(list, { id: 0, artist: 0, duration: 0 }), ['Me: Me /  / 0'])
@@ -251,7 +251,7 @@ test('a first line that may be a song is not dropped in silence', async () => {
   assert.deepEqual(advice?.fixes, [{ title: 'Blue' }, { heading: false }])
 })
 
-test('a refusal has the headings, so that one can choose among them', async () => {
+test('a rejection lists the column headings to choose from', async () => {
   await assert.rejects(open('Kappale,Kesto\nBlue,225'), { headings: ['Kappale', 'Kesto'] })
 })
 

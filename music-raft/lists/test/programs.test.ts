@@ -79,7 +79,7 @@ test('the text export of rekordbox', async () => {
   assert.deepEqual(await songs(utf16(list.replaceAll('|', '\t'))), [BLUE])
 })
 
-test('the history of Serato loses its session, and says so', async () => {
+test('the session row of a Serato history is skipped and reported', async () => {
   const played = 'Blue,Me,21:00:10,21:03:55,00:03:45,1,\nRed,You,21:03:40,21:06:43,00:03:03,2,\n'
   for (const session of [
     'Party,DJ Ann,"4.5.2024, 21:00:02 CEST","4.5.2024, 23:00:02 CEST",02:00:00,,',

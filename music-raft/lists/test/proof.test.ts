@@ -13,7 +13,7 @@ const entry = (name: string, path: string) => `#EXTINF:200,${name}\n${path}.mp3\
 const turned = (title: string) => entry(`${title} - Me`, `/Me/First/01 ${title}`)
 const OPEN = entry('Left - Right', 'track')
 
-test('paths turn the other entries round only if most show that, and none the opposite', async () => {
+test('file paths switch a playlist to title-first only if most show that order and none contradicts it', async () => {
   const [blue, red, grey] = [turned('Blue'), turned('Red'), turned('Grey')]
   for (const [list, last] of [
     [blue + red, 'Left / Right / 200'],
@@ -28,12 +28,12 @@ test('paths turn the other entries round only if most show that, and none the op
   }
 })
 
-test('an entry proves its own order also far behind the beginning of the list', async () => {
+test('an entry’s own evidence of artist and title order counts even late in the list', async () => {
   const read = await songs(OPEN.repeat(3000) + turned('Blue'))
   assert.deepEqual(read.slice(-2), ['Right / Left / 200', 'Blue / Me / 200'])
 })
 
-test('names that come again turn nothing round, and give a warning', async () => {
+test('repeated names do not swap artist and title, but cause a warning', async () => {
   const names = ['Ann', 'Bob', 'Cid', 'Dee'].map((artist) => `${artist} - Bells`)
   for (const list of [names.join('\n'), names.map((name) => entry(name, 'track')).join('')]) {
     assert.match((await songs(list))[0] ?? '', /^Bells \/ Ann/)
@@ -66,7 +66,7 @@ for (const [forms, written, kept, isInDoubt] of [
   ['file', '03 |||', '|||', false],
   ['line tags', '03 |||', '03 |||', true],
 ] as const) {
-  test(`the numbers ${written} become ${kept}`, async () => {
+  test(`the leading numbers ${written} in song names become ${kept}`, async () => {
     const names = written.split('|').map((number) => `${number}Larks - Blue`)
     const lists: Record<string, string[]> = {
       file: names.map((name) => `${name}.mp3`),
@@ -82,7 +82,7 @@ for (const [forms, written, kept, isInDoubt] of [
   })
 }
 
-test('a number stays if the path repeats it', async () => {
+test('a leading number stays in the name if the file path repeats it', async () => {
   const ofITunes = (title: string) => entry(`${title} - Me`, `/Me/First/06 ${title}`)
   for (const titles of [
     ['21', '22'],
@@ -95,7 +95,7 @@ test('a number stays if the path repeats it', async () => {
   assert.deepEqual(await songs(paths), ['Blue / 2 Owls / 0', 'Red / 3 Larks / 0', 'Grey /  / 0'])
 })
 
-test('a number after the artist stays, unless it has a zero or counts', async () => {
+test('a number after the artist stays in the title, unless it is zero-padded or sequential', async () => {
   assert.deepEqual(await songs('Me - 22 - Live.mp3'), ['22 - Live / Me / 0'])
   assert.match(await warnings('Me - 22 - Live.mp3'), /the number in "Me - 22 - Live"/)
   for (const list of ['Me - 04 - Blue.mp3', 'Me - 11 - Blue.mp3\nMe - First - 12 - Blue.mp3']) {
@@ -119,7 +119,7 @@ test('an exact heading beats a similar one, unless its values mean something els
   }
 })
 
-test('a similar heading alone needs values like the lengths of songs', async () => {
+test('a heading that only resembles a duration heading needs plausible song lengths as values', async () => {
   for (const [value, seconds, doubt] of [
     [19, 0, /^no column was found for the duration.* Say --duration-column 0/],
     [20, 20, /a guess/],
@@ -201,7 +201,7 @@ test('the first encoding that a refusal offers is the one that reads best', asyn
   }
 })
 
-test('ids count the rows if they go up in ones from 0 or 1', async () => {
+test('ids are recognized as row numbers if they increase by one from 0 or 1', async () => {
   const countsRows = async (ids: string) =>
     (await open(`id,title\n${ids.replaceAll(' ', ',Blue\n')},Blue`)).decision.countsRows
   for (const ids of ['1', '0 1', '001 002', '3 1 2', '1 2 1 2', '1 2 3 4 5 7', '1 2 Total']) {

@@ -52,7 +52,7 @@ const NO_DURATIONS: Readonly<Record<string, (at: number) => number | string>> = 
 }
 
 for (const [what, number] of Object.entries(NO_DURATIONS)) {
-  test(`advice makes no duration of ${what}, and no song of a heading`, async () => {
+  test(`following the advice never reads ${what} as a duration, or a heading as a song`, async () => {
     const known = Array.from({ length: 70 }, (_, at) => ({
       title: `Song No. ${at}`,
       artist: `The ${at % 5} Larks`,

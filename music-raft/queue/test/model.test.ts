@@ -7,7 +7,7 @@ import { ADD, crowded, Replica } from './support.ts'
 
 const histories = fc.array(crowded, { maxLength: 250, size: 'max' })
 
-test('queue: any history answers as an array that is sorted each time', () => {
+test('queue: any command sequence gives the same answers as a sorted-array model', () => {
   fc.assert(
     fc.property(histories, (commands) => {
       const machine = new QueueMachine()

@@ -34,7 +34,7 @@ test('several tracks at once are one request: repeated, each gets its first answ
   assert.equal(replica.do(ADDS(['a']), by(1, 7)).code, 'REQUEST_ID_REUSED')
 })
 
-test('each operation once: votes, plays, removals, and refusals too', () => {
+test('votes, plays, removals and rejected requests are all deduplicated', () => {
   const replica = new Replica()
   for (const id of ['a', 'b', 'c']) replica.do(ADD(id))
   for (const [requestId, operation] of [
@@ -84,7 +84,7 @@ test('an older request id is stale and not applied', () => {
   assert.equal(replica.do(ADD('b'), by(2, 6)).code, 'OK', 'each client counts for itself')
 })
 
-test('a request id that comes back with another request is refused, not answered', () => {
+test('a request id that is reused for a different request is rejected', () => {
   const replica = new Replica()
   replica.do(ADD('a'), by(1, 7))
   for (const operation of [
@@ -114,7 +114,7 @@ test('without identity a request is applied each time it comes', () => {
   assert.equal(replica.machine.sessionCount, 0)
 })
 
-test('the client unheard of for longest is forgotten first, a retry counts as heard of', () => {
+test('the least recently used session is evicted first, and a retry counts as a use', () => {
   const replica = new Replica()
   for (const n of [1, 2, 3]) replica.do(ADD(`${n}`), by(n, 1, 3))
   replica.do(ADD('1'), by(1, 1, 3)) // client 1 again: now 2 is the oldest
@@ -125,7 +125,7 @@ test('the client unheard of for longest is forgotten first, a retry counts as he
   assert.deepEqual([forgotten.code, forgotten.replayed], ['ALREADY_QUEUED', false])
 })
 
-test('a lowered bound on sessions forgets those that were heard of first', () => {
+test('lowering the session limit evicts the least recently used sessions', () => {
   const replica = new Replica()
   for (let n = 0; n < 100; n++) replica.do(VOTE('x'), by(n, 1))
   replica.do(VOTE('x'), by(0, 2, 2))
@@ -158,7 +158,7 @@ test('answers are remembered across snapshot and restart, and age the same after
   assert.equal(twin.machine.stateHash(), replica.machine.stateHash())
 })
 
-test('a repeat is not applied if the first answer may be forgotten; a new request always is', () => {
+test('a retry is not applied if its session may have been evicted; a new request always is', () => {
   const replica = new Replica()
   const vote = (n: number, triedAgo: number) =>
     replica.do(VOTE('a'), { ...by(n, 1, 3), triedAgo }).code

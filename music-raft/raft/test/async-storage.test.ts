@@ -54,7 +54,7 @@ test('async_storage_writes: a follower confirms what is saved, not what it was s
   assert.equal(take(server).sendNow.length, 1)
 })
 
-test('async_storage_writes_append_aba_race: the save of a replaced entry vouches for nothing', () => {
+test('async_storage_writes_append_aba_race: a completed save of a replaced entry does not make its replacement durable', () => {
   const server = new SingleNode({ ...start, voters: [1, 2, 3, 4] })
   const append = (from: number, term: number, of: number) =>
     server.receive('AppendEntries', { from, term, entries: [entry(of, 1)] })
@@ -72,7 +72,7 @@ test('async_storage_writes_append_aba_race: the save of a replaced entry vouches
   assert.deepEqual([a, b, again].map(savedAfter), [0, 0, 1])
 })
 
-test('SaveTracker: one confirmation stands for all before; an unknown one is an error', () => {
+test('SaveTracker: confirming a save confirms all earlier ones; an unknown save is an error', () => {
   const hardState = { currentTerm: 0, votedFor: null, recovering: 0 }
   const saves = new SaveTracker(0, hardState)
   for (const last of [1, 2, 3]) saves.take(hardState, last, false)
@@ -109,7 +109,7 @@ test('RequestVote and a granted vote leave only after the term and the vote are 
   assert.deepEqual(voted.save?.hardState, { currentTerm: 1, votedFor: 2, recovering: 0 })
 })
 
-test('nobody leads a term that is not on its own disk, not even with all votes', () => {
+test('a candidate does not become leader before its term is persisted, even with all votes', () => {
   const server = new SingleNode({ ...start, voters: [1, 2, 3] }).step({ kind: 'campaign' })
   const asked = take(server)
   const sequence = messagesOf(asked, 'RequestVote')[0]?.sequence ?? 0
@@ -120,7 +120,7 @@ test('nobody leads a term that is not on its own disk, not even with all votes',
   assert.equal(server.status.role, 'leader')
 })
 
-test('a save gathers all that was stepped: one truncation, the net log, the last hard state', () => {
+test('a save batches all steps: one truncation, the resulting entries, the last hard state', () => {
   const server = new SingleNode({ ...start, entries: log(1, 1, 1), currentTerm: 1 })
   server.receive('AppendEntries', {
     from: 2,

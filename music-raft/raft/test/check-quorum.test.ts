@@ -5,7 +5,7 @@ import { Cluster } from './cluster.ts'
 
 // etcd-io/raft raft_test.go, the group "Check-quorum", by name.
 
-test('TestLeaderStepdownWhenQuorumActive: as long as a majority answers it stays', () => {
+test('TestLeaderStepdownWhenQuorumActive: the leader stays while a majority responds', () => {
   const server = new SingleNode().lead().acknowledge(2, 3)
   for (let i = 0; i < 60; i += 1) {
     for (const append of server.tick().sent('AppendEntries'))
@@ -14,7 +14,7 @@ test('TestLeaderStepdownWhenQuorumActive: as long as a majority answers it stays
   assert.equal(server.status.role, 'leader')
 })
 
-test('TestLeaderStepdownWhenQuorumLost: an election timeout without answers', () => {
+test('TestLeaderStepdownWhenQuorumLost: the leader steps down after an election timeout without responses', () => {
   const server = new SingleNode().lead().acknowledge(2, 3)
   server.tick(18)
   assert.equal(server.status.role, 'leader', 'one lost heartbeat costs nothing')
@@ -70,7 +70,7 @@ test('TestFreeStuckCandidateWithCheckQuorum: a higher term in an answer deposes 
   assert.equal(new Set(ids(3).map((id) => cluster.server(id).status.currentTerm)).size, 1)
 })
 
-test('TestNonPromotableVoterWithCheckQuorum: a server outside the configuration follows, no more', () => {
+test('TestNonPromotableVoterWithCheckQuorum: a server outside the configuration only follows', () => {
   const cluster = new Cluster({ voters: [1] })
   cluster.elect(1)
   cluster.add(2, true)

@@ -26,7 +26,7 @@ for (const preVote of [false, true]) {
   const suffix = preVote ? 'PreVote' : ''
   const stuck = preVote ? 'preCandidate' : 'candidate'
   describe(`elections, preVote ${preVote}`, () => {
-    test(`TestLeaderElection${suffix}: dead servers and short logs decide`, () => {
+    test(`TestLeaderElection${suffix}: the outcome depends on which servers are down or have shorter logs`, () => {
       const table: [size: number, dead: NodeId[], longer: NodeId[], role: string, term: Term][] = [
         [3, [], [], 'leader', 1],
         [3, [3], [], 'leader', 1],
@@ -104,7 +104,7 @@ for (const [name, preVote] of [
   ['TestVoteFromAnyState', false],
   ['TestPreVoteFromAnyState', true],
 ] as const) {
-  test(`${name}: a newer term and log is granted from every role`, () => {
+  test(`${name}: a candidate with a newer term and log gets the vote of a server in any role`, () => {
     for (const from of ['follower', 'preCandidate', 'candidate', 'leader'] as const) {
       const server = new SingleNode({ checkQuorum: false, preVote: from === 'preCandidate' })
       if (from === 'leader') server.lead()
@@ -122,7 +122,7 @@ for (const [name, preVote] of [
   })
 }
 
-test('TestDuelingCandidates: the one cut off loses by its log when it is back', () => {
+test('TestDuelingCandidates: a partitioned candidate with a stale log loses after the partition heals', () => {
   const cluster = new Cluster({ size: 3, preVote: false, checkQuorum: false })
   cluster.cut(1, 3)
   cluster.cut(3, 1)
@@ -141,7 +141,7 @@ test('TestDuelingCandidates: the one cut off loses by its log when it is back', 
   )
 })
 
-test('TestDuelingPreCandidates: with pre-vote it does not disturb the term either', () => {
+test('TestDuelingPreCandidates: with pre-vote, a returning candidate does not raise the term', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.cut(1, 3)
   cluster.cut(3, 1)
@@ -160,7 +160,7 @@ test('TestDuelingPreCandidates: with pre-vote it does not disturb the term eithe
   )
 })
 
-test('TestCandidateConcede: a candidate cut off follows the leader and takes its log', () => {
+test('TestCandidateConcede: a partitioned candidate later follows the leader and adopts its log', () => {
   const cluster = new Cluster({ size: 3, preVote: false })
   cluster.isolate(1)
   cluster.elect(1)
@@ -178,7 +178,7 @@ for (const [name, preVote] of [
   ['TestSingleNodeCandidate', false],
   ['TestSingleNodePreCandidate', true],
 ] as const) {
-  test(`${name}: one alone elects itself, once its vote is on disk`, () => {
+  test(`${name}: a single node elects itself once its vote is on disk`, () => {
     const cluster = new Cluster({ size: 1, preVote })
     cluster.server(1).slowDisk = true
     cluster.elect(1)
@@ -192,7 +192,7 @@ for (const [name, preVote] of [
   ['TestRecvMsgVote', false],
   ['TestRecvMsgPreVote', true],
 ] as const) {
-  test(`${name}: log position against votedFor, every pair`, () => {
+  test(`${name}: the vote is right for every combination of log position and votedFor`, () => {
     for (const votedFor of [null, 2, 3]) {
       for (const lastLogTerm of [0, 1, 2, 3]) {
         for (const lastLogIndex of [0, 1, 2, 3]) {
@@ -209,7 +209,7 @@ for (const [name, preVote] of [
   })
 }
 
-test('TestAllServerStepdown: every role falls for a higher term', () => {
+test('TestAllServerStepdown: every role steps down on a higher term', () => {
   for (const from of ['follower', 'preCandidate', 'candidate', 'leader'] as const) {
     for (const type of ['RequestVote', 'AppendEntries'] as const) {
       const server = new SingleNode({ checkQuorum: false, preVote: from === 'preCandidate' })
@@ -224,7 +224,7 @@ test('TestAllServerStepdown: every role falls for a higher term', () => {
 })
 
 for (const name of ['TestCandidateResetTermMsgHeartbeat', 'TestCandidateResetTermMsgApp']) {
-  test(`${name}: a lonely candidate comes back into the leader’s term`, () => {
+  test(`${name}: an isolated candidate rejoins in the leader’s term`, () => {
     const cluster = new Cluster({ size: 3, preVote: false, checkQuorum: false })
     cluster.elect(1)
     cluster.isolate(3)
@@ -255,7 +255,7 @@ test('TestCandidateDeliversPreCandidateSelfVoteAfterBecomingCandidate: a save of
   assert.equal(role(cluster, 1), 'leader')
 })
 
-test('TestNodeWithSmallerTermCanCompleteElection: told its term by a refusal', () => {
+test('TestNodeWithSmallerTermCanCompleteElection: a node learns the current term from a rejection', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.isolate(3)
@@ -273,7 +273,7 @@ test('TestNodeWithSmallerTermCanCompleteElection: told its term by a refusal', (
   assert.equal(term(cluster, 3), term(cluster, 2))
 })
 
-test('TestPreVoteWithSplitVote: a split is tried again and ends', () => {
+test('TestPreVoteWithSplitVote: a split vote is retried until a leader is elected', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.crash(1)
@@ -292,7 +292,7 @@ test('TestPreVoteMigrationCanCompleteElection: servers with and without pre-vote
   assert.equal(cluster.server(leader.id === 2 ? 3 : 2).status.role, 'follower')
 })
 
-test('TestPreVoteMigrationWithFreeStuckPreCandidate: a higher term without pre-vote comes back in', () => {
+test('TestPreVoteMigrationWithFreeStuckPreCandidate: a node whose term rose without pre-vote rejoins', () => {
   const cluster = new Cluster({ size: 3, perServer: { 3: { preVote: false } } })
   cluster.elect(1)
   cluster.isolate(3)
@@ -306,7 +306,7 @@ test('TestPreVoteMigrationWithFreeStuckPreCandidate: a higher term without pre-v
   for (const id of ids(3)) assert.equal(cluster.server(id).status.leaderId, leader.id)
 })
 
-test('TestPastElectionTimeout: never before min, always by max', () => {
+test('TestPastElectionTimeout: the timeout fires between its minimum and its maximum', () => {
   for (let seed = 1; seed <= 200; seed += 1) {
     const server = new SingleNode({ preVote: false, seed }).tick(9)
     assert.equal(server.status.role, 'follower')
@@ -322,7 +322,7 @@ test('TestStateTransition, TestCampaignWhileLeader: a leader that is asked to ca
   assert.equal(server.node.ready(), null, 'and owes nothing')
 })
 
-test('late and foreign votes do not count: other rounds, other terms, no voters', () => {
+test('votes from other rounds, other terms or non-voters are not counted', () => {
   const server = new SingleNode({ voters: ids(5), preVote: false })
   const old = server.step({ kind: 'campaign' }).sent('RequestVote')
   const asked = server.tick(19).sent('RequestVote')

@@ -52,7 +52,7 @@ test('if the first candidate is down too, the second one campaigns one interval 
   assert.deepEqual(leadership(cluster), [2, 2])
 })
 
-test('a hint does not help a node whose log is behind, and the dead leader has no place in the order', () => {
+test('a leader-down hint does not elect a stale log, and the campaign order skips the dead leader', () => {
   const cluster = led()
   cluster.isolate(1, 2)
   cluster.propose(3, 'committed without 1 and 2')
@@ -85,7 +85,7 @@ test("the leader's next message undoes a false alarm at all followers", () => {
   assert.deepEqual(having(cluster, 'electionTimeout'), [])
 })
 
-test('a hint never postpones an election, and counts once', () => {
+test('a leader-down hint never postpones an election, and counts once', () => {
   const cluster = led()
   cluster.crash(3)
   const ticksLeft = () => cluster.server(5).status.electionTicksLeft
@@ -96,7 +96,7 @@ test('a hint never postpones an election, and counts once', () => {
   assert.deepEqual(having(cluster, 'leaderSuspected'), [5])
 })
 
-test('a hint is ignored if it is about a follower, at the leader, and without pre-vote', () => {
+test('a leader-down hint is ignored if it names a follower, reaches the leader, or pre-vote is off', () => {
   const aboutFollower = led()
   hint(aboutFollower, [1, 2, 3, 4], 5)
   const withoutPreVote = led({ preVote: false })

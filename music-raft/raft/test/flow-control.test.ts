@@ -21,7 +21,7 @@ function replicating(options = {}): SingleNode {
 }
 
 describe('probing', () => {
-  test('TestProgressLeader: a leader counts its own log by what is saved, and is nobody’s follower', () => {
+  test('TestProgressLeader: a leader counts only its saved entries, and does not track itself as a follower', () => {
     const server = new SingleNode({ voters: [1, 2] }).lead()
     server.drainReady()
     for (let i = 0; i < 5; i += 1) server.propose()
@@ -33,7 +33,7 @@ describe('probing', () => {
     )
   })
 
-  test('TestProgressPaused, TestSendAppendForProgressProbe: one message, then an answer or a beat', () => {
+  test('TestProgressPaused, TestSendAppendForProgressProbe: a probe sends one message, then waits for a response or heartbeat', () => {
     const server = new SingleNode({ heartbeatTicks: 3 }).lead()
     assert.equal(toTwo(server).length, 1, 'the no-op is the probe')
     for (let i = 0; i < 3; i += 1) assert.deepEqual(toTwo(server.propose()), [])
@@ -56,7 +56,7 @@ describe('probing', () => {
     )
   })
 
-  test('a heartbeat’s answer that confirms the place of a probe does not spoil the probe', () => {
+  test('a probe still succeeds if a heartbeat response confirms its index first', () => {
     const server = replicating()
     server.step({ kind: 'unreachable', peer: 2 }).tick()
     const [probe] = toTwo(server)
@@ -77,7 +77,7 @@ describe('probing', () => {
     assert.equal(peer(server).state, 'replicate')
   })
 
-  test('TestRecvMsgUnreachable: what was on its way is taken for lost', () => {
+  test('TestRecvMsgUnreachable: in-flight messages to an unreachable follower count as lost', () => {
     const server = replicating()
     server.propose().drainReady()
     assert.equal(peer(server).nextIndex, 3)
@@ -100,21 +100,21 @@ describe('probing', () => {
   })
 })
 
-describe('the window', () => {
-  test('TestSendAppendForProgressReplicate: each proposal leaves at once', () => {
+describe('the in-flight window', () => {
+  test('TestSendAppendForProgressReplicate: each proposal is sent at once', () => {
     const server = replicating()
     for (let i = 0; i < 10; i += 1) assert.equal(toTwo(server.propose())[0]?.entries.length, 1)
     assert.equal(peer(server).nextIndex, 12)
   })
 
-  test('TestMsgAppFlowControlFull: no more than the window, by messages', () => {
+  test('TestMsgAppFlowControlFull: the number of in-flight messages is limited', () => {
     const server = replicating({ maxInflightMessages: 4 })
     for (let i = 0; i < 4; i += 1) assert.equal(toTwo(server.propose()).length, 1)
     for (let i = 0; i < 3; i += 1) assert.equal(toTwo(server.propose()).length, 0)
     assert.equal(peer(server).inflightMessages, 4)
   })
 
-  test('TestMsgAppFlowControlMoveForward: an answer frees all before it; a stale one nothing', () => {
+  test('TestMsgAppFlowControlMoveForward: an ack frees all earlier messages; a stale ack frees none', () => {
     const server = replicating({ maxInflightMessages: 4 })
     const sent = [1, 2, 3, 4].flatMap(() => toTwo(server.propose()))
     for (let i = 0; i < 6; i += 1) server.propose()
@@ -183,13 +183,13 @@ describe('the window', () => {
     return { server, question }
   }
 
-  test('a window whose answers are lost is opened by a question after an election timeout', () => {
+  test('if the acks of a full window are lost, a probe reopens it after an election timeout', () => {
     const { server, question } = overdue()
     server.accept(question)
     assert.deepEqual([peer(server).matchIndex, peer(server).inflightMessages], [3, 0])
   })
 
-  test('a window whose entries are lost is sent again when that question is rejected', () => {
+  test('if the entries of a full window are lost, they are resent when the probe is rejected', () => {
     const { server, question } = overdue()
     const { term, sequence } = question
     const rejection = { from: 2, term, sequence, success: false, conflictIndex: 2 }
@@ -216,7 +216,7 @@ describe('the window', () => {
     assert.equal(cluster.server(2).commands.length, 10)
   })
 
-  test('entries leave contiguous, whatever the packing', () => {
+  test('entries are sent contiguously, however they are batched', () => {
     const server = replicating({ maxMessageEntries: 3 })
     for (let i = 0; i < 10; i += 1) server.propose()
     const sent = toTwo(server)
@@ -232,7 +232,7 @@ describe('the window', () => {
 })
 
 describe('bounds', () => {
-  test('TestUncommittedEntryLimit: refused at once when the tail is full, and taken again', () => {
+  test('TestUncommittedEntryLimit: proposals are rejected at the limit, and accepted again below it', () => {
     const size = entry(1, 2, 'ADD', bytes('x')).encoded.length
     const server = replicating({ maxUncommittedBytes: 4 * size })
     for (let i = 0; i < 6; i += 1) server.propose()
@@ -255,7 +255,7 @@ describe('bounds', () => {
     assert.equal(server.propose().drainReady().answers[0]?.kind, 'accepted')
   })
 
-  test('TestRawNodeBoundedLogGrowthWithPartition: a leader cut off takes only so much', () => {
+  test('TestRawNodeBoundedLogGrowthWithPartition: a partitioned leader accepts a bounded number of proposals', () => {
     const cluster = new Cluster({ size: 3, maxUncommittedEntries: 20 })
     cluster.elect(1)
     cluster.isolate(1)
@@ -266,14 +266,14 @@ describe('bounds', () => {
     assert.equal(cluster.server(3).commands.length, 20)
   })
 
-  test('a large entry is taken when nothing else waits; beyond the limit never', () => {
+  test('a large entry is accepted if nothing else is uncommitted, but never above the size limit', () => {
     const server = replicating({ maxUncommittedBytes: 10, maxEntryBytes: 100 })
     server.propose('ADD', 'x'.repeat(100)).propose('ADD', 'y').propose('ADD', 'x'.repeat(101))
     const kinds = server.drainReady().answers.map((a) => (a.kind === 'refused' ? a.reason : a.kind))
     assert.deepEqual(kinds, ['accepted', 'tailFull', 'entryTooLarge'])
   })
 
-  test('a log that nobody compacts ends in a refusal; NOOP and CONFIG cannot be proposed', () => {
+  test('proposals are rejected when the uncompacted log is full; NOOP and CONFIG cannot be proposed', () => {
     const server = replicating({ maxLogBytes: 100 })
     for (let i = 0; i < 30; i += 1) server.propose().acknowledge(2, 3)
     server.propose().propose('NOOP').propose('CONFIG')
@@ -281,7 +281,7 @@ describe('bounds', () => {
     assert.deepEqual(reasons, ['logFull', 'reservedCommand', 'reservedCommand'])
   })
 
-  test('TestRawNodeCommitPaginationAfterRestart: applied by the page, the next when the last is done', () => {
+  test('TestRawNodeCommitPaginationAfterRestart: committed entries are applied one batch at a time', () => {
     const server = new SingleNode({ entries: log(...Array(10).fill(1)), maxApplyEntries: 4 })
     const given = { from: 2, term: 1, prevLogIndex: 10, prevLogTerm: 1, leaderCommit: 10 }
     server.receive('AppendEntries', given)
@@ -296,7 +296,7 @@ describe('bounds', () => {
     assert.deepEqual(page(), [9, 10])
   })
 
-  test('an entry’s bytes are made once, by who accepts it, and are the same object everywhere', () => {
+  test('an entry is encoded once, when it is proposed, and its bytes are never copied', () => {
     let encoded = 0
     const encodeEntry = () => {
       encoded += 1

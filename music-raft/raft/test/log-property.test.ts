@@ -42,7 +42,7 @@ const logs = fc
 const toEntries = (terms: readonly Term[], after = 0): Entry[] =>
   terms.map((term, i) => entry(term, after + i + 1))
 
-test('AppendEntries deletes from the first conflict only, commits what it showed', () => {
+test('AppendEntries truncates only from the first conflict, and commits only entries known to match', () => {
   fc.assert(
     fc.property(logs, ({ follower, leader, common, committed, prev, sent, leaderCommit }) => {
       const term = 99

@@ -73,7 +73,7 @@ test('TestLogReplication: proposals reach everybody, across a change of leader',
   }
 })
 
-test('TestLogReplicationWithReorderedMessage: an older AppendEntries takes nothing away', () => {
+test('TestLogReplicationWithReorderedMessage: a delayed AppendEntries truncates nothing', () => {
   const server = new SingleNode()
   server.receive('AppendEntries', { from: 2, term: 1, entries: log(1, 1, 1), leaderCommit: 0 })
   server.drainReady()
@@ -156,7 +156,7 @@ test('TestStepIgnoreOldTermMsg: answers of an old term change nothing', () => {
   assert.equal(server.node.ready(), null)
 })
 
-test('TestHandleMsgApp: previous place, conflict and commit, row by row', () => {
+test('TestHandleMsgApp: AppendEntries checks prevLogIndex, resolves conflicts and advances the commit index', () => {
   type Row = [
     prev: [Term, number],
     commit: number,
@@ -188,7 +188,7 @@ test('TestHandleMsgApp: previous place, conflict and commit, row by row', () => 
   }
 })
 
-test('TestHandleHeartbeat: commits what it shows to match, never less than before', () => {
+test('TestHandleHeartbeat: the commit index advances only over matching entries, and never decreases', () => {
   const server = new SingleNode({ entries: log(1, 2, 3), currentTerm: 3 })
   const beat = (leaderCommit: number, prevLogIndex = 3, prevLogTerm = 3) => {
     const given = { from: 2, term: 3, prevLogIndex, prevLogTerm, leaderCommit }
@@ -215,7 +215,7 @@ test('TestHandleHeartbeatResp: a follower behind is sent what it lacks, and then
   assert.deepEqual(sent, [0, 0, 0, 0, 0])
 })
 
-test('TestCannotCommitWithoutNewTermEntry: old entries on all, but the no-op on too few', () => {
+test('TestCannotCommitWithoutNewTermEntry: entries of old terms stay uncommitted until the no-op is on a majority', () => {
   const cluster = new Cluster({ size: 5, preVote: false, checkQuorum: false })
   cluster.elect(1)
   cluster.isolate(1, 2)
@@ -245,7 +245,7 @@ test('TestCommitWithoutNewTermEntry: the no-op commits what came before by itsel
   for (const id of ids(5)) assert.deepEqual(cluster.server(id).commands, ['ADD a'])
 })
 
-test('TestCommit: what a majority has, of the own term, row by row', () => {
+test('TestCommit: an entry commits when it is on a majority and of the current term', () => {
   // Log of old terms, then the leader's no-op; what each follower has; what is committed.
   const rows: [Term[], number[], number][] = [
     [[1, 1], [3], 3],
@@ -272,7 +272,7 @@ test('TestCommit: what a majority has, of the own term, row by row', () => {
   }
 })
 
-test('TestSingleNodeCommit: one alone commits when its disk has it', () => {
+test('TestSingleNodeCommit: a single node commits an entry once it is on disk', () => {
   const cluster = new Cluster({ size: 1 })
   cluster.elect(1)
   cluster.server(1).slowDisk = true
@@ -282,7 +282,7 @@ test('TestSingleNodeCommit: one alone commits when its disk has it', () => {
   assert.equal(cluster.server(1).status.commitIndex, 2)
 })
 
-test('TestProposal: only with a majority; TestProposalByProxy: a follower names the leader', () => {
+test('TestProposal: commits only with a majority; TestProposalByProxy: a follower names the leader', () => {
   for (const [dead, commits] of [
     [[], true],
     [[3], true],
@@ -302,7 +302,7 @@ test('TestProposal: only with a majority; TestProposalByProxy: a follower names 
   assert.deepEqual(cluster.answer(2, requestId), refusal)
 })
 
-test('TestLeaderAppResp: match rises, never falls; refusals move only a probe', () => {
+test('TestLeaderAppResp: matchIndex never decreases; a rejection moves only the probe position', () => {
   const server = new SingleNode({ entries: log(1, 1), currentTerm: 1 }).lead()
   const [first] = server.sent('AppendEntries')
   assert(first)

@@ -27,7 +27,7 @@ function withLearner(): Cluster {
   return cluster
 }
 
-describe('the arithmetic of one change', () => {
+describe('computing a single-server configuration change', () => {
   test('TestAddLearner, TestAddNode, TestRemoveNode, TestRemoveLearner: every change of every server', () => {
     const old = configuration([1, 2, 3], [4])
     const table = [
@@ -51,7 +51,7 @@ describe('the arithmetic of one change', () => {
     assert.deepEqual(last, { refusal: 'lastVoter' })
   })
 
-  test('the bytes of a configuration: same bytes for the same servers, nothing else is taken', () => {
+  test('a configuration has one canonical encoding, and other bytes are rejected', () => {
     const mixed = { voters: [member(3), member(1)], learners: [member(2)] }
     const data = encodeConfiguration(mixed)
     assert.deepEqual(data, encodeConfiguration(configuration([1, 3], [2])))
@@ -70,7 +70,7 @@ describe('the arithmetic of one change', () => {
   })
 })
 
-describe('changing', () => {
+describe('membership changes', () => {
   test('TestStepConfig, TestStepIgnoreConfig: a second change waits for the first', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
@@ -86,7 +86,7 @@ describe('changing', () => {
     assert.equal(reason(cluster, cluster.change(2, { kind: 'remove', id: 1 }), 2), 'notLeader')
   })
 
-  test('TestNewLeaderPendingConfig: a new leader keeps the open configuration, and changes none before its no-op', () => {
+  test('TestNewLeaderPendingConfig: a new leader keeps an uncommitted configuration, and allows no change before its no-op commits', () => {
     for (const open of [false, true]) {
       const entries = open ? [entry(1, 1), config(1, 2, [1, 2, 3], [4])] : log(1, 1)
       const server = new SingleNode({ entries, currentTerm: 1 }).lead()
@@ -126,7 +126,7 @@ describe('changing', () => {
     assert.equal(cluster.server(1).status.role === 'leader', false)
   })
 
-  test('TestCommitAfterRemoveNode: what waited for the removed one commits without it', () => {
+  test('TestCommitAfterRemoveNode: entries that waited for the removed server commit without it', () => {
     const cluster = new Cluster({ voters: [1, 2] })
     cluster.elect(1)
     cluster.change(1, { kind: 'remove', id: 2 })
@@ -180,7 +180,7 @@ describe('changing', () => {
     assert.equal(reason(cluster, cluster.change(1, { kind: 'remove', id: 2 })), 'tooFewAnswer')
   })
 
-  test('one that left and is back begins anew: what it confirmed in its former life is not counted', () => {
+  test('a removed and re-added server starts with fresh progress: its earlier acks do not count', () => {
     const server = new SingleNode({ voters: [1, 2], learners: [3] }).lead().acknowledge(2, 3)
     const change = (kind: 'remove' | 'add') =>
       server.step({
@@ -213,14 +213,14 @@ describe('changing', () => {
     )
   })
 
-  test('TestConfChangeCheckBeforeCampaign: a learner to be does not campaign, a voter to be may', () => {
+  test('TestConfChangeCheckBeforeCampaign: an uncommitted configuration already decides whether a server may campaign', () => {
     const learner = new SingleNode({ id: 1, entries: [config(1, 1, [2, 3], [1])], voters: [2, 3] })
     assert.equal(learner.tick(40).status.role, 'follower')
     const voter = new SingleNode({ id: 1, entries: [config(1, 1, [1, 2, 3])], voters: [2, 3] })
     assert.notEqual(voter.tick(40).status.role, 'follower')
   })
 
-  test('TestConfChangeQuick: member after member, each at once after the one before', () => {
+  test('TestConfChangeQuick: members can be changed back to back', () => {
     const cluster = new Cluster({ voters: [1] })
     cluster.elect(1)
     for (const id of [2, 3, 4, 5]) {
@@ -240,14 +240,14 @@ describe('changing', () => {
 })
 
 describe('learners', () => {
-  test('TestLearnerElectionTimeout, TestLearnerCampaign: never, not even when told to', () => {
+  test('TestLearnerElectionTimeout, TestLearnerCampaign: a learner never campaigns, even when told to', () => {
     const server = new SingleNode({ voters: [2, 3], learners: [1] })
     server.tick(100).step({ kind: 'campaign' })
     server.receive('TimeoutNow', { from: 2, term: 0 })
     assert.deepEqual([server.status.role, server.status.currentTerm], ['follower', 0])
   })
 
-  test('TestLearnerPromotion: only when caught up (§4.2.1)', () => {
+  test('TestLearnerPromotion: a learner is promoted only when it has caught up (§4.2.1)', () => {
     const cluster = new Cluster({ size: 3, promotionLagEntries: 5 })
     cluster.elect(1)
     cluster.change(1, { kind: 'addLearner', member: member(4) })
@@ -264,13 +264,13 @@ describe('learners', () => {
     assert.equal(promote(), 'accepted')
   })
 
-  test('TestLearnerCanVote, campaign_learner_must_vote: asked, it votes: it may be a voter by now', () => {
+  test('TestLearnerCanVote, campaign_learner_must_vote: a learner grants votes, since it may have been promoted', () => {
     const server = new SingleNode({ voters: [2, 3], learners: [1] })
     server.receive('RequestVote', { from: 2, term: 2, lastLogIndex: 11, lastLogTerm: 1 })
     assert.equal(server.sent('RequestVoteResponse')[0]?.voteGranted, true)
   })
 
-  test('campaign_learner_must_vote: the promotion reached only the one that leads next', () => {
+  test('campaign_learner_must_vote: a learner that missed its own promotion helps elect the next leader', () => {
     const cluster = withLearner()
     // {1,2,3} → {1,2,3,4}: the entry reaches n2 only, then n1 and n3 are gone for a while.
     cluster.cut(1, 3)
@@ -285,7 +285,7 @@ describe('learners', () => {
     assert.equal(cluster.leader?.id, 2, 'with the votes of n3 and of n4')
   })
 
-  test('TestLearnerLogReplication: fed, and not counted', () => {
+  test('TestLearnerLogReplication: a learner receives entries, but does not count towards the quorum', () => {
     const cluster = withLearner()
     cluster.partition([1, 4], [2, 3])
     cluster.propose(1, 'a')
@@ -313,7 +313,7 @@ describe('learners', () => {
 })
 
 describe('the leader leaves', () => {
-  test('confchange_v1_remove_leader: it counts others only, and steps down after the commit', () => {
+  test('confchange_v1_remove_leader: a leader that removes itself is not in the quorum, and steps down after the commit', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
     cluster.isolate(1)
@@ -336,7 +336,7 @@ describe('the leader leaves', () => {
     assert.equal(cluster.server(1).status.role, 'follower')
   })
 
-  test('confchange_v1_remove_leader_stepdown: it hands over in the same breath', () => {
+  test('confchange_v1_remove_leader_stepdown: the removed leader transfers leadership as it steps down', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
     cluster.change(1, { kind: 'remove', id: 1 })
@@ -344,7 +344,7 @@ describe('the leader leaves', () => {
     assert([2, 3].includes(cluster.leader?.id ?? 0), 'without an election timeout')
   })
 
-  test('§4.2.2 the only one with its own removal can lead to commit it', () => {
+  test('§4.2.2 a server whose own removal is uncommitted can be elected to commit it', () => {
     const cluster = new Cluster({ voters: [1, 2] })
     cluster.elect(1)
     cluster.isolate(1)

@@ -9,7 +9,7 @@ const plain = { preVote: false, checkQuorum: false }
 const plainServer = (start: Start = {}) => new SingleNode({ ...plain, ...start })
 
 describe('§5.3 log replication', () => {
-  test('TestLeaderStartReplication: appended, saved and sent with the place before it', () => {
+  test('TestLeaderStartReplication: a proposal is appended, saved and sent with prevLogIndex and prevLogTerm', () => {
     const server = plainServer().lead().acknowledge(2, 3)
     const ready = server.propose('ADD', 'song').drainReady()
     assert.equal(server.status.lastIndex, 2)
@@ -33,7 +33,7 @@ describe('§5.3 log replication', () => {
     assert.deepEqual(ready.answers, [{ kind: 'accepted', requestId: 1, index: 2, term: 1 }])
   })
 
-  test('TestLeaderCommitEntry: committed when on a majority, applied, and told', () => {
+  test('TestLeaderCommitEntry: an entry on a majority is committed, applied and announced to the followers', () => {
     const server = plainServer().lead().acknowledge(2, 3)
     const [append] = server.propose('ADD', 'song').sent('AppendEntries')
     assert(append)
@@ -51,7 +51,7 @@ describe('§5.3 log replication', () => {
     )
   })
 
-  test('TestLeaderAcknowledgeCommit: a majority, the leader counted once saved', () => {
+  test('TestLeaderAcknowledgeCommit: a commit needs a majority, in which the leader counts only after its save', () => {
     const table: [size: number, acceptors: NodeId[], committed: boolean][] = [
       [1, [], true],
       [3, [], false],
@@ -74,7 +74,7 @@ describe('§5.3 log replication', () => {
     }
   })
 
-  test('TestLeaderCommitPrecedingEntries: what came before is committed with it', () => {
+  test('TestLeaderCommitPrecedingEntries: committing an entry commits all earlier ones', () => {
     const tables: Term[][] = [[], [2], [1, 2], [1]]
     for (const terms of tables) {
       const entries = log(...terms)
@@ -92,7 +92,7 @@ describe('§5.3 log replication', () => {
     }
   })
 
-  test('TestFollowerCommitEntry: applied in order, as far as the leader says', () => {
+  test('TestFollowerCommitEntry: a follower applies entries in order, up to leaderCommit', () => {
     const entries = log(1, 1, 1)
     for (const leaderCommit of [1, 2, 3]) {
       const server = plainServer()
@@ -103,7 +103,7 @@ describe('§5.3 log replication', () => {
     }
   })
 
-  test('TestFollowerCheckMsgApp: refused unless it has the entry before', () => {
+  test('TestFollowerCheckMsgApp: AppendEntries is rejected unless the previous entry matches', () => {
     const table: [prevTerm: Term, prevIndex: number, reply: [boolean, number, number, number]][] = [
       [0, 0, [true, 0, 0, 0]],
       [1, 1, [true, 1, 0, 0]],
@@ -123,7 +123,7 @@ describe('§5.3 log replication', () => {
     }
   })
 
-  test('TestFollowerAppendEntries: from the first conflict on, and no earlier', () => {
+  test('TestFollowerAppendEntries: a follower overwrites its log only from the first conflict', () => {
     const table: [prev: number, sent: Term[], truncated: number | null, log: Term[]][] = [
       [2, [3], null, [1, 2, 3]],
       [1, [3, 4], 2, [1, 3, 4]],

@@ -23,7 +23,7 @@ describe('§5.1 terms', () => {
     ['TestCandidateUpdateTermFromMessage', 'candidate'],
     ['TestLeaderUpdateTermFromMessage', 'leader'],
   ] as const) {
-    test(`${name}: a higher term makes a follower of it, and is saved`, () => {
+    test(`${name}: on a higher term, a server becomes a follower and persists the term`, () => {
       const server = inRole(role)
       server.receive('AppendEntries', { from: 2, term: 5 })
       const { save } = server.drainReady()
@@ -89,7 +89,7 @@ describe('§5.2 elections', () => {
     })
   }
 
-  test('TestLeaderElectionInOneRoundRPC: majority wins, minority waits, refusals lose', () => {
+  test('TestLeaderElectionInOneRoundRPC: a candidate wins with a majority of votes, loses with one of rejections, and otherwise waits', () => {
     const table: [size: number, votes: (boolean | null)[], role: string][] = [
       [1, [], 'leader'],
       [3, [true, true], 'leader'],
@@ -155,7 +155,7 @@ describe('§5.2 elections', () => {
     ['TestFollowerElectionTimeoutRandomized', 'follower'],
     ['TestCandidateElectionTimeoutRandomized', 'candidate'],
   ] as const) {
-    test(`${name}: every time from min to max occurs, and no other`, () => {
+    test(`${name}: election timeouts cover exactly the range from min to max`, () => {
       const seen = new Set<number>()
       const server = inRole(role)
       for (let round = 0; round < 500; round += 1) {
@@ -181,7 +181,7 @@ describe('§5.2 elections', () => {
     ['TestFollowersElectionTimeoutNonconflict', 'follower'],
     ['TestCandidatesElectionTimeoutNonconflict', 'candidate'],
   ] as const) {
-    test(`${name}: mostly one alone times out first`, () => {
+    test(`${name}: usually only one server times out first`, () => {
       let conflicts = 0
       const rounds = 1000
       const servers = ids(5).map((id) => plainServer({ id, voters: ids(5), seed: id * 77 }))
@@ -239,7 +239,7 @@ describe('§5.4 safety', () => {
     }
   })
 
-  test('TestLeaderOnlyCommitsLogFromCurrentTerm: older entries not by counting (§5.4.2)', () => {
+  test('TestLeaderOnlyCommitsLogFromCurrentTerm: entries of older terms are not committed by counting replicas (§5.4.2)', () => {
     for (const [matchIndex, commitIndex] of [
       [1, 0],
       [2, 0],

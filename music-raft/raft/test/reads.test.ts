@@ -6,7 +6,7 @@ import { Cluster } from './cluster.ts'
 // The tests of etcd-io/raft about reads, with their names. There are no reads by lease
 // (TestReadOnlyOptionLease): after a pause, or when a clock jumps, they could be too old.
 
-test('TestReadOnlyOptionSafe: leader and followers answer, at what is committed when asked', () => {
+test('TestReadOnlyOptionSafe: leader and followers serve a read at the commit index at the time of the request', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   let last = 1
@@ -28,7 +28,7 @@ test('TestReadOnlyOptionSafe: leader and followers answer, at what is committed 
   }
 })
 
-test('TestReadOnlyWithLearner: a learner answers too, and is not counted', () => {
+test('TestReadOnlyWithLearner: a learner serves reads, but does not count towards their quorum', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.add(4, true)
@@ -76,7 +76,7 @@ test('TestReadOnlyDuplicateRequest, TestRaftFreesReadOnlyMem: each answered once
   assert.equal(server.status.pendingReads, 0)
 })
 
-test('TestNodeReadIndexToOldLeader: a deposed leader confirms nothing; the question goes to the new one', () => {
+test('TestNodeReadIndexToOldLeader: a deposed leader confirms no read; ReadIndex goes to the new leader', () => {
   const cluster = new Cluster({ size: 5 })
   cluster.elect(1)
   cluster.partition([1, 2], [3, 4, 5])
@@ -97,7 +97,7 @@ test('TestNodeReadIndexToOldLeader: a deposed leader confirms nothing; the quest
   assert.deepEqual(cluster.server(2).commands, ['ADD a'])
 })
 
-test('an answer to what left before the read does not confirm it', () => {
+test('a response to a heartbeat sent before a read does not confirm that read', () => {
   const server = new SingleNode().lead().acknowledge(2, 3)
   const before = server.tick().sent('AppendEntries')
   server.step({ kind: 'read', requestId: 1 })
@@ -128,7 +128,7 @@ test('a read is not confirmed by the round of an earlier one, and rounds are bat
   assert.equal(ready.sendNow.length, 2, 'one round for the other forty-nine')
 })
 
-test('a leader deposed between the question and the majority answers nobody', () => {
+test('a leader that is deposed before a quorum confirms a read does not serve it', () => {
   const cluster = new Cluster({ size: 3, checkQuorum: false })
   cluster.elect(1)
   cluster.step(1, { kind: 'read', requestId: 99 })
@@ -142,7 +142,7 @@ test('a leader deposed between the question and the majority answers nobody', ()
   assert(answer?.kind === 'read' && answer.readIndex === 2, 'asked anew, of the new leader')
 })
 
-test('a leader paused in between: its reads wait for answers of after the pause', () => {
+test('a leader that was paused confirms reads only by responses from after the pause', () => {
   const cluster = new Cluster({ size: 3, preVote: false })
   cluster.elect(1)
   cluster.isolate(1)
@@ -156,7 +156,7 @@ test('a leader paused in between: its reads wait for answers of after the pause'
   assert(answer?.kind === 'read' && answer.readIndex >= 3)
 })
 
-test('a follower’s question that is lost is asked again, and given up in the end', () => {
+test('a follower retries a lost ReadIndex request, and eventually gives up', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.filter = (m) => m.type !== 'ReadIndex'
@@ -175,7 +175,7 @@ test('a follower’s question that is lost is asked again, and given up in the e
   assert.equal(cluster.server(2).status.pendingReads, 0)
 })
 
-test('an answer that comes after the question was repeated counts, but not for later reads', () => {
+test('a late response to a retried ReadIndex request counts, but not for later reads', () => {
   const server = new SingleNode({})
   const heartbeat = () => server.receive('AppendEntries', { from: 2, term: 1 })
   heartbeat().drainReady()
@@ -191,7 +191,7 @@ test('an answer that comes after the question was repeated counts, but not for l
   assert.deepEqual(server.drainReady().answers, [{ kind: 'read', requestId: 1, readIndex: 0 }])
 })
 
-test('a late answer of before a restart fits no question of after it', () => {
+test('a ReadIndex response from before a restart matches no request after it', () => {
   const asked = (seed: number) => {
     const server = new SingleNode({ seed })
     server.receive('AppendEntries', { from: 2, term: 1 }).drainReady()
@@ -204,7 +204,7 @@ test('a late answer of before a restart fits no question of after it', () => {
   assert.deepEqual(after.server.drainReady().answers, [])
 })
 
-test('reads held are bounded, and one from each follower', () => {
+test('pending reads are bounded, with at most one per follower', () => {
   const server = new SingleNode({ maxPendingReads: 5 })
   for (let requestId = 1; requestId <= 7; requestId += 1) server.step({ kind: 'read', requestId })
   const reasons = server.drainReady().answers.map((a) => a.kind === 'refused' && a.reason)
@@ -217,7 +217,7 @@ test('reads held are bounded, and one from each follower', () => {
   assert.deepEqual([stranger?.to, stranger?.success], [9, false])
 })
 
-test('a read index commits only what the present leader showed to be in its log', () => {
+test('a read index advances a follower’s commit index only over entries known to match the current leader', () => {
   const server = new SingleNode()
   server.receive('AppendEntries', { from: 2, term: 1, entries: log(1, 1, 1) })
   server.receive('AppendEntries', { from: 3, term: 2 }).drainReady() // nothing shown by n3 yet

@@ -64,7 +64,7 @@ test('a recovering server is counted in no majority: commitment, leadership, rea
   assert.equal(cluster.leader, null, 'and keeps nobody in office')
 })
 
-test('a recovering server is a voter again after the barrier, which a majority without it committed', () => {
+test('a wiped server votes again once a majority without it has committed the barrier entry', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   for (let i = 0; i < 5; i += 1) cluster.propose(1, `${i}`)
@@ -82,7 +82,7 @@ test('a recovering server is a voter again after the barrier, which a majority w
   assert.equal(cluster.server(1).commands.at(-1), 'ADD x')
 })
 
-test('a forgotten vote elects nobody twice: votes are given again only beyond the barrier', () => {
+test('a wiped server cannot vote twice in a term: it votes only after the barrier entry', () => {
   const cluster = new Cluster({ size: 5, preVote: false })
   cluster.elect(1)
   cluster.tick()
@@ -101,7 +101,7 @@ test('a forgotten vote elects nobody twice: votes are given again only beyond th
   assert(cluster.server(2).status.lastIndex < barrier, 'n2’s log is behind that of four others')
 })
 
-test('an answer of before the wipe does not end the recovery, nor count for anything', () => {
+test('a response from before a disk wipe is ignored, and does not end the recovery', () => {
   const server = new SingleNode().lead().acknowledge(2, 3)
   server.propose()
   const old = server.sent('AppendEntries').find(({ to }) => to === 3)
@@ -121,7 +121,7 @@ test('an answer of before the wipe does not end the recovery, nor count for anyt
   )
 })
 
-test('a second wipe needs a second barrier; a restart in the middle goes on', () => {
+test('a second disk wipe needs a second barrier entry; a restart resumes the recovery', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.tick()
@@ -175,7 +175,7 @@ test('a wiped voter without a configuration gets the initial members from the le
   assert.equal(cluster.waitForLeader().id, 3)
 })
 
-test('a follower that votes but has no configuration gets it by one entry, and a sound cluster gets none', () => {
+test('a voter without a configuration gets it by one log entry, which a healthy cluster never appends', () => {
   for (const isStuck of [false, true]) {
     const cluster = new Cluster({ size: 3 })
     if (isStuck) cluster.add(3, true)

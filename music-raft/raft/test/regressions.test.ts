@@ -19,7 +19,7 @@ function load(cluster: Cluster, logs: Readonly<Record<NodeId, readonly Term[]>>)
 }
 
 describe('mistakes of the original program', () => {
-  test('with one follower of four nothing is committed; healed, all agree', () => {
+  test('a leader that reaches one of four followers commits nothing; all agree after the partition heals', () => {
     const cluster = new Cluster({ size: 5 })
     cluster.elect(1)
     cluster.isolate(3, 4, 5)
@@ -31,7 +31,7 @@ describe('mistakes of the original program', () => {
     for (const id of ids(5)) assert.deepEqual(cluster.server(id).commands, ['ADD a'])
   })
 
-  test('a late answer moves nothing back, and one of an old term counts nothing', () => {
+  test('a delayed response does not move progress back, and one of an old term is ignored', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
     const late: Parameters<Cluster['deliver']>[0][] = []
@@ -126,14 +126,14 @@ describe('mistakes of well-known programs', () => {
     assert.equal(server.status.lastIndex, 3)
   })
 
-  test('seeing a higher vote grants none', () => {
+  test('a RequestVote with a higher term and a stale log raises the term but gets no vote', () => {
     const server = new SingleNode({ currentTerm: 3, votedFor: 2, entries: log(3), preVote: false })
     const asked = { from: 3, term: 9, lastLogIndex: 0, lastLogTerm: 0 }
     const { save } = server.receive('RequestVote', asked).drainReady()
     assert.deepEqual(save?.hardState, { currentTerm: 9, votedFor: null, recovering: 0 })
   })
 
-  test('AppendEntries with old entries deletes none behind them, and commits only what it showed', () => {
+  test('AppendEntries with old entries keeps the later ones, and commits only entries known to match', () => {
     const server = new SingleNode({ entries: log(1, 1, 2), currentTerm: 2 })
     const given = { from: 2, term: 2, entries: log(1, 1), leaderCommit: 3 }
     const { save } = server.receive('AppendEntries', given).drainReady()
@@ -150,7 +150,7 @@ describe('mistakes of well-known programs', () => {
     assert.throws(() => server.receive('AppendEntries', given), /may not be dropped/)
   })
 
-  test('who is a member comes from snapshot and log, whatever a restart believes', () => {
+  test('after a restart, membership comes from snapshot and log, not from the startup options', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
     cluster.change(1, { kind: 'remove', id: 3 })
@@ -165,13 +165,13 @@ describe('mistakes of well-known programs', () => {
   })
 })
 
-describe('strangers and nonsense', () => {
+describe('non-members and malformed messages', () => {
   const ignored = (server: SingleNode) =>
     server
       .drainReady()
       .events.flatMap((event) => (event.kind === 'messageIgnored' ? [event.reason] : []))
 
-  test('an absurd term from outside the configuration is not taken up; a sane one is', () => {
+  test('an implausibly high term from a non-member is ignored; a plausible one is adopted', () => {
     const server = new SingleNode({ preVote: false })
     const asked = { lastLogIndex: 0, lastLogTerm: 0 }
     server.receive('RequestVote', { from: 9, term: 5_000_000, ...asked })
@@ -187,7 +187,7 @@ describe('strangers and nonsense', () => {
     assert.deepEqual([server.status.currentTerm, server.status.leaderId], [40_000, 9])
   })
 
-  test('a server that knows nobody yet follows a leader of any age', () => {
+  test('a server without a configuration follows a leader of any term', () => {
     const server = new SingleNode({ voters: [] }).receive('AppendEntries', {
       from: 2,
       term: 9_000_000,
@@ -241,7 +241,7 @@ describe('strangers and nonsense', () => {
 })
 
 describe('options and changes', () => {
-  test('impossible times and sizes are refused by name', () => {
+  test('invalid timeouts and sizes are rejected with the name of the option', () => {
     const checked = (given: object) => () => checkedOptions(options(1, given))
     assert.throws(
       checked({ electionTimeoutMinTicks: 1 }),
@@ -253,7 +253,7 @@ describe('options and changes', () => {
     assert.doesNotThrow(checked({ trailingEntries: 0 }))
   })
 
-  test('a follower whose disk went back in time is reported, not wedged in silence', () => {
+  test('a follower whose disk was rolled back is reported instead of silently getting stuck', () => {
     const server = new SingleNode().lead().acknowledge(2, 3)
     const [beat] = server.tick().sent('AppendEntries')
     assert(beat)
@@ -268,7 +268,7 @@ describe('options and changes', () => {
     assert.deepEqual(events, [{ kind: 'followerLostEntries', peer: beat.to, matchIndex: 1 }])
   })
 
-  test('nobody is made or unmade a member by silence: a dead voter counts as a voter', () => {
+  test('a dead voter stays a member and still counts towards the quorum size', () => {
     const cluster = new Cluster({ size: 5 })
     cluster.elect(1)
     const { configuration: before } = cluster.server(1).status

@@ -38,8 +38,8 @@ function behind(setup: ClusterSetup = {}, songs = 20): Cluster {
 
 const peer3 = (cluster: Cluster) => cluster.server(1).status.peers.find(({ id }) => id === 3)
 
-describe('installing', () => {
-  test('TestRestore: log, commit and configuration are the snapshot’s; again it changes nothing', () => {
+describe('installing a snapshot', () => {
+  test('TestRestore: a snapshot sets log, commit index and configuration; installing it again changes nothing', () => {
     const server = new SingleNode()
     const snapshot = at(11, 4, [1, 2, 3, 4])
     const ready = restore(server, snapshot).drainReady()
@@ -76,7 +76,7 @@ describe('installing', () => {
     assert.deepEqual(restored(), [30])
   })
 
-  test('TestRestoreWithLearner, TestRestoreVoterToLearner, TestRestoreLearnerPromotion: as the snapshot says', () => {
+  test('TestRestoreWithLearner, TestRestoreVoterToLearner, TestRestoreLearnerPromotion: the snapshot decides who is voter or learner', () => {
     for (const [voters, learners] of [
       [[1, 2], [3]],
       [[2, 3], [1]],
@@ -92,7 +92,7 @@ describe('installing', () => {
     }
   })
 
-  test('TestRestoreIgnoreSnapshot: behind what is committed it installs nothing', () => {
+  test('TestRestoreIgnoreSnapshot: a snapshot behind the commit index is ignored', () => {
     const server = new SingleNode({ entries: log(1, 1, 1), currentTerm: 1 })
     const beat = { from: 2, term: 1, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 3 }
     server.receive('AppendEntries', beat).drainReady()
@@ -112,7 +112,7 @@ describe('installing', () => {
     assert.equal(ready.apply.length, 3)
   })
 
-  test('a conflicting log goes whole, and the leader’s next entries fit', () => {
+  test('a snapshot discards a conflicting log entirely, and the leader’s next entries are accepted', () => {
     const server = new SingleNode({ entries: log(1, 1, 2, 2, 2, 2), currentTerm: 2 })
     restore(server, at(4, 3), 3).drainReady()
     assert.equal(server.status.lastIndex, 4)
@@ -122,8 +122,8 @@ describe('installing', () => {
   })
 })
 
-describe('sending', () => {
-  test('TestProvideSnap, TestSendingSnapshotSetPendingSnapshot, TestSlowNodeRestore: one behind gets it, then the rest', () => {
+describe('sending a snapshot', () => {
+  test('TestProvideSnap, TestSendingSnapshotSetPendingSnapshot, TestSlowNodeRestore: a lagging follower gets the snapshot, then the later entries', () => {
     const cluster = behind()
     cluster.restart(3)
     cluster.tick(3)
@@ -134,7 +134,7 @@ describe('sending', () => {
     assert.deepEqual([peer3(cluster)?.state, peer3(cluster)?.matchIndex], ['replicate', 22])
   })
 
-  test('a snapshot that is not answered is offered again, and not all the time', () => {
+  test('an unacknowledged snapshot is resent, at a limited rate', () => {
     const cluster = behind()
     let offered = 0
     cluster.filter = (m) => {
@@ -190,7 +190,7 @@ describe('sending', () => {
     assert.equal(peer3(cluster)?.state, 'replicate')
   })
 
-  test('snapshot_succeed_via_app_resp_behind: a match below the snapshot, but in the log, ends it too', () => {
+  test('snapshot_succeed_via_app_resp_behind: a matchIndex below the snapshot but within the log also ends the transfer', () => {
     const restart = {
       snapshot: at(3),
       hardState: { currentTerm: 1, votedFor: null, recovering: 0 },
@@ -212,7 +212,7 @@ describe('sending', () => {
     assert.deepEqual([next?.prevLogIndex, next?.entries.length], [2, 3], 'fed from the log again')
   })
 
-  test('TestSnapshotAbort: a higher match than the snapshot makes it needless', () => {
+  test('TestSnapshotAbort: a matchIndex beyond the snapshot aborts the transfer', () => {
     const server = new SingleNode({
       voters: [1, 2, 3],
       entries: log(1, 1).slice(1),
@@ -237,7 +237,7 @@ describe('sending', () => {
     assert.equal(cluster.server(3).commands.length, 20)
   })
 
-  test('at most a quarter of the log’s budget stays behind a snapshot, however few entries that is', () => {
+  test('compaction keeps trailing entries of at most a quarter of the log’s byte budget', () => {
     const { length } = entry(1, 10, 'ADD', bytes('song 10')).encoded
     const cluster = behind({ trailingEntries: 50, maxLogBytes: 40 * length })
     const { firstIndex, lastIndex, logBytes } = cluster.server(1).status
@@ -245,7 +245,7 @@ describe('sending', () => {
     assert(logBytes <= 10 * length)
   })
 
-  test('a log without a limit keeps more than that for a snapshot on its way, but not any amount', () => {
+  test('an unlimited log keeps more trailing entries during a snapshot transfer, but a bounded amount', () => {
     const { length } = entry(1, 10, 'ADD', bytes('song 10')).encoded
     const keepsAll = (entries: number): boolean => {
       const cluster = behind({ maxLogBytes: 40 * length, limitsLog: false })
@@ -262,7 +262,7 @@ describe('sending', () => {
     assert.deepEqual([39, 45].map(keepsAll), [true, false])
   })
 
-  test('the log after a snapshot on its way stays, while its follower answers', () => {
+  test('entries after a snapshot in transfer are not compacted while the follower responds', () => {
     const cluster = behind()
     cluster.filter = (m) => m.type !== 'InstallSnapshot'
     cluster.restart(3)
@@ -280,8 +280,8 @@ describe('sending', () => {
   })
 
   for (const [lacking, firstIndex, what] of [
-    [10, 22, 'stay, if they are smaller than the snapshot'],
-    [100, 120, 'go, if the snapshot is smaller'],
+    [10, 22, 'are kept if they are smaller than the snapshot'],
+    [100, 120, 'are compacted if the snapshot is smaller'],
   ] as const) {
     test(`the entries that a slow follower lacks ${what}`, () => {
       const cluster = new Cluster({ size: 3, trailingEntries: 2 })
@@ -300,7 +300,7 @@ describe('sending', () => {
 })
 
 describe('restarting', () => {
-  test('killed between snapshot and log: a log of another history is dropped at the start', () => {
+  test('after a crash between saving a snapshot and resetting the log, the conflicting log is dropped', () => {
     const cluster = behind()
     const server = cluster.server(3)
     server.disk.snapshot = cluster.server(1).disk.snapshot

@@ -24,7 +24,7 @@ function hold(cluster: Cluster, held: (message: Message) => boolean): Message[] 
   return late
 }
 
-test('votes that answer an election gone by make nobody a leader', () => {
+test('votes from an earlier election elect no leader', () => {
   const cluster = watched({ size: 5, ...original })
   const late = hold(cluster, ({ type, to }) => type === 'RequestVoteResponse' && to === 1)
   cluster.elect(1)
@@ -38,7 +38,7 @@ test('votes that answer an election gone by make nobody a leader', () => {
   assert.equal(cluster.server(1).status.role, 'candidate')
 })
 
-test('the one with the longest log and the lowest term is told the term, and leads', () => {
+test('the server with the longest log and the lowest term learns the current term and is elected', () => {
   const cluster = watched({ size: 3 })
   for (const [id, currentTerm, entries] of [
     [2, 5, log(1)],
@@ -81,7 +81,7 @@ test('a vote given in a term that was on disk before is remembered after a crash
   assert.notEqual(cluster.server(4).status.role, 'leader', 'n3 and n5 voted for n2')
 })
 
-test('two leaders remove each other: the majorities of their configurations never part', () => {
+test('two leaders remove each other: the majorities of their configurations always overlap', () => {
   const cluster = watched({ size: 4, ...original })
   cluster.elect(1)
   cluster.tick()

@@ -18,7 +18,7 @@ const outcome = (cluster: Cluster, requestId: number, id = 1) => {
   return answer?.kind === 'refused' ? answer.reason : answer?.kind
 }
 
-test('TestLeaderTransferToUpToDateNode: at once, without a timeout or pre-vote', () => {
+test('TestLeaderTransferToUpToDateNode: the target takes over at once, without a timeout or pre-vote', () => {
   const cluster = elected()
   const requestId = cluster.transfer(1, 2)
   cluster.settle()
@@ -42,7 +42,7 @@ test('TestLeaderTransferToUpToDateNodeFromFollower: only the leader can; a follo
   })
 })
 
-test('TestLeaderTransferWithCheckQuorum: those who hear the leader vote all the same', () => {
+test('TestLeaderTransferWithCheckQuorum: followers vote for the target although they still hear the leader', () => {
   for (const preVote of [false, true]) {
     const cluster = elected({ preVote })
     cluster.transfer(1, 3)
@@ -63,7 +63,7 @@ test('TestLeaderTransferToSlowFollower: it catches up first', () => {
   assert.deepEqual(cluster.server(3).commands, ['ADD a'])
 })
 
-test('TestLeaderTransferAfterSnapshot: also by a snapshot', () => {
+test('TestLeaderTransferAfterSnapshot: the target catches up by a snapshot first', () => {
   const cluster = elected({ trailingEntries: 0 })
   cluster.isolate(3)
   cluster.propose(1, 'a')
@@ -92,7 +92,7 @@ test('TestLeaderTransferToSelf, TestLeaderTransferToNonExistingNode, TestTransfe
   assert.equal(outsider.status.role, 'follower')
 })
 
-test('TestLeaderTransferTimeout, TestLeaderTransferIgnoreProposal: given up after an election timeout; meanwhile nothing new', () => {
+test('TestLeaderTransferTimeout, TestLeaderTransferIgnoreProposal: a transfer blocks proposals, and is aborted after an election timeout', () => {
   const cluster = elected()
   cluster.isolate(3)
   const requestId = cluster.transfer(1, 3)
@@ -105,7 +105,7 @@ test('TestLeaderTransferTimeout, TestLeaderTransferIgnoreProposal: given up afte
   assert.equal(cluster.leader?.id, 1)
 })
 
-test('TestLeaderTransferReceiveHigherTermVote: another election ends it', () => {
+test('TestLeaderTransferReceiveHigherTermVote: another election aborts the transfer', () => {
   const cluster = elected({ preVote: false, checkQuorum: false })
   cluster.isolate(3)
   cluster.transfer(1, 3)
@@ -125,14 +125,14 @@ test('TestLeaderTransferRemoveNode, TestLeaderTransferDemoteNode: a change is re
   }
 })
 
-test('TestLeaderTransferRemoveNode: a target that the configuration loses is given up', () => {
+test('TestLeaderTransferRemoveNode: a transfer is aborted when its target is removed', () => {
   const cluster = elected()
   cluster.change(1, { kind: 'demote', id: 3 })
   cluster.settle()
   assert.equal(outcome(cluster, cluster.transfer(1, 3)), 'notVoter')
 })
 
-test('TestLeaderTransferBack, TestLeaderTransferSecondTransferToAnotherNode: the later wish counts', () => {
+test('TestLeaderTransferBack, TestLeaderTransferSecondTransferToAnotherNode: a later transfer request replaces the earlier one', () => {
   const cluster = elected()
   cluster.isolate(3)
   const first = cluster.transfer(1, 3)
@@ -180,7 +180,7 @@ test('a proposal in the log before the transfer is committed by the next leader'
   assert.deepEqual(cluster.server(3).commands, ['ADD a'])
 })
 
-test('a target that cannot be reached is given up at once; the status names the next best', () => {
+test('a transfer to an unreachable target is aborted at once; the status names the next best', () => {
   const cluster = elected()
   cluster.isolate(2)
   cluster.propose(1, 'a')

@@ -62,7 +62,7 @@ const entry = (index: number, command: string): Entry => ({
   encoded: Buffer.alloc(0),
 })
 
-test('while nobody looks messages and entries cost nothing, and elections are remembered', () => {
+test('without viewers, message and entry events are skipped, but elections are retained', () => {
   const { events, clock, asked, look } = watched()
   for (let i = 0; i < 1000; i += 1) {
     events.sent(heartbeat(i))
@@ -81,7 +81,7 @@ test('while nobody looks messages and entries cost nothing, and elections are re
   )
 })
 
-test('too many messages are counted, votes never; what is applied is gathered', () => {
+test('excess messages are only counted, except votes; applied entries are batched', () => {
   const { events, clock, look } = watched()
   const { told } = look()
   for (let i = 1; i <= 50; i += 1) {
@@ -106,7 +106,7 @@ test('too many messages are counted, votes never; what is applied is gathered', 
   assert.equal(of('message').at(-1)?.number, 51, 'later there is room again')
 })
 
-test('since when somebody leads is when this node heard of it, and no message moves it', () => {
+test('leaderSince changes only with the leader', () => {
   const { events, clock, look } = watched()
   clock.advance(1000)
   events.event({ kind: 'leaderChanged', leaderId: 2, term: 3 })
@@ -118,7 +118,7 @@ test('since when somebody leads is when this node heard of it, and no message mo
   assert.equal(snapshot.state.leaderSince, 6000)
 })
 
-test('every event has words for people, on one line that no name can forge', () => {
+test('every event has a readable one-line description that no name can forge', () => {
   const { events, clock, look } = watched()
   const { sink } = look()
   events.sent(heartbeat(1))

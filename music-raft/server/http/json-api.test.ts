@@ -75,7 +75,7 @@ async function world(t: TestContext, handlers: Readonly<Record<string, Handler>>
   return { calls, port, seen, post }
 }
 
-test('a call has what the same call over gRPC has: request, metadata, other end, trailer', async (t) => {
+test('a JSON call has the same request, metadata, peer and trailer as a gRPC call', async (t) => {
   const got: { request: object; call: CallContext }[] = []
   const { post, seen } = await world(t, {
     AddTrack: async (request, call) => {
@@ -111,7 +111,7 @@ test('a call has what the same call over gRPC has: request, metadata, other end,
   assert.deepEqual([seen.length, seen[0]?.rpc, seen[0]?.peer], [1, 'AddTrack', 'page'])
 })
 
-test('to look is no event; a list has a bound of its own', async (t) => {
+test('GetQueue over HTTP emits no event, and has its own default and maximum limit', async (t) => {
   const asked: object[] = []
   const { post, seen } = await world(t, {
     GetQueue: async (request) => {
@@ -196,7 +196,7 @@ test('a refusal says whether it took effect, and whether to ask again', async (t
   assert.deepEqual([voted.status, voted.json['code']], [503, 'NO_LEADER'])
 })
 
-test('what is no call is refused before a handler hears of it', async (t) => {
+test('a malformed request is rejected before it reaches a handler', async (t) => {
   let calls = 0
   const { post, port, seen } = await world(t, {
     PlayNext: async () => {
@@ -224,7 +224,7 @@ test('what is no call is refused before a handler hears of it', async (t) => {
   assert.equal(calls, 1)
 })
 
-test('only what is served is found', async (t) => {
+test('only the served methods have routes', async (t) => {
   const { calls } = await world(t, {})
   for (const path of [
     '/api/queue/AddTrack',
@@ -240,7 +240,7 @@ test('only what is served is found', async (t) => {
   }
 })
 
-test('calls under way are bounded, and come free; a body that stops is given up', async (t) => {
+test('concurrent calls are limited and release their slots; a stalled body times out', async (t) => {
   const waiting: (() => void)[] = []
   const { post, port } = await world(t, {
     PlayNext: () => new Promise((resolve) => waiting.push(() => resolve({}))),
@@ -262,7 +262,7 @@ test('calls under way are bounded, and come free; a body that stops is given up'
   assert.match(silent.body, /REQUEST_TIMEOUT.*"retryable":true/)
 })
 
-test('a caller that hangs up is noticed, by handlers that hold something for it', async (t) => {
+test('handlers are notified when their caller disconnects', async (t) => {
   const ends: string[] = []
   const { port } = await world(t, {
     PlayNext: (_request, call) => {
@@ -285,7 +285,7 @@ test('a caller that hangs up is noticed, by handlers that hold something for it'
   assert.deepEqual(ends, ['called', 'ended'])
 })
 
-test('a node that stops ends what is under way and takes no more', async (t) => {
+test('a stopping node ends the calls in flight and accepts no new ones', async (t) => {
   const waiting: (() => void)[] = []
   const { calls, post } = await world(t, {
     PlayNext: () => new Promise((resolve) => waiting.push(() => resolve({ id: 'played' }))),

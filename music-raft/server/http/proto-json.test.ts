@@ -39,7 +39,7 @@ test('a message from JSON is the same as one from gRPC', () => {
   })
 })
 
-test('a message in a message, and a list of them', () => {
+test('nested and repeated messages are read from JSON', () => {
   const tracks = of(queue, AddTracks.requestType)
   assert.deepEqual(tracks.read({}), { tracks: [] })
   const [one, other] = [{ id: 'a', duration: 7 }, { title: 'B' }].map((each) => track.read(each))
@@ -134,7 +134,7 @@ test('it writes every field, 64-bit integers as texts and 32-bit integers as num
   })
 })
 
-test('a message is the same after JSON', () => {
+test('a message round-trips through JSON', () => {
   const int32 = fc.integer()
   const message = fc.record(
     {

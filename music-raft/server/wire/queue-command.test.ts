@@ -15,7 +15,7 @@ import { decodeCommand, encodeCommand } from './queue-command.ts'
 const essence = (command: unknown) =>
   JSON.parse(JSON.stringify(command).replace(/"votes":0,|,"triedAgo":0/g, ''))
 
-test('a command in the log is the command that was accepted', () => {
+test('a command round-trips through its log encoding', () => {
   fc.assert(
     fc.property(crowded, (command) => {
       assert.deepEqual(essence(decodeCommand(encodeCommand(command), 1)), essence(command))
@@ -23,7 +23,7 @@ test('a command in the log is the command that was accepted', () => {
   )
 })
 
-test('bytes that are no command are none, and stop nobody', () => {
+test('invalid bytes decode to no command, without throwing', () => {
   const data = encodeCommand(commandOf(ADD('a'), { clientId: client(1), requestId: 1 }))
   assert.notEqual(decodeCommand(data, 1), null)
   assert.equal(decodeCommand(Buffer.alloc(0), 1), null)

@@ -16,7 +16,7 @@ function read(bytes: Uint8Array, sizes: readonly number[]) {
   return reader.finish()
 }
 
-test('a snapshot in any pieces is the same queue, history and clients', () => {
+test('a snapshot restores queue, history and sessions, however it is chunked', () => {
   fc.assert(
     fc.property(
       fc.array(crowded, { maxLength: 150, size: 'max' }),
@@ -49,7 +49,7 @@ test('a snapshot of many thousands has many parts, with commands applied between
   assert.deepEqual(read(Buffer.concat(parts), [65_536]), then)
 })
 
-test('a snapshot that is cut off, or none at all, is damaged', () => {
+test('a truncated or invalid snapshot is reported as damaged', () => {
   const replica = new Replica()
   replica.do(ADD('a'), { clientId: client(1), requestId: 1 })
   const bytes = Buffer.concat([...encodeSnapshot(replica.machine.snapshot())])

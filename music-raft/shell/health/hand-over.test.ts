@@ -30,7 +30,7 @@ function firewall(cluster: Cluster, cutOff: readonly NodeId[], targets: readonly
 const leaderAndTerm = ({ leader }: Cluster) => [leader?.id, leader?.status.currentTerm]
 
 describe('a leader that cannot be reached', () => {
-  test('hands over to a follower that it did not serve, although one behind its own firewall has as long a log', () => {
+  test('hands over to a follower outside its firewall, although one inside has an equally long log', () => {
     const cluster = led(5)
     firewall(cluster, [3, 4, 5], [1, 2])
     cluster.tick(65)
@@ -52,7 +52,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual([cutOff(), cluster.server(4).status.unansweredTicks], [[], 0])
   })
 
-  test('offers its leadership to a sound follower, then to one that is cut off, then to a dead one', () => {
+  test('prefers as successor a healthy follower, then one that cannot reach it, then a dead one', () => {
     const cluster = led(3)
     firewall(cluster, [2], ids(3))
     cluster.tick(200)

@@ -20,7 +20,7 @@ function follower() {
   return { detector, inputs, probes, streams }
 }
 
-test('the core is told only when the leader does not answer a probe', async () => {
+test('the leader is reported as down only when it fails a probe', async () => {
   const { detector, inputs, probes } = follower()
   for (const isAlive of [true, false]) {
     assert.deepEqual(inputs, [])

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { listNode } from '../test/sender.ts'
 import { checkMembership } from './membership-check.ts'
 
-test('what a node of another cluster or state machine says of its version is not believed', () => {
+test('the version reported by a node of another cluster or state machine is ignored', () => {
   const versions = new Map<number, number>()
   const membership = {
     id: 1,

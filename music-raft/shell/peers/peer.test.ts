@@ -175,14 +175,14 @@ test('every message of a stream is answered by its number, and logged as an RPC 
   ])
 })
 
-test('another cluster behind the address refuses, and nothing is believed', async (t) => {
+test('a peer of another cluster rejects the call, and its response is ignored', async (t) => {
   const { peer, heard, unreachable } = await start(t, { core: granted, clusterId: 'c2' })
   peer.send(heartbeat(1))
   await eventually('it is unreachable', () => unreachable() > 0)
   assert.deepEqual(heard, [])
 })
 
-test('writes of one turn are one message, and each has an answer of its own', async (t) => {
+test('writes of one event-loop turn are forwarded in one message, and answered individually', async (t) => {
   const { peer, lines } = await start(t, {
     write: async ({ data }) =>
       data.length > 1
@@ -199,7 +199,7 @@ test('writes of one turn are one message, and each has an answer of its own', as
   assert.equal(lines.filter((line) => line.includes('sends RPC AddTrack to Node 2')).length, 2)
 })
 
-test('answers of one turn that fill more than a message are all heard', async (t) => {
+test('responses of one event-loop turn all arrive, even if they exceed one message', async (t) => {
   let apply: () => void = () => undefined
   const applied = new Promise<void>((resolve) => {
     apply = resolve
@@ -221,7 +221,7 @@ test('answers of one turn that fill more than a message are all heard', async (t
   assert.deepEqual(new Set(sizes), new Set([60_000]))
 })
 
-test('what was sent and not answered is unknown; what found no connection was not sent', async (t) => {
+test('an unanswered forwarded write has an unknown outcome; one without a connection counts as not sent', async (t) => {
   const { peer, server, stop } = await start(t, { write: () => new Promise(() => undefined) })
   const write = { method: 'AddTrack', command: 'ADD', data: Buffer.from('a') }
   const unknown = (error: unknown) =>
@@ -245,7 +245,7 @@ test('a write that waits for a connection to a dead leader is refused as soon as
   assert((await Promise.race([refusal, nextTurn])) instanceof Refused)
 })
 
-test('writes reach the leader again as soon as its name leads to it, although another node had answered there', async (t) => {
+test('forwarding resumes once the leader’s name resolves to it again, after another node answered there', async (t) => {
   const other = await serveNode(t, { id: 3 })
   const leader = await serveNode(t, {
     write: async ({ data }) => responding(data),
@@ -304,7 +304,7 @@ test('an open stream does not keep a node from stopping', async (t) => {
   assert.ok(await closed)
 })
 
-test('a node without a cluster joins the one that leads it, not one that asks for its vote', async (t) => {
+test('a node without a cluster id adopts that of a leader, not that of a candidate', async (t) => {
   const adopted: string[] = []
   const { peer, heard } = await start(t, { core: granted, clusterId: '', adopted })
   peer.send({

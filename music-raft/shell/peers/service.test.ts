@@ -61,7 +61,7 @@ async function start(t: TestContext) {
   return { stream, ended, received, server }
 }
 
-test('a transfer that its sender ends is over at both ends', async (t) => {
+test('a snapshot transfer that its sender ends is closed at both ends', async (t) => {
   const { stream, ended, server } = await start(t)
   stream.end()
   assert.equal(await ended, status.CANCELLED)
@@ -75,7 +75,7 @@ test('a snapshot from another cluster is refused, and the sender hears why', asy
   assert.deepEqual(received, [])
 })
 
-test('who names no cluster is heard where it is a member, and refused where it is not', async (t) => {
+test('a sender without a cluster id is accepted only if it is a member', async (t) => {
   const outsider = await start(t)
   outsider.stream.write({ envelope: { clusterId: '', from: 9, to: 1, sequence: 1 } })
   assert.equal(await outsider.ended, status.FAILED_PRECONDITION)
@@ -85,7 +85,7 @@ test('who names no cluster is heard where it is a member, and refused where it i
   assert.deepEqual([...outsider.received, ...member.received], [])
 })
 
-test('a disk in term 0 is not an empty one', () => {
+test('readPosition distinguishes a disk in term 0 from an empty disk', () => {
   const asked = { envelope: null, term: 0, lastIndex: 0 }
   assert.equal(readPosition({ ...asked, disk: '' }), null)
   assert.deepEqual(readPosition({ ...asked, disk: 'a' }), { disk: 'a', term: 0, index: 0 })

@@ -67,7 +67,7 @@ function compactor(rules: Partial<CompactionPolicy>, lastSize = 0) {
   return { taken, apply, compactor, fill }
 }
 
-test('one that found no space is tried again later, and later each time', async () => {
+test('a snapshot that fails on a full disk is retried with growing backoff', async () => {
   const { taken, apply, fill } = compactor({ entries: 10 })
   fill(true)
   await apply(10)
@@ -79,7 +79,7 @@ test('one that found no space is tried again later, and later each time', async 
   assert.deepEqual(taken, [22])
 })
 
-test('a damaged one is replaced at once, though nothing new was applied', async () => {
+test('a damaged snapshot is replaced at once, even if nothing new was applied', async () => {
   const { taken, apply, compactor: own } = compactor({ entries: 10 })
   await apply(10)
   own.maybeSnapshot(BEGAN)
@@ -89,21 +89,21 @@ test('a damaged one is replaced at once, though nothing new was applied', async 
   assert.deepEqual(taken, [10, 10])
 })
 
-describe('the log is cut by entries, by bytes, or by time', () => {
-  test('a snapshot is due every so many entries, also when each takes back the one before', async () => {
+describe('the log is compacted by entry count, by bytes, or by time', () => {
+  test('a snapshot is due every N entries, even if the state does not grow', async () => {
     const { taken, apply } = compactor({ entries: 100 })
     await apply(350)
     assert.deepEqual(taken, [100, 200, 300])
   })
 
-  test('a large state is not written anew for few bytes of entries', async () => {
+  test('a few bytes of entries do not trigger a snapshot of a large state', async () => {
     const { length } = entry(1, 1).encoded
     const { taken, apply } = compactor({ entries: 10 }, 50 * length)
     await apply(120)
     assert.equal(taken.length, 2, 'when they are as large')
   })
 
-  test('a large state is not written by all nodes at the same entry', async () => {
+  test('nodes stagger their snapshots of a large state', async () => {
     const { length } = entry(1, 200).encoded
     const points: number[] = []
     for (const id of [1, 2, 3, 4, 5]) {
@@ -127,7 +127,7 @@ describe('the log is cut by entries, by bytes, or by time', () => {
     assert.equal(taken.length, 3)
   })
 
-  test('a log that grows with the state is cut when it is as large as a share of the snapshot', async () => {
+  test('a log that grows with the state is compacted when it reaches a fraction of the snapshot size', async () => {
     const { length } = entry(1, 200).encoded
     const policy = { maxLogBytes: 20 * length, growsWithState: true, growth: 2 }
     const { taken, apply } = compactor(policy, 400 * length)
@@ -137,7 +137,7 @@ describe('the log is cut by entries, by bytes, or by time', () => {
     assert.equal(taken.length, 1)
   })
 
-  test('a snapshot is due by time where little is written, and never where nothing is', async () => {
+  test('a timer triggers a snapshot after few writes, but never without writes', async () => {
     const { taken, apply, compactor: quiet } = compactor({ intervalMs: 60_000 })
     await apply(1)
     assert.deepEqual(taken, [], 'not yet')

@@ -28,7 +28,7 @@ test('a full disk is noticed, and so is room that comes free', async () => {
   assert.match(lines[1] ?? '', /INFO {2}the disk has room again/)
 })
 
-test('what is let in at once does not take what is kept free', async () => {
+test('concurrently admitted writes do not use up the disk reserve', async () => {
   const { log } = createLogger({ node: '1', level: 'silent', format: 'json' })
   let room = Number.POSITIVE_INFINITY
   let looks = 0

@@ -32,13 +32,13 @@ test('a first start that is killed at any step can be repeated, on a machine tha
   assert(steps > 15, `only ${steps} steps`)
 })
 
-test('the disk of a first start of commit d9225b2 that was killed before it made its folder', async () => {
+test('a disk left by an interrupted first start of commit d9225b2 opens as not bootstrapped', async () => {
   const disk = new MemoryDisk()
   disk.put('/node1/current', Buffer.from('data-1\n'))
   assert.equal((await open(disk)).identity.hasBegun, false)
 })
 
-test('the disk of a process of the pictures is not taken for an empty one', async () => {
+test('the disk of a picture node is not mistaken for an empty one', async () => {
   const disk = new MemoryDisk()
   disk.put('/node1/identity.json', Buffer.from('{"name":"grpc-node1"}'))
   await assert.rejects(open(disk), { name: 'ConfigError', message: /a process of the pictures/ })

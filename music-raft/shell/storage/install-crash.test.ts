@@ -70,7 +70,7 @@ const ends = {
 
 for (const [before, begin] of Object.entries(beginnings)) {
   for (const [what, left] of Object.entries(ends)) {
-    test(`a snapshot comes to ${before}, and at any step ${what}: the node goes on`, async () => {
+    test(`a node recovers if a snapshot is installed over ${before}, and at any step ${what}`, async () => {
       const begun = await begin()
       const seen = new Set<number>()
       for (let at = 1, isOver = false; !isOver; at += 1) {

@@ -125,7 +125,7 @@ for (const kind of ['memory', 'file'] as const) {
       assert.deepEqual(positions(found.entries), positions(run(21, 22, 1)))
     })
 
-    test('a snapshot taken here stands beside the log until that is released', async () => {
+    test('a local snapshot leaves the log intact until the log is released', async () => {
       const storage = await open()
       const hardState = { currentTerm: 1, votedFor: 1, recovering: 0 }
       await storage.save(save({ hardState, entries: run(1, 200, 1) }))
@@ -138,7 +138,7 @@ for (const kind of ['memory', 'file'] as const) {
       assert.deepEqual(positions(found.entries.slice(-62)), positions(run(141, 202, 1)))
     })
 
-    test('any sequence of saves is what is found', {
+    test('any sequence of saves is read back correctly', {
       skip: kind === 'memory' && 'the storage in memory is the model itself',
     }, async () => {
       const step = fc.record({
@@ -261,7 +261,7 @@ describe('storage on files', () => {
     await again.close()
   })
 
-  test('a full disk is waited for, and heals', async () => {
+  test('a save waits on a full disk, and completes when there is space', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     disk.limit = SEGMENT_BYTES * 2
@@ -292,7 +292,7 @@ describe('storage on files', () => {
     await assert.rejects(saving, DiskFull)
   })
 
-  test('the cluster it belongs to goes before what is saved next, and outlives the log', async () => {
+  test('the cluster id is persisted before the next save, and survives log compaction', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     storage.adoptCluster('one')
@@ -305,7 +305,7 @@ describe('storage on files', () => {
     await again.close()
   })
 
-  test('the cluster it belongs to is on disk before a snapshot, its own or one that came', async () => {
+  test('the cluster id is persisted before any snapshot, local or received', async () => {
     for (const isOwn of [true, false]) {
       const disk = new MemoryDisk()
       const { storage } = await open(disk)
@@ -366,7 +366,7 @@ describe('storage on files', () => {
     await again.close()
   })
 
-  test('a full disk is not written to find out that it is full', async () => {
+  test('a full disk is detected without writing to it', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     const saving = storage.save([save({ entries: run(1, 300, 1) })])

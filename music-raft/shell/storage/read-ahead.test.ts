@@ -25,7 +25,7 @@ async function all(chunks: AsyncIterable<Uint8Array>): Promise<number[]> {
   return bytes
 }
 
-test('the chunks are made over many turns, and wait for the disk at most as long again', async () => {
+test('readAhead yields between chunks, and waits for a hung disk no longer than serializing took', async () => {
   const { seen, chunks, options } = source()
   let turns = 0
   const hung = async (made: AsyncIterable<Uint8Array>) => {
@@ -37,7 +37,7 @@ test('the chunks are made over many turns, and wait for the disk at most as long
   assert(seen.sleptMs > 90 && seen.sleptMs <= 100, `${seen.sleptMs} ms`)
 })
 
-test('the pause ends once, whatever fails', async () => {
+test('readAhead ends the pause exactly once, if the source fails, the disk fails or it is aborted', async () => {
   const failing = source(true)
   await assert.rejects(readAhead(failing.chunks, all, failing.options), /no more/)
   const full = source()

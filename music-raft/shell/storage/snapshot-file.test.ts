@@ -24,7 +24,7 @@ async function diskWith(index: number, bytes: Uint8Array) {
 }
 
 describe('a snapshot is one file', () => {
-  test('it describes itself, and what is not adopted does not count', async () => {
+  test('a snapshot file contains its metadata, and is ignored until it is adopted', async () => {
     const bytes = Buffer.alloc(200_000, 9)
     const { disk, file } = await diskWith(9, bytes)
     await file.write(metadata(12, Buffer.of()), [Buffer.of(1)])
@@ -37,7 +37,7 @@ describe('a snapshot is one file', () => {
     await left.removeTemporaryFiles()
   })
 
-  test('a power cut at any step leaves the old one or the new one, whole', async () => {
+  test('a power cut at any step leaves the complete old or new snapshot', async () => {
     const [old, young] = [Buffer.alloc(3000, 1), Buffer.alloc(5000, 2)]
     const seen = new Set<number>()
     for (let at = 1, isOver = false; !isOver; at += 1) {
@@ -64,7 +64,7 @@ describe('a snapshot is one file', () => {
     assert.deepEqual([...seen], [5, 9])
   })
 
-  test('one that is read stays readable when another takes its place', async () => {
+  test('an open snapshot stays readable when a newer one replaces it', async () => {
     const bytes = Buffer.alloc(1000, 3)
     const { file, snapshot } = await diskWith(5, bytes)
     const [reading, sending] = [file.read(), await file.openChecked(snapshot)]
@@ -94,14 +94,14 @@ describe('a snapshot is one file', () => {
     await assert.rejects(bytesOf((await SnapshotFile.open(FOLDER, disk)).read()), CorruptLog)
   })
 
-  test('of two that came at the same time, the older one leaves no file', async () => {
+  test('of two snapshots received concurrently, the older one leaves no file', async () => {
     const { disk, file } = await diskWith(5, Buffer.of(1))
     await file.write(metadata(7, Buffer.of()), [Buffer.of(2)])
     await file.install(await file.write(metadata(9, Buffer.of()), [Buffer.of(3)]))
     assert.deepEqual(disk.paths, [PATH])
   })
 
-  test('one that arrives otherwise than announced is dropped', async () => {
+  test('a received snapshot that does not match its metadata is dropped', async () => {
     const { disk, file } = await diskWith(5, Buffer.of(1))
     const announced = metadata(9, Buffer.of(1, 2, 3))
     const chunks = async function* () {
@@ -128,7 +128,7 @@ describe('a snapshot is one file', () => {
     assert.equal(file.current?.lastIncludedIndex, 9)
   })
 
-  test('what a disk takes in parts is written whole', async () => {
+  test('a snapshot is written completely despite short writes', async () => {
     const disk = new MemoryDisk()
     const write = disk.write.bind(disk)
     disk.write = (fd, bytes, position) => write(fd, bytes.subarray(0, 7), position)

@@ -31,7 +31,7 @@ const list = defineMachine({
 const NO_EFFECT = { name: 'RaftError', code: 'NO_EFFECT' }
 const numbers = (count: number) => Array.from({ length: count }, (_, at) => at)
 
-test('the calls of three nodes in one process', async (context) => {
+test('the library’s API works with three nodes in one process', async (context) => {
   const cluster = await Cluster.start(context, list, 3)
   const both = [await cluster.leader(), await cluster.follower()] as const
   const length = () => cluster.node(1).read((items) => items.length)

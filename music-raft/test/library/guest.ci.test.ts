@@ -12,7 +12,10 @@ async function run(env: Record<string, string>): Promise<readonly string[]> {
   return child.lines
 }
 
-describe('the library is a guest in its process', { concurrency: true, timeout: 120_000 }, () => {
+describe('the library has no side effects on its host process', {
+  concurrency: true,
+  timeout: 120_000,
+}, () => {
   test('it prints nothing, changes nothing, and lets the process end after close', async () => {
     // A server of this project would refuse these settings.
     assert.deepEqual(await run({ TLS_CERT: 'none', LOG_LEVEL: 'loud', HOST: '?' }), [])

@@ -68,7 +68,7 @@ test('a Set in a row fails snapshots and backups, and the log keeps it however l
   await cluster.logs(/took a snapshot/)
 })
 
-test('mistakes that fail no call are told: a Map in the initial state, and a second input', async (context) => {
+test('silent mistakes are reported: a Map in the initial state, and a second input argument', async (context) => {
   const cluster = await Cluster.plan(
     context,
     { ...list, initial: () => [{ a: new Map() }] } as typeof list,

@@ -73,7 +73,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     await assert.rejects(leader.write('delete', { key: 'n' }), refusal(/no member/))
   })
 
-  test('a backup begins a new cluster with other members', async (context) => {
+  test('a backup bootstraps a new cluster with other members', async (context) => {
     const old = await Cluster.start(context, machine, 1)
     await old.node(1).write('put', { key: 'kept', value: ['€'] })
     const file = join(old.folder, 'state.gz')
@@ -95,7 +95,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     for (const node of fresh.nodes) assert.deepEqual(await node.read(all), { kept: ['€'], new: 2 })
   })
 
-  test('a disk is refused by another machine, another node, and a second opening', async (context) => {
+  test('a disk is rejected by another state machine, by another node, and when it is already open', async (context) => {
     const cluster = await Cluster.start(context, machine, 1)
     const options = cluster.options(1)
     await cluster.node(1).write('put', { key: 'a', value: 1 })
@@ -155,7 +155,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     assert.equal(await (await cluster.open(2, { log })).write('add', { key: 'n', amount: 1 }), 2)
   })
 
-  test('a node whose commands give other results says so', async (context) => {
+  test('a node whose commands give different results reports divergence', async (context) => {
     const withAnswer = (answer: number) =>
       defineMachine({ ...machine, commands: { ask: () => answer } })
     const cluster = await Cluster.plan(context, withAnswer(0), 2)

@@ -27,7 +27,7 @@ async function grown(context: TestContext, founders: number, size: number) {
 }
 
 describe('a node with an empty disk and old peers', { concurrency: true }, () => {
-  test('joins the cluster that it has founded alone, and is told to correct its peers', async (context) => {
+  test('rejoins the cluster that it once bootstrapped alone, and warns that its peers are outdated', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.logs(/^1 warn Node 1 has the members 1, 2, 3, but its peers are 1\./)
     await cluster.node(1).close()
@@ -43,7 +43,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await node.write('add', ONE), 3, 'it votes again')
   })
 
-  test('joins, also together with the other founder', async (context) => {
+  test('rejoins, even together with the other initial member', async (context) => {
     const { cluster, first } = await grown(context, 2, 5)
     for (const id of [1, 2]) await cluster.wipe(id)
     await cluster.node(3).write('put', { key: 'a leader', value: 'is elected' })
@@ -52,7 +52,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await cluster.node(1).write('add', ONE), 2)
   })
 
-  test('founds nothing while a member without a majority calls', async (context) => {
+  test('does not bootstrap while a member of the old cluster calls it, even without a majority', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.wipe(1)
     await cluster.node(3).close()
@@ -64,7 +64,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await node.write('add', ONE), 2)
   })
 
-  test('stops if it has founded a second cluster while the first was down, and remembers that', async (context) => {
+  test('stops if it has bootstrapped a second cluster while the first was down, and remembers that', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.close()
     await cluster.wipe(1)
@@ -85,7 +85,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
   })
 })
 
-describe('a call of another cluster does not stop', { concurrency: true }, () => {
+describe('a call from another cluster', { concurrency: true }, () => {
   /** Another cluster adds the address of node 1 of `called`, which goes on. */
   async function callFromOutside(
     context: TestContext,
@@ -103,7 +103,7 @@ describe('a call of another cluster does not stop', { concurrency: true }, () =>
     await called.node(1).write('add', ONE)
   }
 
-  test('a node that was restored from a backup', async (context) => {
+  test('does not stop a node that was restored from a backup', async (context) => {
     const old = await Cluster.start(context, machine, 1)
     const file = join(old.folder, 'backup')
     await old.node(1).backup(file)
@@ -113,11 +113,11 @@ describe('a call of another cluster does not stop', { concurrency: true }, () =>
     await callFromOutside(context, restored)
   })
 
-  test('a founder that has other members', async (context) => {
+  test('does not stop a bootstrap node whose cluster has other members', async (context) => {
     await callFromOutside(context, (await grown(context, 1, 2)).cluster)
   })
 
-  test('the last member of a larger cluster', async (context) => {
+  test('does not stop the last member of a larger cluster', async (context) => {
     const cluster = await Cluster.start(context, machine, 2)
     await (await cluster.leader()).removeMember(2)
     await callFromOutside(context, cluster)

@@ -13,7 +13,7 @@ const SEEDS = Number(process.env['SEEDS'] ?? 10)
 
 const machine = await exampleMachine()
 
-test('examples/key-value is linearizable while all goes wrong, and live once it is repaired', async (context) => {
+test('examples/key-value is linearizable under random faults, and live once they are healed', async (context) => {
   const totals = new Map<string, number>()
   for (let seed = FIRST; seed < FIRST + SEEDS; seed += 1) {
     const { world, failure } = await runSeed(seed, false, keyValueWorkload(machine))

@@ -118,7 +118,7 @@ describe('what a node tells its program', { concurrency: 3 }, () => {
   })
 
   for (const isRestarted of [false, true]) {
-    test(`the survivor of three disks backs up all that it holds${isRestarted ? ', after a restart' : ''}`, async (context) => {
+    test(`the only survivor of three nodes backs up all its data${isRestarted ? ', after a restart' : ''}`, async (context) => {
       const cluster = await Cluster.start(context, machine, 3)
       const leader = await cluster.leader()
       const { id } = leader.status()
@@ -140,7 +140,7 @@ describe('what a node tells its program', { concurrency: 3 }, () => {
     })
   }
 
-  test('a node with an empty disk replaces no backup', async (context) => {
+  test('a node with an empty disk does not overwrite a backup', async (context) => {
     const cluster = await Cluster.plan(context, machine, 3)
     const node = await cluster.open(1)
     assert.equal(await node.read(count, STALE), undefined)

@@ -66,7 +66,7 @@ test('what failed for certain never takes effect', () => {
   assert.equal(verdict(refused, operation(2, [10, 11], queue, list('a'))), 'violation')
 })
 
-test('an answer that was lost on the way is of something that happened', () => {
+test('an operation whose response was lost counts as having taken effect', () => {
   const answered = operation(1, [0, 5], add('a'), null)
   assert.equal(verdict(answered, operation(2, [10, 11], queue, list())), 'violation')
   assert.equal(verdict(answered, operation(2, [10, 11], queue, list('a'))), 'ok')
@@ -81,7 +81,7 @@ test('one request that took effect twice is found: played twice, or counted twic
   assert.equal(verdict(added, up, operation(2, [4, 5], queue, twice)), 'violation')
 })
 
-test('the order of arrival outlives votes up and down', () => {
+test('the model keeps the arrival order of tracks across upvotes and downvotes', () => {
   const history = [
     operation(1, [0, 1], add('a'), applied(1, 1)),
     operation(1, [2, 3], add('b'), applied(2, 2)),
@@ -92,7 +92,7 @@ test('the order of arrival outlives votes up and down', () => {
   assert.equal(verdict(...history, operation(1, [8, 9], queue, list('b', 'a'))), 'violation')
 })
 
-test('a violation names what is blocked, what is open beside it, and where every order ends', () => {
+test('a violation names the blocked operation, the concurrent ones, and where every linearization ends', () => {
   const history = [
     operation(1, [0, 1], add('a'), applied(1, 1)),
     operation(2, [2, 9], add('b'), applied(2, 2)),

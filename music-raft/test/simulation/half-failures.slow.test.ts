@@ -37,7 +37,7 @@ async function run(fixed: number, workload?: () => Workload): Promise<Map<string
   return totals
 }
 
-test('the queue under lasting faults: who is ready serves, and a sound majority is ready', async () => {
+test('under lasting faults, ready queue nodes serve, and a healthy majority is ready', async () => {
   const totals = await run(100)
   for (const [what, least] of given === undefined ? Object.entries(worthwhile) : []) {
     assert((totals.get(what) ?? 0) >= least, `${what}: only ${totals.get(what)} times`)
@@ -54,10 +54,10 @@ test('a follower is not ready while its leader has a backlog that only forwarded
   assert.equal((await runHalfFailures(2005054649)).failure, null)
 })
 
-test('the same holds for the library', async () => {
+test('under lasting faults, ready library nodes serve, and a healthy majority is ready', async () => {
   await run(60, () => keyValueWorkload(machine, 0))
 })
 
-test('the same holds for the library while its nodes pause for snapshots', async () => {
+test('ready library nodes serve, and a healthy majority is ready, while nodes pause for snapshots', async () => {
   await run(60, () => keyValueWorkload(machine))
 })

@@ -51,7 +51,7 @@ async function elect(leader: NodeProcess, nodes: readonly NodeProcess[]): Promis
   return leader.server.leadership.term
 }
 
-test('a copy from before the first election is refused before it takes part', async () => {
+test('a disk copy from before the first election is rejected before its node takes part', async () => {
   const world = quietWorld({ voters: 3 })
   const [leader, , third] = world.nodes
   assert(leader !== undefined && third !== undefined)
@@ -148,7 +148,7 @@ const LEADERS = [
   [3, 3],
 ] as const
 
-test('two histories in one term: the nodes that return end, and the others go on', async () => {
+test('divergent logs in one term: the returning nodes stop, and the others continue', async () => {
   const songs = [
     ['a', 'x'],
     ['a', 'xyz'],
@@ -164,7 +164,7 @@ test('two histories in one term: the nodes that return end, and the others go on
   }
 })
 
-test('two histories in one term: also if snapshots have replaced the entries that differ', async () => {
+test('divergent logs in one term are detected even after snapshots have replaced the differing entries', async () => {
   for (const leaders of LEADERS) {
     const found = await fork({
       leaders,
@@ -176,7 +176,7 @@ test('two histories in one term: also if snapshots have replaced the entries tha
   }
 })
 
-test('two histories in one term: also if the leader has fewer entries, or none', async () => {
+test('divergent logs in one term are detected even if the leader has fewer entries, or none', async () => {
   for (const other of ['x', '']) {
     for (const snapshotEntries of [1, 1000]) {
       const songs = ['abcdefgh', other] as const
@@ -186,7 +186,7 @@ test('two histories in one term: also if the leader has fewer entries, or none',
   }
 })
 
-test('two histories in one term: if a node that returns is elected, the others end, and nothing is served', async () => {
+test('divergent logs in one term: if a returning node is elected, the others stop and nothing is served', async () => {
   const found = await fork({
     leaders: [1, 4],
     songs: ['a', 'x'],
@@ -197,7 +197,7 @@ test('two histories in one term: if a node that returns is elected, the others e
   assert.deepEqual(found, { queues: [], ended: [3, 4, 5] })
 })
 
-test('two histories in one term: also if the old disk leads again, with fewer entries', async () => {
+test('divergent logs in one term are detected even if the rolled-back node leads again with fewer entries', async () => {
   const { ended } = await fork({
     leaders: [3, 3],
     songs: ['abc', 'x'],

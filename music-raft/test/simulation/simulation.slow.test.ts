@@ -56,7 +56,7 @@ const worthwhile: Readonly<Record<string, number>> = {
   ...Object.fromEntries(FAULTS.map((fault) => [fault, 5])),
 }
 
-test('clusters by seed: safe while all goes wrong, live once it is repaired', async (context) => {
+test('simulated clusters by seed are safe under random faults, and live once they are healed', async (context) => {
   const totals = new Map<string, number>()
   let minutes = 0
   const run = async (seed: number) => {

@@ -21,14 +21,14 @@ import {
 } from './test/events.ts'
 import { lineOf } from './words.ts'
 
-test('who leads, in which term and since when, by this page’s clock', () => {
+test('the view shows the leader, its term, and since when it leads by the page’s clock', () => {
   const { model, now } = cluster()
   const { leadership, voters, votersHeard, commitIndex } = clusterView(model, now())
   assert.deepEqual(leadership, { kind: 'leader', id: 1, term: 3, since: BEGIN + AHEAD })
   assert.deepEqual([voters, votersHeard, commitIndex], [3, 3, 20])
 })
 
-test('an election is seen as the nodes tell their states', () => {
+test('the view follows an election through the states that the nodes report', () => {
   const { model, tellers, take, now, pass } = cluster()
   pass(500)
   const since = { leaderSince: BEGIN + 500 }
@@ -46,7 +46,7 @@ test('a leader of an old term is not called the leader', () => {
   assert.deepEqual([leadership.kind, 'id' in leadership && leadership.id], ['leader', 2])
 })
 
-test('a leader that is not heard is claimed by those who follow it alone', () => {
+test('a leader that only its followers report is shown as unheard', () => {
   const { model, tellers, take, now } = cluster()
   const asked = new EventFactory(2)
   asked.sequence = tellers[1].sequence
@@ -70,7 +70,7 @@ test('a leader that is not heard is claimed by those who follow it alone', () =>
   assert.equal(clusterView(model, now()).leadership.kind, 'leader')
 })
 
-test('a node that is not reached is as old as it was last heard, and its match is not claimed by itself', () => {
+test('an unreachable node is shown as stale, with the time it was last heard and the reason', () => {
   const { model, tellers, take, now, pass } = cluster()
   pass(4000)
   take(peer(tellers[0], 3, false, BEGIN + 1000), tellers[0].status(leader()))
@@ -80,7 +80,7 @@ test('a node that is not reached is as old as it was last heard, and its match i
   assert.equal(third?.reason, 'node 1 cannot reach it', 'without the error of the socket')
 })
 
-test('a node that died before the page was opened is silent since it died, not since then', () => {
+test('a node that died before the page was opened is shown as silent since its death', () => {
   const model = new ClusterModel({ kind: 'live', since: BEGIN + AHEAD })
   const teller = new EventFactory(1)
   const known = members([1, 2, 3], 18)
@@ -139,7 +139,7 @@ test('without a majority the page says how many answer, how many are needed and 
   assert.equal(remedyOf(clusterView(model, now())), '', 'the server of the page itself is silent')
 })
 
-test('silence alone makes a state stale', () => {
+test('a node’s state becomes stale when no events arrive from it', () => {
   const { model, tellers, take, now, pass } = cluster()
   pass(10_000)
   take(tellers[0].status(leader()))
@@ -147,7 +147,7 @@ test('silence alone makes a state stale', () => {
   assert.deepEqual(knowledge, ['live', 'stale', 'stale'])
 })
 
-test('without a connection nothing is claimed: neither leader nor commits', () => {
+test('a disconnected page shows neither a leader nor commits', () => {
   const { model, now } = cluster()
   model.connected({ kind: 'lost', before: now(), cause: 'server', reason: 'gone' })
   const { leadership, votersHeard, commitIndex, live } = clusterView(model, now())
@@ -159,7 +159,7 @@ test('without a connection nothing is claimed: neither leader nor commits', () =
   assert.deepEqual([...model.blind], [{ from: BEGIN, until: BEGIN + 700 }])
 })
 
-test('another process behind a gateway: what the first one heard is no news any more', () => {
+test('reachability is reset when the gateway switches to another node', () => {
   const { model, tellers, take, now } = cluster()
   take(peer(tellers[0], 3, false, null))
   const { sequence } = tellers[1]
@@ -173,7 +173,7 @@ test('another process behind a gateway: what the first one heard is no news any 
   assert.equal(clusterView(model, now()).nodes.find(({ id }) => id === 3)?.freshness, 'live')
 })
 
-test('a leader that dies with the node that the page asks does not lead on', () => {
+test('a leader that dies together with the page’s node is no longer shown as leader', () => {
   const model = new ClusterModel({ kind: 'live', since: BEGIN })
   const [first, asked, next] = [new EventFactory(1), new EventFactory(2), new EventFactory(3)]
   model.take([hello(asked), asked.snapshot(state(2)), first.snapshot(leader())], BEGIN)
@@ -183,14 +183,14 @@ test('a leader that dies with the node that the page asks does not lead on', () 
   assert.deepEqual(roles.at(-1), { time: BEGIN, state: 'unheard', term: 0, until: null })
 })
 
-test('a role ends with its incarnation, also if nobody has missed the node', () => {
+test('a restart ends a node’s role, even if its downtime went unnoticed', () => {
   const { model, take } = cluster()
   take(new EventFactory(1, 'another', BEGIN + 9000).snapshot(state(1)))
   const led = model.roles.segments(1, BEGIN, BEGIN + 9000).find((each) => each.state === 'leader')
   assert.equal(led?.until, BEGIN)
 })
 
-test('a restart is told, and the state of the run before is gone', () => {
+test('a restart is shown, and discards the state of the previous incarnation', () => {
   const { model, take, now } = cluster()
   const again = new EventFactory(2, 'another', BEGIN + 2000)
   take(again.snapshot(state(2, { lastIndex: 3, commitIndex: 0, lastApplied: 0, term: 3 })))
@@ -199,7 +199,7 @@ test('a restart is told, and the state of the run before is gone', () => {
   assert.ok(model.history.list.some(({ event }) => event.kind === 'restarted'))
 })
 
-test('the story told again is no second story', () => {
+test('replayed events are not added to the history twice', () => {
   const { model, tellers, take } = cluster()
   const won = tellers[1].tell('becameLeader', { term: 4, index: 21 })
   take(won)
@@ -208,7 +208,7 @@ test('the story told again is no second story', () => {
   assert.equal(model.history.list.filter(({ event }) => event.kind === 'becameLeader').length, 1)
 })
 
-test('what happened is in order of time, however it came', () => {
+test('the history is ordered by time, in whatever order the events arrive', () => {
   const { model, take } = cluster()
   const [early, late] = [
     new EventFactory(8, 's8', BEGIN - 100),
@@ -230,7 +230,7 @@ test('the newest membership counts, whoever told it', () => {
   assert.equal(view.nodes.find(({ id }) => id === 4)?.freshness, 'never')
 })
 
-test('whoever is no member stays as long as it is heard, and a minute longer', () => {
+test('a non-member is shown while it is heard, and for a minute longer', () => {
   const { model, tellers, take, now, pass } = cluster()
   take(tellers[0].status(leader({ members: members([1, 2]), membershipIndex: 50 })))
   const ids = () => clusterView(model, now()).nodes.map(({ id }) => id)
@@ -251,7 +251,7 @@ test('a commit is counted once, whoever told of it first', () => {
   assert.deepEqual(series.at(2), 5)
 })
 
-test('after a silence nobody knows in which second entries were committed', () => {
+test('commits during a gap in the stream are not attributed to any second', () => {
   const { model, tellers, take, pass } = cluster()
   pass(60_000)
   take(tellers[0].status(leader({ commitIndex: 5000 })))
@@ -264,7 +264,7 @@ test('after a silence nobody knows in which second entries were committed', () =
   )
 })
 
-test('memory is bounded, whatever comes', () => {
+test('the model’s memory is bounded for any stream of events', () => {
   const { model, tellers, take, pass } = cluster()
   for (let round = 0; round < 15_000; round += 1) {
     pass(10)
@@ -292,7 +292,7 @@ test('memory is bounded, whatever comes', () => {
   assert.ok([...model.blind].length <= 200)
 })
 
-test('every kind of the story has words of its own', () => {
+test('every kind of history event has its own description', () => {
   const told = { term: 1, index: 1, candidateId: 2, from: 3, peer: 4, id: 5, target: 6 }
   const configuration = { voters: [{ id: 1, address: '' }], learners: [] }
   for (const kind of RAFT_RETAINED_KINDS) {

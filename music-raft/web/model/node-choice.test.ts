@@ -21,19 +21,19 @@ test('the page stays with its own node, also during an election, and returns to 
   assert.deepEqual(choose([1, 1, 1], other(3)), OWN)
 })
 
-test('it leaves a dead node for one that has a leader, and does not move on without a reason', () => {
+test('the page fails over from a dead node to one with a leader, and then stays there', () => {
   assert.deepEqual(choose([null, 'silent', 4, 4, 4]), other(3))
   assert.deepEqual(choose([4, 'silent', 4, 4, 4], other(5)), other(5))
   assert.deepEqual(choose([4, 'silent', 4, 4, 'silent'], other(5)), other(1))
   assert.deepEqual(choose([2, 'silent', 2]), other(1), 'before the election any node will do')
 })
 
-test('it leaves a node that is cut off from the leader', () => {
+test('the page leaves a node that is partitioned from the leader', () => {
   assert.deepEqual(choose([3, null, 3]), other(1, true))
   assert.deepEqual(choose([3, 4, 3, 'silent', 3]), other(1, true))
 })
 
-test('if no node answers it, it knows which ones only want the token', () => {
+test('if no node serves the page, it knows which ones only need the token', () => {
   assert.deepEqual(choose(['silent', 'silent', 'locked']), { kind: 'none', alive: [3] })
   assert.deepEqual(choose(['silent', 'silent', 'silent']), { kind: 'none', alive: [] })
 })

@@ -28,7 +28,7 @@ async function play(next: string | null, ...answers: (readonly [number, object])
   return steps.join(', ')
 }
 
-test('a song that somebody else has played is not followed by the next one', async () => {
+test('playing a song that somebody else has just played does not play the next one', async () => {
   assert.equal(await play('b', [200, { code: 'NOT_QUEUED' }]), 'PlayTrack, noEffect')
   assert.equal(await play('b', UNFINISHED), 'PlayTrack, refused')
   assert.equal(await play(null, UNFINISHED), 'PlayTrack, later')

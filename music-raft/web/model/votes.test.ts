@@ -14,12 +14,12 @@ import {
 const NONE: Votes = new Map()
 const part = (total: number, ...ids: string[]) => ({ total, items: ids.map((id) => ({ id })) })
 
-test('a click casts a vote, takes it back, or turns it round', () => {
+test('a click casts, withdraws or reverses a vote', () => {
   assert.deepEqual([stepsOf(0, 1), stepsOf(1, 1), stepsOf(-1, 1)], [[1], [-1], [1, 1]])
   assert.deepEqual([stepsOf(0, -1), stepsOf(-1, -1), stepsOf(1, -1)], [[-1], [1], [-1, -1]])
 })
 
-test('a vote that was taken back is not kept, and neither are the oldest of too many', () => {
+test('withdrawn votes are not stored, and the oldest are evicted at the limit', () => {
   assert.equal(counted(counted(NONE, 'a', 1, 0), 'a', -1, 0).size, 0)
   const full = new Map(
     Array.from({ length: MAX_REMEMBERED }, (_, at) => [`t${at}`, { count: 1, played: 0 }]),
@@ -35,7 +35,7 @@ test('a track is missing only if the whole queue was read', () => {
   assert.deepEqual(notQueued(votes, part(1, 'a')), [])
 })
 
-test('a vote is spent when its track is played after it, not before', () => {
+test('a vote expires only when its track is played after the vote', () => {
   const votes = counted(NONE, 'a', 1, 7)
   assert.deepEqual(playedSince(votes, part(8, 'a', 'b')), [])
   assert.deepEqual(playedSince(votes, part(8, 'b', 'a')), ['a'])

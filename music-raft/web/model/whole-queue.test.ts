@@ -48,7 +48,7 @@ test('no track is missed while others are played, or while it is voted to the fr
   }
 })
 
-test('it stops when it has enough', async () => {
+test('reading the queue stops once enough tracks are found', async () => {
   assert.equal((await idsOf(queueOf(5000), undefined, 1000)).length, 1000)
   assert.equal((await idsOf(queueOf(5000), undefined, 1001)).length, 1950)
 })

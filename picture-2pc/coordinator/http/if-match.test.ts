@@ -14,7 +14,7 @@ test('If-Match is * or a list, of which only the strong tags of pictures count',
   assert.deepEqual(parseIfMatch(list), [hash(1), hash(2)])
 })
 
-test('any other value matches nothing, and is never taken for a missing header', () => {
+test('a malformed If-Match matches nothing, and is never treated as a missing header', () => {
   const bare = tag(0).slice(1, -1)
   const spellings = [bare, `"${bare}="`, `"${bare.slice(0, -1)}B"`, `"${hash(0)}"`, `w/${tag(0)}`]
   for (const value of ['', '""', '"*"', `*, ${tag(0)}`, `${tag(0)} ${tag(1)}`, ...spellings]) {
@@ -28,7 +28,7 @@ test('the number of tags is limited', () => {
   assert.throws(() => parseIfMatch([...tags, tag(255)].join()), { code: 'INVALID_ARGUMENT' })
 })
 
-test('when an older participant misses the name, the client is told to upgrade it', () => {
+test('if an older participant rejects a conditional change, the client is told to upgrade it', () => {
   assert.equal(refusalOf(new CodedError('INVALID_NAME'), '*').code, 'UPGRADE_UNFINISHED')
   assert.equal(refusalOf(new CodedError('INVALID_NAME'), undefined).code, 'INVALID_NAME')
   assert.equal(refusalOf(new CodedError('PICTURE_LOCKED'), '*').code, 'PICTURE_LOCKED')

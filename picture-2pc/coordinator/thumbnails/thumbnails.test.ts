@@ -67,7 +67,7 @@ test('a decoder is used again, and replaced when it has grown or crashed', async
   pidIn(await make(gif('c')))
 })
 
-test('a picture of known size is shown itself if the decoder declines it or crashes', async (t) => {
+test('the original of a picture with known dimensions is served if the decoder declines it or crashes', async (t) => {
   const { thumbnails, make } = setUp(t)
   const first = pidIn(await make(gif('a')))
   assert.equal(await make(gif('small odd')), 'original')
@@ -131,7 +131,7 @@ test('if no decoder starts, that is logged once and not tried for each picture',
   assert.deepEqual([warnings.length, reads.length], [1, 1])
 })
 
-test('the limits on bytes, pixels and memory', NEEDS_SHARP, async (t) => {
+test('thumbnails enforce the limits on bytes, pixels and memory', NEEDS_SHARP, async (t) => {
   const bytes = await photo({ width: 2000, height: 1500 })
   const withLimits = (limits: Partial<ThumbnailLimits>) => setUp(t, limits, REAL).make(bytes)
   const exact = await withLimits({ maxPixels: 3e6, maxPictureBytes: bytes.length })

@@ -57,7 +57,7 @@ test('at most two syncs run at a time, and senders that pause hold up no other',
   assert.equal(syncs.most, 2)
 })
 
-test('no file is left after too many bytes, no bytes, or a sender that breaks off', async () => {
+test('an oversized, empty or interrupted upload leaves no file', async () => {
   await assert.rejects(store.receive(chunks('abc', 'de'), 4), { code: 'PICTURE_TOO_LARGE' })
   await assert.rejects(store.receive(chunks(), 4), { code: 'EMPTY_PICTURE' })
   await assert.rejects(store.receive(chunks('', ''), 4), { code: 'EMPTY_PICTURE' })
@@ -69,7 +69,7 @@ test('no file is left after too many bytes, no bytes, or a sender that breaks of
   assert.deepEqual(await files(), [])
 })
 
-test('a sweep removes files that belong to nothing, and names those that are missing', async () => {
+test('a sweep removes orphaned files, and reports missing ones', async () => {
   const kept = await store.receive(chunks('kept'), 9)
   await store.receive(chunks('stray'), 9)
   await writeFile(join(folder, 'pictures', 'half'), 'x')
@@ -117,7 +117,7 @@ test('a picture that is replaced or deleted before its file is open is not damag
   await assert.rejects(read(before), { code: 'DAMAGED_PICTURE', detail: 'a.png' })
 })
 
-test('of a picture whose bytes have changed, are cut or are gone, nothing is returned', async () => {
+test('no bytes are returned of a picture whose file is corrupt, truncated or missing', async () => {
   const bytes = Buffer.alloc(600_000, 1)
   const damages = [
     (path: string) => writeFile(path, Buffer.concat([bytes.subarray(1), Buffer.from([2])])),

@@ -29,7 +29,7 @@ async function sizeOf(stream: ReturnType<typeof requests>): Promise<number> {
   return size
 }
 
-test('a stream is split into its first message and the bytes, up to the message that completes them', async () => {
+test('an upload stream is split into its header and the bytes up to the completion message', async () => {
   assert.equal(await sizeOf(requests([name, data(3), data(0), data(4), last])), 7)
   assert.equal(await sizeOf(requests([name, last])), 0)
   assert.equal(
@@ -40,7 +40,7 @@ test('a stream is split into its first message and the bytes, up to the message 
   assert.equal(await sizeOf(requests([name, data(1024 * 1024), last])), 1024 * 1024)
 })
 
-test('a stream that ends, breaks or is cancelled before that is refused', async () => {
+test('a stream that ends, fails or is cancelled before its completion message is rejected', async () => {
   const early = { code: 'INVALID_ARGUMENT', message: /ended before its bytes were complete/ }
   for (const messages of [[], [name], [name, data(3)]]) {
     await assert.rejects(sizeOf(requests(messages)), early)

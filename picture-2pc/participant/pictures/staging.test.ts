@@ -36,7 +36,7 @@ function halted() {
   return { body: body(), go }
 }
 
-test('a vote finds the bytes when all have arrived, not before', async () => {
+test('staged bytes are available to a vote only when all have arrived', async () => {
   const { body, go } = halted()
   assert.equal(staging.find('t'), null)
   const received = staging.receive('t', body, 10)

@@ -20,7 +20,7 @@ async function begin(disk: MemoryDisk): Promise<void> {
   await begun()
 }
 
-test('a first start that is killed at any step is followed by one that begins', async () => {
+test('a first start that is killed at any step can be repeated', async () => {
   const whole = new MemoryDisk()
   await begin(whole)
   assert(whole.operations > 10)

@@ -14,7 +14,7 @@ const ref = { transactionId: 'T8', coordinatorId: 'c', coordinatorDisk: 'disk', 
 const like = { filename: 'a.png', operation: { kind: 'like' }, participants: ['n1'] }
 const origin = { log: 'disk', incarnation: '1798077343831', number: 8 }
 
-test('a participant knows from a checkpoint of the first format what it holds, doubts and has committed', () => {
+test('a participant restores pictures, in-doubt transactions and commits from a checkpoint of the first format', () => {
   const picture = { size: 1, sha256: 'ab', blob: 'b', likes: 3, uploadTime: 7 }
   const committed = { ...ref, transactionId: 'T7', decision: 'commit', reason: null }
   const snapshot = {

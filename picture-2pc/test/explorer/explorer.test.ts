@@ -15,13 +15,13 @@ for (const [name, bounds] of Object.entries(SMALL)) {
   })
 }
 
-test('the exceptions of the explorer are the limits in the manual', () => {
+test('the model checker’s allowed exceptions match the limits in the manual', () => {
   const page = readFileSync(join(import.meta.dirname, '../../../../docs/WRONG-DISKS.md'), 'utf8')
   const named = [...page.matchAll(/^\| \*\*([A-Z][^*]+)\*\* \|/gm)].map(([, name]) => name)
   assert.deepEqual(named.sort(), Object.keys(LIMITS).sort())
 })
 
-test('without its exception, a limit is a violation with a way to it', () => {
+test('without its exception, each documented limit gives a violation with a trace', () => {
   const { violation } = explore(cores, { ...SMALL['a changed disk'], only: ['c:empty'] }, {})
   assert.match(violation ?? '', /^in doubt for ever: n1: T1\n.*c starts on an empty disk/s)
 })

@@ -21,7 +21,7 @@ describe('every moment × role × crash, pause, cut in, cut out, duplicate, reor
     }
   }
 
-  test('the page of the matrix is what the code does', () => {
+  test('the documented fault matrix matches what the code does', () => {
     assert.equal(rows.size, moments.length * roles.length)
     const page = matrixPage(rows)
     if (process.env['UPDATE_MATRIX'] === '1') {

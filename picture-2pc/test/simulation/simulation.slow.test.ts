@@ -29,7 +29,7 @@ async function retold(seed: number, found: readonly string[]): Promise<string> {
   return storyOf(world.lines ?? [], found)
 }
 
-test('clusters by seed: safe while all goes wrong, live once it is repaired', async (context) => {
+test('simulated clusters by seed are safe under random faults, and live once they are healed', async (context) => {
   const repeats = process.env['SEED'] !== undefined
   const totals = new Map<string, number>()
   const failures: string[] = []

@@ -58,7 +58,7 @@ test('a change that took no effect is refused, and one that may have taken effec
   assert.equal(isSettled(stateOfAnswer(502, null)), true)
 })
 
-test('an error that may follow a commit, or that this page does not know, proves nothing', () => {
+test('an unrecognized error, or one that may follow a commit, leaves the outcome unknown', () => {
   for (const code of ['COORDINATOR_FENCED', 'OUTCOME_UNKNOWN', 'UNREACHABLE', 'A_NEW_CODE']) {
     const state = stateOfAnswer(503, { code, error: 'No. (connect ECONNREFUSED 10.0.0.2:50051)' })
     assert.equal(state.kind, 'unknown', code)

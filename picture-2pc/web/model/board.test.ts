@@ -210,7 +210,7 @@ test('a page opened later learns from the states which transactions are open and
   assert.equal(phaseOf(transaction), 'unknown', 'it is over, and nobody told how')
 })
 
-test('what the coordinator remembers is added to the events and does not replace them', () => {
+test('the coordinator’s transaction history is merged with the events and does not replace them', () => {
   const told = new FakeCluster()
   const at = (ms: number) => new Date(ms).toISOString()
   const body = {

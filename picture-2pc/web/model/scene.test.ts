@@ -99,7 +99,7 @@ test('a lock whose end was not heard is drawn up to the last known event', () =>
   assert.deepEqual([locks[0]?.unheardEnd, gaps.length, gaps[0]?.missing], [true, 1, 2])
 })
 
-test('the short drawing leaves out records that nobody waits for', () => {
+test('the compact diagram omits records that are not forced', () => {
   const told = new FakeCluster()
   told.commit('t1')
   told.say(COORDINATOR, {

@@ -34,7 +34,7 @@ test('a reason that is not a known code is shown as it is', () => {
   assert.notEqual(reasonWords('PICTURE_LOCKED'), 'PICTURE_LOCKED')
 })
 
-test('no text of the network is passed on as a reason', () => {
+test('raw network errors are never shown as a reason', () => {
   for (const reason of [
     'connect ECONNREFUSED 127.0.0.1:50062',
     'connect EHOSTUNREACH ::1:50062',

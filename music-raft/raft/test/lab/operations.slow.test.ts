@@ -18,9 +18,9 @@ function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0
 }
 
-describe('one of five is ill', () => {
+describe('one of five nodes is degraded', () => {
   for (const stall of [50, 200, 1000, 5000, 30_000]) {
-    test(`a disk of a follower that stands still for ${stall} ms: no election, no delay`, () => {
+    test(`a follower’s disk stall of ${stall} ms causes no election and no delay`, () => {
       lab((world) => {
         const leader = world.leader()
         const term = world.term()
@@ -36,7 +36,7 @@ describe('one of five is ill', () => {
       })
     })
 
-    test(`a disk of the leader that stands still for ${stall} ms: another takes over, or none need`, () => {
+    test(`a leader’s disk stall of ${stall} ms causes an election only if it is long`, () => {
       lab((world) => {
         const leader = world.leader()
         const term = world.term()

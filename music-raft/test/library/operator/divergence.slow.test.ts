@@ -49,7 +49,7 @@ test('a diverged follower is not made leader by graceful restarts, and an empty 
   await site.settle()
 })
 
-test('a diverged node stays unready after a snapshot and a restart, but a flag of a release leaves it ready', async () => {
+test('a diverged node stays unready after a snapshot and a restart, unless an older release set the flag', async () => {
   const { site, wrong } = await diverged('follower')
   await site.snapshot(wrong)
   await restart(site, wrong)

@@ -50,7 +50,7 @@ function starts(checks: Checks, id: NodeId, found: Partial<Parameters<Checks['re
   checks.restarts(id, { hardState: null, entries: [], clusterId: 'c', ...found }, null)
 }
 
-test('Election Safety: two leaders in a term', () => {
+test('Election Safety: detects two leaders in a term', () => {
   const sound = (checks: Checks) => {
     checks.observe(1, leads(2), 2)
     checks.observe(2, leads(3), 3)
@@ -58,7 +58,7 @@ test('Election Safety: two leaders in a term', () => {
   assertSees(/Election Safety/, sound, (checks) => checks.observe(2, leads(2), 2))
 })
 
-test('Election Safety: two votes in a term, unless the disk between them was lost', () => {
+test('Election Safety: detects two votes in a term, unless the disk was lost between them', () => {
   const vote = (to: NodeId, term: Term) => message('RequestVoteResponse', { from: 1, to, term })
   const sound = (checks: Checks) => {
     checks.sends(vote(2, 5))
@@ -69,7 +69,7 @@ test('Election Safety: two votes in a term, unless the disk between them was los
   assertSees(/n1 voted for n3 and for n2 in term 5/, sound, (checks) => checks.sends(vote(2, 5)))
 })
 
-test('Leader Append-Only: a leader that cuts its log, or writes over it', () => {
+test('Leader Append-Only: detects a leader that truncates or overwrites its log', () => {
   const sound = (checks: Checks) => {
     checks.observe(1, { kind: 'truncated', from: 3 }, 1)
     checks.observe(1, leads(2), 2)
@@ -83,7 +83,7 @@ test('Leader Append-Only: a leader that cuts its log, or writes over it', () => 
   })
 })
 
-test('Log Matching: other bytes, or another entry before', () => {
+test('Log Matching: detects entries of one index and term with different bytes or predecessors', () => {
   const sound = (checks: Checks) => {
     checks.saves(1, [save({ entries: [entry(1, 1), entry(2, 2)] })])
     checks.saves(2, [save({ entries: [entry(1, 1), entry(2, 2)] })])
@@ -96,7 +96,7 @@ test('Log Matching: other bytes, or another entry before', () => {
   })
 })
 
-test('Leader Completeness: a leader that lacks what was committed before its term', () => {
+test('Leader Completeness: detects a leader that lacks an entry committed before its term', () => {
   const sound = (checks: Checks) => {
     for (const id of [1, 2, 3]) starts(checks, id, {})
     stored(checks, 1, { entries: [entry(1, 1)] })
@@ -130,7 +130,7 @@ function applies(checks: Checks, id: NodeId, index: number, outcome = done, requ
   if (checks.applies(id, applied, `hash ${index}`)) checks.exactlyOnce.applied(applied, outcome)
 }
 
-test('State Machine Safety: another entry at an index, or one left out', () => {
+test('State Machine Safety: detects a different or skipped entry at an index', () => {
   const sound = (checks: Checks) => {
     for (const id of [1, 2]) for (const index of [1, 2]) applies(checks, id, index)
     checks.restores(3)
@@ -149,7 +149,7 @@ test('State hash: replicas that differ after the same entry', () => {
   })
 })
 
-test('terms and commit indexes that fall', () => {
+test('the checker detects a decreasing term or commit index', () => {
   const follows = (term: Term): RaftEvent => ({ kind: 'leaderChanged', leaderId: 2, term })
   const committed = (index: number): RaftEvent => ({ kind: 'committed', index, term: 1 })
   const sound = (checks: Checks) => {
@@ -183,7 +183,7 @@ test('Durability: a disk that lost a term, a vote, an entry that it had confirme
   lost(/Durability: the disk of n1 lost entry 2\/3/, { entries: [entry(1, 1)] })
 })
 
-test('Durability: acknowledged, and applied by nobody or not by everybody', () => {
+test('Durability: detects an acknowledged write that some or all nodes never apply', () => {
   const sound = (checks: Checks) => {
     applies(checks, 1, 1)
     checks.durability.acknowledge(CLIENT, 1, 10)
@@ -212,7 +212,7 @@ test('Exactly-once: a request that takes effect twice, or although it was refuse
   })
 })
 
-test('Linearizability: an answer that no order explains', () => {
+test('Linearizability: detects a response that no sequential order explains', () => {
   const read = (call: number, total: number): QueueOperation => ({
     client: 1,
     call,

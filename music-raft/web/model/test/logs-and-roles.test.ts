@@ -27,7 +27,7 @@ function node(value: RaftNodeState, matchIndex: number | null = null): NodeView 
 const at = (index: number, more: Partial<RaftNodeState> = {}) =>
   state(2, { lastIndex: index, savedIndex: index, commitIndex: index, lastApplied: index, ...more })
 
-test('the parts of a log follow each other and end where it ends', () => {
+test('the segments of a log bar are contiguous and end at the last index', () => {
   const index = fc.nat(1000)
   const any = fc.tuple(index, index, index, index, index)
   fc.assert(
@@ -56,7 +56,7 @@ test('the parts of a log follow each other and end where it ends', () => {
   )
 })
 
-test('the tail shows the furthest behind and the furthest ahead on one axis', () => {
+test('the log tail shows the shortest and the longest log on one axis', () => {
   const index = fc.integer({ min: 1, max: 5_000_000 })
   fc.assert(
     fc.property(index, index, (one, other) => {
@@ -67,14 +67,14 @@ test('the tail shows the furthest behind and the furthest ahead on one axis', ()
   )
 })
 
-test('the axis steps, it does not slide with every entry', () => {
+test('the log axis moves in steps, not with every entry', () => {
   const axes = Array.from({ length: 200 }, (_, more) =>
     JSON.stringify(logAxis([node(at(100_000 + more))], 'tail')),
   )
   assert.ok(new Set(axes).size <= 50, `${new Set(axes).size}`)
 })
 
-test('a node 100 entries behind is seen: it ends a good part of the bar earlier', () => {
+test('a node that is 100 entries behind has a visibly shorter log bar', () => {
   const axis = logAxis([node(at(1_000_000)), node(at(999_900))], 'tail')
   assert.ok(positionOn(axis, 1_000_000) - positionOn(axis, 999_900) > 0.2)
 })

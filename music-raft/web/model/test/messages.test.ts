@@ -22,7 +22,7 @@ function append(number: number, more: Partial<MessageEvent> = {}): MessageEvent 
   }
 }
 
-test('the two ends of a message make one arrow, whichever is told first', () => {
+test('the send and receive events of a message make one arrow, in either order', () => {
   const log = new MessageLog()
   log.takeMessage(append(1), 100)
   log.takeMessage(append(1, { direction: 'received' }), 103)
@@ -42,7 +42,7 @@ test('a request and its answer are different messages', () => {
   assert.deepEqual([...log.arrows].map(styleOf), ['election', 'refusal'])
 })
 
-test('one end alone says nothing of the other', () => {
+test('a send or receive event alone implies nothing about the other end', () => {
   const log = new MessageLog()
   log.takeMessage(append(1), 100)
   assert.equal(log.arrows.at(0)?.receivedAt, null)
@@ -87,7 +87,7 @@ test('few messages are drawn one by one', () => {
   assert.deepEqual([arrows.length, groups.length, messages], [21, 0, 21])
 })
 
-test('many messages are drawn together, none is lost, and votes stay', () => {
+test('many messages are drawn as bundles without omitting any, and votes stay separate', () => {
   const log = new MessageLog()
   for (let number = 0; number < 5000; number += 1) log.takeMessage(append(number), 1000 + number)
   log.takeMessage(append(9, { type: 'RequestVote' }), 3000)
@@ -104,7 +104,7 @@ test('many messages are drawn together, none is lost, and votes stay', () => {
   )
 })
 
-test('slices keep what is in them while time goes on', () => {
+test('the time slices of the diagram keep their messages as time advances', () => {
   const log = new MessageLog()
   for (let number = 0; number < 5000; number += 1) log.takeMessage(append(number), 1000 + number)
   const middle = (begin: number) =>
@@ -112,7 +112,7 @@ test('slices keep what is in them while time goes on', () => {
   assert.deepEqual(middle(1000), middle(1077))
 })
 
-test('messages told as a number are counted once, though both ends tell them', () => {
+test('aggregated messages are counted once, although sender and receiver both report them', () => {
   const log = new MessageLog()
   const counts = (direction: 'sent' | 'received', peer: number) => ({
     kind: 'messages' as const,
@@ -142,7 +142,7 @@ test('heartbeats and answers can be left out', () => {
   assert.deepEqual(drawn(ALL), ['answer', 'entries', 'heartbeat'])
 })
 
-test('a picture has no more arrows than can be drawn', () => {
+test('the number of arrows in the diagram is bounded', () => {
   const log = new MessageLog()
   for (let number = 0; number < 3000; number += 1) {
     log.takeMessage(append(number, { type: 'RequestVote' }), 1000 + number)
@@ -150,13 +150,13 @@ test('a picture has no more arrows than can be drawn', () => {
   assert.ok(diagramOf(log, 1000, 4000, ALL).arrows.length <= MAX_DRAWN)
 })
 
-test('live, the picture ends a little before the present', () => {
+test('the live diagram ends slightly before the present', () => {
   const clock = new ViewClock()
   assert.equal(clock.end(10_000, 0), 10_000 - DELAY_MS)
   assert.equal(clock.span, SPAN_MS)
 })
 
-test('a pause holds the picture, and going on returns to the present', () => {
+test('pausing freezes the diagram, and resuming returns to the present', () => {
   const clock = new ViewClock()
   clock.end(10_000, 0)
   clock.pause(true)
@@ -166,7 +166,7 @@ test('a pause holds the picture, and going on returns to the present', () => {
   assert.equal(clock.end(15_000, 0), 15_000 - DELAY_MS)
 })
 
-test('slow motion goes as much slower as it shows less, from the moment shown', () => {
+test('slow motion slows down and zooms in by the same factor, from the moment shown', () => {
   const clock = new ViewClock()
   clock.setSpeed(0.1)
   assert.equal(clock.span, SPAN_MS / 10)
@@ -204,7 +204,7 @@ test('an election is played from its beginning, a hundred times slower', () => {
   assert.equal(roles.electionBegan(2, 30), 10)
 })
 
-test('the next message is the next in time, whoever told it first; what is filtered out is passed over', () => {
+test('stepping goes to the next message in time, and skips filtered ones', () => {
   const log = new MessageLog()
   log.takeMessage(append(1), 300)
   log.takeMessage(append(2), 100)

@@ -10,7 +10,7 @@ const DONE = { kind: 'done', message: '' } as const
 const UNKNOWN = { kind: 'unknown', message: 'no answer' } as const
 const LATER = { kind: 'later', message: 'no leader' } as const
 
-test('one change at a time, in order, with numbers that grow', () => {
+test('the outbox sends one write at a time, in order, with increasing request ids', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.add(ADD)
@@ -21,7 +21,7 @@ test('one change at a time, in order, with numbers that grow', () => {
   assert.equal(outbox.next()?.requestId, 2)
 })
 
-test('what a cluster has done is not known any more after it was replaced', () => {
+test('completed writes become uncertain when the cluster is replaced', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.add(ADD)
@@ -33,7 +33,7 @@ test('what a cluster has done is not known any more after it was replaced', () =
   )
 })
 
-test('an unknown outcome is asked again with the same number, until an answer settles it', () => {
+test('a write with an unknown outcome is retried with the same request id until it is resolved', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   for (let attempt = 1; attempt <= 3; attempt += 1) {
@@ -48,7 +48,7 @@ test('an unknown outcome is asked again with the same number, until an answer se
   assert.deepEqual([outbox.writes[0]?.state, outbox.writes[0]?.attempts], ['done', 4])
 })
 
-test('after an unknown outcome, "not begun" of a later attempt does not make it known', () => {
+test('an unknown outcome stays unknown when a later attempt has no effect', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.sent(1)
@@ -60,7 +60,7 @@ test('after an unknown outcome, "not begun" of a later attempt does not make it 
   assert.equal(outbox.writes[0]?.state, 'abandoned', 'never called refused')
 })
 
-test('what was not begun is asked again and says so', () => {
+test('a write that had no effect is retried, and shown as such', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.sent(1)
@@ -70,7 +70,7 @@ test('what was not begun is asked again and says so', () => {
   assert.equal(outbox.next()?.state, 'pending')
 })
 
-test('whoever stops asking is not told that nothing happened, unless nothing was begun', () => {
+test('an abandoned write is reported as having no effect only if no attempt could have had one', () => {
   const outbox = new Outbox()
   for (let times = 0; times < 3; times += 1) outbox.add(ADD)
   outbox.sent(1)
@@ -87,7 +87,7 @@ test('whoever stops asking is not told that nothing happened, unless nothing was
   assert.equal(outbox.writes[0]?.state, 'abandoned', 'a late answer changes nothing')
 })
 
-test('the outbox is bounded, open and settled', () => {
+test('the outbox bounds both pending and finished writes', () => {
   const outbox = new Outbox()
   for (let times = 0; times < MAX_OPEN; times += 1) assert.ok(outbox.add(ADD))
   assert.equal(outbox.add(ADD), null)
@@ -97,7 +97,7 @@ test('the outbox is bounded, open and settled', () => {
   assert.equal(outbox.writes.length, MAX_SETTLED)
 })
 
-test('answers over HTTP, in the words of docs/HTTP.md', () => {
+test('HTTP responses are interpreted as docs/HTTP.md specifies', () => {
   const kind = (status: number, body: unknown) => outcomeOf(status, body).kind
   assert.equal(kind(200, { code: 'APPLIED', message: 'Queued by Leader' }), 'done')
   assert.equal(kind(200, { code: 'ALREADY_QUEUED', message: 'there' }), 'noEffect')
@@ -133,7 +133,7 @@ test('search finds every word, whatever case and accents', () => {
   assert.deepEqual(found('nothing'), [])
 })
 
-test('a form is a track, or says what is wrong', async () => {
+test('form input is parsed into a track, or gives a validation error', async () => {
   const form = { id: ' x ', title: ' <b>T</b> ', artist: '', duration: '3:05' }
   assert.deepEqual(await trackOfForm(form), {
     id: 'x',
@@ -156,7 +156,7 @@ test('a form is a track, or says what is wrong', async () => {
   assert.deepEqual(['', '90', '1:02:03', 'x', '-1'].map(secondsOf), [0, 90, 3723, null, null])
 })
 
-test('an answer is told in words that name no id', () => {
+test('result messages contain no track id', () => {
   const words = (body: unknown) => outcomeOf(200, body).message
   assert.equal(words({ code: 'APPLIED', message: 'track "0c3" has votes: 4' }), '')
   assert.equal(words({ code: 'ALREADY_QUEUED', message: 'track "0c3"' }), 'it is already queued')

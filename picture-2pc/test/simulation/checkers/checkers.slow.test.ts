@@ -53,28 +53,28 @@ const n1 = ({ participantProcesses: [first] }: World) => {
   return first
 }
 
-test('one node decides otherwise', async () => {
+test('the checker detects a node that decides differently from the others', async () => {
   await assertSees(agreement, /^agreement: /, (_, { decisions }) =>
     decisions.set('n1', new Set(['abort'])),
   )
 })
 
-test('a node reverses its decision', async () => {
+test('the checker detects a node that reverses its decision', async () => {
   await assertSees(noReversal, /^no reversal: n1 reversed/, (_, { decisions }) => {
     decisions.get('n1')?.add('abort')
   })
 })
 
-test('a commit without a yes', async () => {
+test('the checker detects a commit without every yes vote', async () => {
   await assertSees(unanimity, /^unanimity: .* n1$/, (_, { yes }) => yes.delete('n1'))
 })
 
-test('an abort where all voted yes and nothing failed', async () => {
+test('the checker detects an abort although all voted yes and nothing failed', async () => {
   const aborts = (_: World, { decisions }: Fact) => decisions.set('c', new Set(['abort']))
   await assertSees(nonTriviality, /^non-triviality: /, aborts, true)
 })
 
-test('a lock, a doubt, a decision that never came', async () => {
+test('the termination checker detects a leftover lock, an undecided node and an unsettled run', async () => {
   await assertSees(termination, /^termination: n1 holds a lock/, (world) => {
     n1(world).core.state.locks.set('p0.png', 'T0')
   })
@@ -86,7 +86,7 @@ test('a lock, a doubt, a decision that never came', async () => {
   )
 })
 
-test('an answer that is not true', async () => {
+test('the checker detects a false response to a client', async () => {
   await assertSees(trueAnswers, /^answer: .* did not commit/, (_, { decisions }) => {
     decisions.set('n1', new Set(['abort']))
   })
@@ -98,7 +98,7 @@ test('an answer that is not true', async () => {
   })
 })
 
-test('a picture that is not what the committed transactions make of it', async () => {
+test('the checker detects a picture that does not match the committed transactions', async () => {
   await assertSees(atomicity, /on n1: .* expected/, (world) => {
     const pictures = n1(world).core.state.resource.byName
     const [name = 'p0.png'] = world.transactional
@@ -107,7 +107,7 @@ test('a picture that is not what the committed transactions make of it', async (
   })
 })
 
-test('a node that forgets nothing', async () => {
+test('the memory checker detects a node that never forgets transactions', async () => {
   await assertSees(boundedMemory, /^n1 remembers \d+ transactions/, (world, { transactionId }) => {
     for (let number = 0; number < 20; number += 1) {
       n1(world).core.state.committed.set(`${transactionId}-${number}`, null)
@@ -115,7 +115,7 @@ test('a node that forgets nothing', async () => {
   })
 })
 
-test('a file too many, a picture without its bytes', async () => {
+test('the checker detects an orphaned file and a picture without its file', async () => {
   await assertSees(files, /^n1 keeps files/, (world) => n1(world).blobs.set('stray', 'bytes'))
   await assertSees(files, /^n1 has no bytes of/, (world) => {
     const [[, { blob }] = ['', { blob: '' }]] = n1(world).core.state.pictures
