@@ -186,21 +186,13 @@ test(
   },
 )
 
-test(
-  'bytes of a queued request count towards the budget, and are freed when it is rejected',
-  SOON,
-  async (t) => {
-    // Each has shown less than 70 KB when it is told to wait, and then takes in at least 64 KB more.
-    const { session, streams } = await start(t, {
-      large: 0,
-      bytes: 20 * 90_000,
-      idleTimeoutMs: 500,
-    })
-    const calls = Array.from({ length: 20 }, () => begin(session, 300_000))
-    await eventually('the oldest is refused', () => calls[0]?.code === 'OVERLOADED', 10_000)
-    await eventually('its stream is gone', () => streams[0]?.destroyed === true, 10_000)
-  },
-)
+test('a queued request uses the byte budget until it is rejected', SOON, async (t) => {
+  // Each has shown less than 70 KB when it is told to wait, and then takes in at least 64 KB more.
+  const { session, streams } = await start(t, { large: 0, bytes: 20 * 90_000, idleTimeoutMs: 500 })
+  const calls = Array.from({ length: 20 }, () => begin(session, 300_000))
+  await eventually('the oldest is refused', () => calls[0]?.code === 'OVERLOADED', 10_000)
+  await eventually('its stream is gone', () => streams[0]?.destroyed === true, 10_000)
+})
 
 test('a whole message whose request was refused takes no effect afterwards', SOON, async (t) => {
   const { session, take, taken } = await start(t, { receiveTimeoutMs: 200 })

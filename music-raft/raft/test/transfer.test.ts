@@ -125,7 +125,7 @@ test('TestLeaderTransferRemoveNode, TestLeaderTransferDemoteNode: a change is re
   }
 })
 
-test('TestLeaderTransferRemoveNode: a transfer is aborted when its target is removed', () => {
+test('TestLeaderTransferRemoveNode: a transfer to a demoted server is rejected', () => {
   const cluster = elected()
   cluster.change(1, { kind: 'demote', id: 3 })
   cluster.settle()

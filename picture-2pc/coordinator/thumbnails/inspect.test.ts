@@ -49,21 +49,17 @@ test('features that sharp reads otherwise than a browser are found', () => {
   }
 })
 
-test(
-  'a picture truncated at any byte gives the right dimensions or none',
-  NEEDS_SHARP,
-  async () => {
-    const { matched, unmatched } = await oddPictures()
-    const webp = await photo({ width: 96, height: 64, format: 'webp' })
-    for (const [name, picture] of Object.entries({ ...matched, ...unmatched, webp })) {
-      if (name.endsWith('.jpg')) continue
-      for (let length = 0; length < picture.length; length += 1) {
-        assert(
-          [0, 96 * 64].includes(inspect(picture.subarray(0, length), null).pixels),
-          `${name} ${length}`,
-        )
-      }
-      assert.equal(inspect(picture, null).pixels, 96 * 64, name)
+test('a truncated picture gives the right dimensions or none', NEEDS_SHARP, async () => {
+  const { matched, unmatched } = await oddPictures()
+  const webp = await photo({ width: 96, height: 64, format: 'webp' })
+  for (const [name, picture] of Object.entries({ ...matched, ...unmatched, webp })) {
+    if (name.endsWith('.jpg')) continue
+    for (let length = 0; length < picture.length; length += 1) {
+      assert(
+        [0, 96 * 64].includes(inspect(picture.subarray(0, length), null).pixels),
+        `${name} ${length}`,
+      )
     }
-  },
-)
+    assert.equal(inspect(picture, null).pixels, 96 * 64, name)
+  }
+})
