@@ -7,8 +7,8 @@ import { messageOf } from '../common/errors.ts'
 import { containerCommands } from '../common/operator/container-commands.ts'
 import { version } from '../common/version.ts'
 import { refuseOptionsTakenByNpm } from '../music-raft/client/under-npm.ts'
+import { directories } from './clusters/directories.ts'
 import { byName, byNpm, withData } from './command-formatter.ts'
-import { directories } from './directories.ts'
 import { npmTookDryRun, withoutHarmlessOptions } from './npm-options.ts'
 import { addOperatorCommands, clusterOption } from './operator/commands.ts'
 
@@ -42,7 +42,7 @@ program
         exitCode: 2,
       })
     }
-    const { start } = await import('./start.ts')
+    const { start } = await import('./start/start.ts')
     const name = new Date().toISOString().slice(0, 19).replaceAll(':', '-')
     const env = record === true ? { ...environment, RECORD: name } : environment
     process.exit(await start(names, here(), { called, environment: env, hasRoom: room === true }))
@@ -53,7 +53,7 @@ program
   .argument('[command]')
   .argument('[node...]', 'raft-node2, or 2')
   .action(async (command: string | undefined, names: string[]) => {
-    const { nodes } = await import('./nodes.ts')
+    const { nodes } = await import('./commands/nodes.ts')
     process.exitCode = await nodes(
       command === undefined ? [] : [command, ...names],
       here().data,
@@ -66,7 +66,7 @@ program
   .addOption(clusterOption())
   .option('--dry-run', 'only say what would be deleted')
   .action(async ({ cluster, dryRun }: { readonly cluster?: string; readonly dryRun?: true }) => {
-    const { reset } = await import('./reset.ts')
+    const { reset } = await import('./commands/reset.ts')
     const names = cluster === undefined ? [] : [cluster]
     await reset(here().data, { names, dryRun: dryRun ?? npmTookDryRun(environment) })
   })
@@ -86,20 +86,20 @@ program
   .allowUnknownOption()
   .passThroughOptions()
   .action(async (words: string[]) => {
-    const { client } = await import('./client.ts')
+    const { client } = await import('./commands/client.ts')
     const name = calledAs === 'music-queue' ? calledAs : called('client')
     await client(words, here(), { name, environment })
   })
 program
   .command('lab')
   .description('open the lab, a page where you can break a simulated cluster')
-  .action(async () => (await import('./lab.ts')).lab())
+  .action(async () => (await import('./commands/lab.ts')).lab())
 program
   .command('certificates')
   .description('make certificates, so that other machines can be let in')
   .argument('[name...]', 'by which browsers on other machines find the nodes')
   .action(async (names: string[]) => {
-    const { certificates } = await import('./certificates.ts')
+    const { certificates } = await import('./commands/certificates.ts')
     process.exitCode = await certificates(names, here().certificates, called)
   })
 for (const command of [program, ...program.commands]) {

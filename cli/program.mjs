@@ -34,7 +34,7 @@ async function build(word = 'start') {
 /** This runs from the sources, because nobody wants to wait for a build that cannot be started. */
 async function lookAtPorts() {
   const { runnerImport } = await import('vite')
-  const source = join(root, 'cli/preflight.ts')
+  const source = join(root, 'cli/clusters/preflight.ts')
   const { module } = await runnerImport(source, { configFile: false, root, logLevel: 'error' })
   const words = process.argv.slice(3)
   // In a room, HOST is not for the nodes.

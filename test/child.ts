@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { nodeFlagsFor } from '../cli/node-flags.ts'
+import { nodeFlagsFor } from '../cli/processes/node-flags.ts'
 import { watchProcess } from './leftovers.ts'
 
 /** The folder of the test build, to which this file belongs. */

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Agent, setGlobalDispatcher } from 'undici'
-import { makeCertificates } from '../cli/certificate-authority.ts'
-import { readTlsSetup, type TlsSetup } from '../cli/tls-setup.ts'
+import { makeCertificates } from '../cli/tls/certificate-authority.ts'
+import { readTlsSetup, type TlsSetup } from '../cli/tls/tls-setup.ts'
 import { configureTls } from '../common/tls/own.ts'
 
 /**

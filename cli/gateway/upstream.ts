@@ -2,7 +2,7 @@ import { Agent, type IncomingMessage, type OutgoingHttpHeaders, request } from '
 import { Agent as SecureAgent, request as secureRequest } from 'node:https'
 import { Readable } from 'node:stream'
 import { ownCertificates } from '../../common/tls/own.ts'
-import type { NodeProcess } from '../node-process.ts'
+import type { NodeProcess } from '../processes/node-process.ts'
 
 /** A request for a node. */
 export interface Outgoing {

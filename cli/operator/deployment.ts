@@ -7,8 +7,8 @@ import {
   type Step,
 } from '../../common/operator/maintenance.ts'
 import { configureTls } from '../../common/tls/own.ts'
+import type { Directories } from '../clusters/directories.ts'
 import type { CommandFormatter } from '../command-formatter.ts'
-import type { Directories } from '../directories.ts'
 import type { Terminal } from './terminal.ts'
 
 /** Where and how the program was called. */

@@ -4,11 +4,17 @@ import { join } from 'node:path'
 import { isInUse } from '../../common/disk/in-use.ts'
 import { KINDS, type Kind } from '../../common/operator/backup-file.ts'
 import type { InventoryNode } from '../../common/operator/maintenance.ts'
-import { clusters, type Member, reachable } from '../clusters.ts'
-import { askControl, findStart, type NodeStatus, stopNodes, whereItRuns } from '../control.ts'
-import { listens } from '../ports.ts'
-import { addressOf, chosenOf } from '../preflight.ts'
-import { readTlsSetup } from '../tls-setup.ts'
+import { clusters, type Member, reachable } from '../clusters/clusters.ts'
+import { listens } from '../clusters/ports.ts'
+import { addressOf, chosenOf } from '../clusters/preflight.ts'
+import {
+  askControl,
+  findStart,
+  type NodeStatus,
+  stopNodes,
+  whereItRuns,
+} from '../processes/control.ts'
+import { readTlsSetup } from '../tls/tls-setup.ts'
 import {
   CLUSTER_NAMES,
   type Context,

@@ -1,7 +1,7 @@
 // Runs two programs as npm start does. SECOND has additional variables for the second one. CONTROL says where commands
 // for them are accepted. Both are JSON.
 import { join } from 'node:path'
-import { supervise } from '../supervise.ts'
+import { supervise } from '../start/supervise.ts'
 
 const main = join(import.meta.dirname, 'program.js')
 const { SECOND = '{}', CONTROL = '' } = process.env

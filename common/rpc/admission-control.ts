@@ -1,7 +1,8 @@
-import { constants, type Http2Server, type Http2Session, type ServerHttp2Stream } from 'node:http2'
+import { constants, type Http2Session, type ServerHttp2Stream } from 'node:http2'
 import type * as grpc from '@grpc/grpc-js'
 import { AdmissionQueue, type Ticket } from '../admission-queue.ts'
 import { CodedError, type ErrorCode } from '../errors.ts'
+import { http2ServersOf } from './http2-servers.ts'
 import { ERROR_CODE, MAX_MESSAGE_BYTES } from './proto.ts'
 
 export interface InboundLimits {
@@ -249,9 +250,8 @@ class InboundRequest {
 }
 
 /**
- * Installs admission control on a gRPC server. Call it when the server listens. It uses a private field of grpc-js,
- * because there is no public way to the HTTP/2 streams. Each server has its own limits, so that clients cannot hold up
- * the messages between nodes.
+ * Installs admission control on a gRPC server. Call it when the server listens. Each server has its own limits, so
+ * that clients cannot hold up the messages between nodes.
  */
 export function installAdmissionControl(
   server: grpc.Server,
@@ -260,8 +260,7 @@ export function installAdmissionControl(
 ): void {
   const all = definitions.flatMap((definition) => Object.values(definition))
   const methods = new Map(all.map((method) => [method.path, method]))
-  const listening = server['http2Servers'] as ReadonlyMap<Http2Server, unknown>
-  for (const http2 of listening.keys()) {
+  for (const http2 of http2ServersOf(server)) {
     http2.on('stream', (stream, headers) => {
       if (stream.destroyed) return
       const { ':path': path = '', 'grpc-encoding': encoding = 'identity' } = headers

@@ -11,6 +11,7 @@ import {
   type InboundLimits,
   installAdmissionControl,
 } from './admission-control.ts'
+import { http2ServersOf } from './http2-servers.ts'
 
 const same = (bytes: Buffer) => bytes
 const method = (path: string, requestStream: boolean) => ({
@@ -60,7 +61,7 @@ async function start(t: TestContext, limits: Partial<InboundLimits>) {
   })
   installAdmissionControl(server, [definition], new AdmissionControl(limits))
   const streams: Http2Stream[] = []
-  for (const http2 of server['http2Servers'].keys()) {
+  for (const http2 of http2ServersOf(server)) {
     http2.on('stream', (stream: Http2Stream) => streams.push(stream))
   }
   // As in grpc-js. Node.js goes on counting the unsent bytes of a stream that was reset.

@@ -1,6 +1,7 @@
-import type { Http2Server, Http2Session } from 'node:http2'
+import type { Http2Session } from 'node:http2'
 import type * as grpc from '@grpc/grpc-js'
 import { bytesUnread, tcpHandleOf } from '../socket-queues.ts'
+import { http2ServersOf } from './http2-servers.ts'
 
 // Keepalive, in place of that of grpc-js, which closes a connection when a ping is not answered in time. On a slow link
 // a ping waits behind the data, so that would end every large transfer. Here a connection is lost only if no byte moves
@@ -66,12 +67,9 @@ function acknowledge(session: Http2Session): void {
   session.setLocalWindowSize(effectiveLocalWindowSize + 1)
 }
 
-/**
- * Installs keepalive on a gRPC server that listens. It uses a private field of grpc-js, because there is no public way
- * to the HTTP/2 sessions.
- */
+/** Installs keepalive on a gRPC server that listens. */
 export function installKeepalive(server: grpc.Server, options: Keepalive): void {
-  for (const http2 of (server['http2Servers'] as ReadonlyMap<Http2Server, unknown>).keys()) {
+  for (const http2 of http2ServersOf(server)) {
     http2.on('session', (session) => {
       keepAlive(session, options, () => session.destroy())
       const received = acknowledging(session)

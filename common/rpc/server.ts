@@ -18,6 +18,7 @@ import {
   installAdmissionControl,
 } from './admission-control.ts'
 import { addHealth } from './health.ts'
+import { http2ServersOf } from './http2-servers.ts'
 import { installKeepalive, type Keepalive } from './keepalive.ts'
 import { type LogFormatter, logReceived } from './logging.ts'
 import {
@@ -178,10 +179,10 @@ export async function startServer(options: ServerOptions): Promise<RpcServer> {
   }
 }
 
-/** The connections of a server that listens. This uses a private field of grpc-js, which has no public way to them. */
+/** The connections of a server that listens. */
 function openSockets(server: grpc.Server): ReadonlySet<Socket> {
   const sockets = new Set<Socket>()
-  for (const listening of (server['http2Servers'] as ReadonlyMap<Server, unknown>).keys()) {
+  for (const listening of http2ServersOf<Server>(server)) {
     listening.on('connection', (socket) => {
       sockets.add(socket.once('close', () => sockets.delete(socket)))
     })

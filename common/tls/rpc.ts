@@ -3,6 +3,7 @@ import { checkServerIdentity, type Server } from 'node:tls'
 import * as grpc from '@grpc/grpc-js'
 import type { Logger } from '../process/logger.ts'
 import { RateLimiter } from '../rate-limiter.ts'
+import { http2ServersOf } from '../rpc/http2-servers.ts'
 import type { Certificates } from './certificates.ts'
 import { ownCertificates } from './own.ts'
 import { explainTlsError, logRefusals } from './refusals.ts'
@@ -91,11 +92,7 @@ export function serverCredentials(own: Certificates | null): grpc.ServerCredenti
   return own === null ? grpc.ServerCredentials.createInsecure() : new MutualTls(own)
 }
 
-/**
- * Logs which callers a gRPC server with TLS refuses. Call it when the server listens. It uses a private field of grpc-js,
- * because there is no public way to its TLS servers.
- */
+/** Logs which callers a gRPC server with TLS refuses. Call it when the server listens. */
 export function logRefusedCallers(server: grpc.Server, log: Logger): void {
-  const listening = server['http2Servers'] as ReadonlyMap<unknown, unknown>
-  for (const each of listening.keys()) logRefusals(each as Server, log)
+  for (const each of http2ServersOf<Server>(server)) logRefusals(each, log)
 }

@@ -12,7 +12,7 @@ import {
   daysFromNow,
   issue,
   newAuthority,
-} from '../../cli/certificate-authority.ts'
+} from '../../cli/tls/certificate-authority.ts'
 import type { DecisionServiceDefinition } from '../../protos/types/coordinator/DecisionService.ts'
 import { eventually } from '../../test/child.ts'
 import { temporaryFolder } from '../../test/leftovers.ts'

@@ -1,6 +1,6 @@
 import { edit, killedBy, type Mutation, seenBy } from './mutation.ts'
 
-const router = 'music-raft/shell/router.ts'
+const router = 'music-raft/shell/requests/router.ts'
 const coordinator = 'picture-2pc/coordinator/driver.ts'
 const participant = 'picture-2pc/participant/driver.ts'
 

@@ -125,7 +125,7 @@ export const ownBugs: readonly Mutation[] = [
     rule: 'Every disk that may vote is compared with what the other nodes remember.',
     edits: [
       edit(
-        'music-raft/shell/rollback-detector.ts',
+        'music-raft/shell/integrity/stale-disk-detector.ts',
         'if (durable === null)',
         'if (durable === null || durable.term === 0)',
       ),
@@ -143,7 +143,7 @@ export const ownBugs: readonly Mutation[] = [
     rule: 'A follower compares a digest of its log with the leader’s, and ends if they differ.',
     edits: [
       edit(
-        'music-raft/shell/log-digests.ts',
+        'music-raft/shell/integrity/log-digests.ts',
         "if ((own - base) >>> 0 !== sum) return 'different';",
         '',
       ),

@@ -13,13 +13,13 @@ export const server: readonly Mutation[] = [
     rule: 'A request is answered when its entry is applied, in the term it was taken in.',
     edits: [
       edit(
-        'music-raft/shell/pending-requests.ts',
+        'music-raft/shell/requests/pending-requests.ts',
         'this.#byIndex.set(index, pending);',
         'this.#byId.delete(pending.id); pending.resolve({ index, outcome: null });',
       ),
     ],
     killer: killedBy(
-      'music-raft/shell/pending-requests.test.ts',
+      'music-raft/shell/requests/pending-requests.test.ts',
       'a request succeeds when its entry is applied with the same term',
     ),
   },
@@ -30,13 +30,13 @@ export const server: readonly Mutation[] = [
     rule: 'If an entry of another term is at its place, the request had no effect.',
     edits: [
       edit(
-        'music-raft/shell/pending-requests.ts',
+        'music-raft/shell/requests/pending-requests.ts',
         'if (pending.position?.term === term)',
         'if (term > 0)',
       ),
     ],
     killer: killedBy(
-      'music-raft/shell/pending-requests.test.ts',
+      'music-raft/shell/requests/pending-requests.test.ts',
       'a request had no effect if another entry is applied at its index',
     ),
   },
@@ -148,10 +148,14 @@ export const server: readonly Mutation[] = [
     story: 'Nobody notices that the state of a replica is different from the leader’s.',
     rule: 'The replicas compare hashes of their state, and report a difference.',
     edits: [
-      edit('music-raft/shell/state-check.ts', 'if (own === undefined ||', 'if (own !== leader ||'),
+      edit(
+        'music-raft/shell/integrity/state-check.ts',
+        'if (own === undefined ||',
+        'if (own !== leader ||',
+      ),
     ],
     killer: killedBy(
-      'music-raft/shell/state-check.test.ts',
+      'music-raft/shell/integrity/state-check.test.ts',
       'a diverged state is detected, and only a matching hash from another node clears it',
     ),
   },

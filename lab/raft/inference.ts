@@ -1,6 +1,6 @@
 import type { Part } from '../../common/recording/format.ts'
 import type { NodeId, Term } from '../../music-raft/raft/messages.ts'
-import type { RaftStart, RecordedInput } from '../../music-raft/shell/recorded.ts'
+import type { RaftStart, RecordedInput } from '../../music-raft/shell/recording/recorded.ts'
 import { type Asked, RequestWords } from './requests.ts'
 
 /** What a message tells about its sender, whose own part is missing from the recording. */

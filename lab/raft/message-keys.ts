@@ -1,6 +1,6 @@
 import type { Part, Recording } from '../../common/recording/format.ts'
 import type { Message, NodeId } from '../../music-raft/raft/messages.ts'
-import type { RecordedInput } from '../../music-raft/shell/recorded.ts'
+import type { RecordedInput } from '../../music-raft/shell/recording/recorded.ts'
 import type { ReplayTurn } from '../world/process.ts'
 import { Trace } from '../world/trace.ts'
 import { nameOf, type RaftPart, type RaftTrace } from './raft-process.ts'

@@ -27,7 +27,7 @@ import {
   type RecordedEntry,
   type RecordedInput,
   summarizeReady,
-} from '../../music-raft/shell/recorded.ts'
+} from '../../music-raft/shell/recording/recorded.ts'
 import type { Host, Name, Process, Replay } from '../world/process.ts'
 import type { Trace } from '../world/trace.ts'
 import type { Disk } from './disk.ts'

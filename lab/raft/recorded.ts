@@ -1,5 +1,5 @@
 import { type Recording, RecordingError } from '../../common/recording/format.ts'
-import type { RecordedInput } from '../../music-raft/shell/recorded.ts'
+import type { RecordedInput } from '../../music-raft/shell/recording/recorded.ts'
 import { recordedWords } from '../run/recorded-words.ts'
 import { correctClockSkew } from '../world/clocks.ts'
 import { type Absence, withStops } from '../world/stops.ts'

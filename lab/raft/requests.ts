@@ -1,5 +1,5 @@
 import type { CommandDetails } from '../../music-raft/queue/command-details.ts'
-import type { RecordedCommand } from '../../music-raft/shell/recorded.ts'
+import type { RecordedCommand } from '../../music-raft/shell/recording/recorded.ts'
 import { shortened } from './songs.ts'
 
 /** What a client wants to have in the log. */

@@ -1,6 +1,6 @@
 import { CodedError, messageOf } from '../../common/errors.ts'
-import { REFUSAL_TEXT } from '../shell/errors.ts'
-import { Refused } from '../shell/pending-requests.ts'
+import { REFUSAL_TEXT } from '../shell/requests/errors.ts'
+import { Refused } from '../shell/requests/pending-requests.ts'
 
 /** The shell words its messages for the servers of this project, which have settings and a command line. */
 const TERMS: readonly (readonly [RegExp, string])[] = [

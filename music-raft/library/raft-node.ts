@@ -1,4 +1,4 @@
-import type { Commands, InputOf } from './machine.ts'
+import type { Commands, InputOf } from './machine/machine.ts'
 
 /** The node of a machine: `NodeOf<typeof machine>`. */
 export type NodeOf<M> = M extends {

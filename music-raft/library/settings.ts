@@ -7,7 +7,7 @@ import { growthFor } from '../shell/storage/compaction.ts'
 export const FEATURES = {
   logGrowsWithState: true,
   appliesAtStart: true,
-  guardsFounding: true,
+  guardsBootstrap: true,
   core: {
     thriftyReads: true,
     dataOf: (encoded) => decodeEntry(encoded)?.data,

@@ -1,7 +1,7 @@
 import { outranks } from '../../common/operator/guard.ts'
 import type { NodeId } from '../raft/messages.ts'
 import { quorum } from '../raft/quorum.ts'
-import { isBefore, UNKNOWN_DISK } from '../shell/rollback-detector.ts'
+import { isBefore, UNKNOWN_DISK } from '../shell/integrity/stale-disk-detector.ts'
 import { summarize } from './data-summary.ts'
 import type { Description, NodeDescription, ReplicaFacts } from './description.ts'
 import { counted } from './report.ts'

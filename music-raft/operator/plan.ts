@@ -1,7 +1,7 @@
 import { NOTHING, type ReplacementSummary } from '../../common/operator/guard.ts'
 import type { Step } from '../../common/operator/maintenance.ts'
 import { quorum } from '../raft/quorum.ts'
-import { isBefore } from '../shell/rollback-detector.ts'
+import { isBefore } from '../shell/integrity/stale-disk-detector.ts'
 import {
   type Assessment,
   type ClusterState,

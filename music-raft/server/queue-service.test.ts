@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Metadata } from '@grpc/grpc-js'
 import { CodedError } from '../../common/errors.ts'
-import { Refused } from '../shell/pending-requests.ts'
+import { Refused } from '../shell/requests/pending-requests.ts'
 import { bindQueueService, type QueueServiceDependencies } from './queue-service.ts'
 
 const TRACK = { id: '1', title: 'Retry', artist: 'Me', duration: 100 }

@@ -17,8 +17,8 @@ import {
   type Page,
 } from '../queue/validate.ts'
 import type { ReplicatedNode } from '../shell/assembly.ts'
-import { codedError, readError, SessionExpired } from '../shell/errors.ts'
-import { NoMember } from '../shell/removal.ts'
+import { NoMember } from '../shell/membership/removal-check.ts'
+import { codedError, readError, SessionExpired } from '../shell/requests/errors.ts'
 import type { AppliedTimes } from './applied-times.ts'
 import { encodeCommand } from './wire/queue-command.ts'
 import { encodeList, MAX_LIST_TRACKS } from './wire/queue-list.ts'

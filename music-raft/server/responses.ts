@@ -4,7 +4,7 @@ import type { QueueResponse } from '../../protos/types/queue/QueueResponse.ts'
 import { messageOf, type Outcome, type OutcomeCode } from '../queue/outcome.ts'
 import type { QueueMachine } from '../queue/queue.ts'
 import { EMPTY_TRACK, type Track } from '../queue/track.ts'
-import { SessionExpired } from '../shell/errors.ts'
+import { SessionExpired } from '../shell/requests/errors.ts'
 import { queueService } from './wire/queue-wire.ts'
 
 /** The response to a write lists at most this many tracks. */

@@ -2,29 +2,29 @@ import type { Logger } from '../../common/process/logger.ts'
 import type { LogIndex, NodeId } from '../raft/messages.ts'
 import type { Memory } from '../raft/node.ts'
 import type { MembershipChange } from '../raft/ready.ts'
-import { AutoJoin } from './auto-join.ts'
-import { ClusterIdProposer } from './cluster-id.ts'
-import { DivergenceGuard } from './divergence.ts'
+import { ClusterIdProposer } from './bootstrap/cluster-id.ts'
+import { checkNoSecondCluster, SecondClusterGuard } from './bootstrap/second-cluster-guard.ts'
 import { NodeEndpoint } from './endpoint.ts'
 import { entryKinds } from './entry-kinds.ts'
 import { EventLogger } from './event-logger.ts'
-import { checkNoSecondCluster, Founding } from './founding.ts'
 import { LeaderMonitor } from './health/leader-monitor.ts'
 import { Readiness } from './health/readiness.ts'
+import { DivergenceGuard } from './integrity/divergence.ts'
+import { checkNotForked, LostWriteDetector } from './integrity/lost-writes.ts'
+import { StaleDiskDetector } from './integrity/stale-disk-detector.ts'
 import { Leadership } from './leadership.ts'
 import { Lifetime } from './lifetime.ts'
-import { checkNotForked, LostWriteDetector } from './lost-writes.ts'
-import { ClusterMember } from './member.ts'
-import { MemberChanges } from './member-changes.ts'
-import { Membership } from './membership.ts'
-import { MembershipTracker } from './membership-tracker.ts'
+import { LocalMember } from './local-member.ts'
+import { MemberChanges } from './membership/add-and-remove.ts'
+import { AutoJoin } from './membership/auto-join.ts'
+import { ConfigurationTracker } from './membership/configuration-tracker.ts'
+import { KnownMembers } from './membership/known-members.ts'
+import { RemovalCheck } from './membership/removal-check.ts'
 import type { Observer } from './observer.ts'
 import type { Platform } from './platform.ts'
-import { Proposer } from './proposer.ts'
-import type { Recording } from './recorded-core.ts'
-import { RemovalCheck } from './removal.ts'
-import { RollbackDetector } from './rollback-detector.ts'
-import { Router, type Write } from './router.ts'
+import type { Recording } from './recording/recorded-core.ts'
+import { Proposer } from './requests/proposer.ts'
+import { Router, type Write } from './requests/router.ts'
 import { electionTimeoutMs, type NodeSettings } from './settings.ts'
 import { Startup } from './startup.ts'
 import type { StateMachine } from './state-machine.ts'
@@ -49,7 +49,7 @@ export interface NodeOptions<Outcome> {
  * stored, in the same order.
  */
 export interface ReplicatedNode {
-  readonly member: ClusterMember
+  readonly member: LocalMember
   readonly disk: Disk
   /** Adds observers. Call it before `start`, so that they miss nothing. */
   observe(...observers: readonly Observer[]): void
@@ -61,7 +61,7 @@ export interface ReplicatedNode {
   write(write: Write, timeoutMs: number): Promise<Uint8Array>
   /** Works on any node. Resolves when a read of the state machine is linearizable. Rejects with Refused or CodedError. */
   read(): Promise<void>
-  /** These two work only on the leader. See member-changes.ts. */
+  /** These two work only on the leader. See add-and-remove.ts. */
   changeMembers(change: MembershipChange): Promise<LogIndex>
   transferLeadership(target: NodeId | null): Promise<NodeId | null>
   /** Asks for the votes of the others, although they have a leader. */
@@ -106,10 +106,10 @@ async function loadDisk({ machine, platform, settings, log }: NodeOptions<unknow
   const { clock, disk, network } = platform
   const logVersion = Math.max(...entryKinds(machine.kinds).values())
   const directory = await dataFolder(disk.directory, disk.fileSystem)
-  if (settings.guardsFounding) await checkNoSecondCluster(directory, disk.fileSystem)
+  if (settings.guardsBootstrap) await checkNoSecondCluster(directory, disk.fileSystem)
   const found = await readIdentity(directory, disk.fileSystem)
   // A large state takes seconds to load. Meanwhile nodes with empty disks would hear of no cluster, and begin another
-  // (bootstrap.ts). Only a node that awaits others can be the only one that knows the cluster id.
+  // (discover-cluster.ts). Only a node that awaits others can be the only one that knows the cluster id.
   const isAwaiting = found?.nodeId === id && (found.awaited ?? []).length > 0
   const sender = { id, machine: machine.name, logVersion, clusterId: () => found?.cluster ?? '' }
   const announcement = isAwaiting ? await network.announce(sender, log) : null
@@ -133,15 +133,15 @@ async function assemble<Outcome>(
 
   // Who this node is, and its ways to the core and to the other nodes.
   const identity = new IdentityFile(disk, platform.disk.fileSystem, fatal, clock)
-  const membership = new Membership(settings, machine, storage, log)
+  const membership = new KnownMembers(settings, machine, storage, log)
   const leadership = new Leadership(disk.found.hardState?.currentTerm ?? 0, clock)
-  const member = new ClusterMember<Outcome>(settings, membership, leadership, clock)
+  const member = new LocalMember<Outcome>(settings, membership, leadership, clock)
   const { snapshot } = storage
   const transport = platform.network.connect({ settings, membership, leadership, snapshot, log })
-  const tracker = new MembershipTracker(member, transport, identity)
+  const tracker = new ConfigurationTracker(member, transport, identity)
 
   // The checks of disks and states.
-  const rollback = new RollbackDetector({ identity, storage, peers: transport, clock, fatal })
+  const rollback = new StaleDiskDetector({ identity, storage, peers: transport, clock, fatal })
   const lostWrites = new LostWriteDetector({ member, identity, log, clock, fatal })
   const diskSpace = new DiskSpaceMonitor(storage, log, fatal, clock)
   const logger = new EventLogger(log, settings.id, clock, (id) =>
@@ -173,12 +173,12 @@ async function assemble<Outcome>(
   observe(rollback, lostWrites, diskSpace, check, autoJoin)
   observe(new LeaderMonitor({ member, diskSpace, log, clock }))
   observe(new RemovalCheck(member, transport, electionTimeoutMs(settings), clock))
-  const founding = settings.guardsFounding
-    ? new Founding({ member, settings, disk, platform, log, fatal })
+  const secondCluster = settings.guardsBootstrap
+    ? new SecondClusterGuard({ member, settings, disk, platform, log, fatal })
     : null
-  if (founding !== null) {
-    observe(founding)
-    membership.noteCaller = (caller) => founding.called(caller)
+  if (secondCluster !== null) {
+    observe(secondCluster)
+    membership.noteCaller = (caller) => secondCluster.called(caller)
   }
 
   const startup: Startup<Outcome> = new Startup({
@@ -192,7 +192,7 @@ async function assemble<Outcome>(
     tracker,
     rollback,
     lostWrites,
-    founding,
+    secondCluster,
     recording,
     log,
     fatal,

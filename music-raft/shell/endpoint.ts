@@ -1,23 +1,27 @@
 import { CodedError } from '../../common/errors.ts'
 import type { LogIndex, NodeId, Request } from '../raft/messages.ts'
 import type { Input } from '../raft/ready.ts'
-import type { DivergenceGuard } from './divergence.ts'
 import { INTERNAL_KINDS } from './entry-kinds.ts'
-import type { LostWriteDetector } from './lost-writes.ts'
-import type { ClusterMember } from './member.ts'
-import type { Endpoint, PositionInfo } from './network.ts'
-import type { Proposer } from './proposer.ts'
-import { absentAt } from './removal.ts'
-import { type KnownPosition, NOTHING_KNOWN, type RollbackDetector } from './rollback-detector.ts'
+import type { DivergenceGuard } from './integrity/divergence.ts'
+import type { LostWriteDetector } from './integrity/lost-writes.ts'
+import {
+  type KnownPosition,
+  NOTHING_KNOWN,
+  type StaleDiskDetector,
+} from './integrity/stale-disk-detector.ts'
+import type { LocalMember } from './local-member.ts'
+import { absentAt } from './membership/removal-check.ts'
+import type { Endpoint, PositionInfo } from './peers/network.ts'
+import type { Proposer } from './requests/proposer.ts'
 import type { Disk } from './storage/disk.ts'
 import type { DiskSpaceMonitor } from './storage/disk-space-monitor.ts'
 import type { DiskLogPosition } from './storage/identity.ts'
 
 export interface EndpointDependencies {
-  readonly member: ClusterMember
+  readonly member: LocalMember
   readonly disk: Disk
   readonly proposer: Pick<Proposer<unknown>, 'forwarded'>
-  readonly rollback: RollbackDetector
+  readonly rollback: StaleDiskDetector
   readonly lostWrites: Pick<LostWriteDetector, 'admits'>
   readonly diskSpace: Pick<DiskSpaceMonitor, 'isFull'>
   readonly check: Pick<DivergenceGuard, 'divergence'>

@@ -2,8 +2,8 @@ import type { Clock } from '../../common/clock.ts'
 import type { Memory } from '../raft/node.ts'
 import type { Readiness } from './health/readiness.ts'
 import { transferLeadership } from './leadership.ts'
-import type { ClusterMember } from './member.ts'
-import type { Transport } from './network.ts'
+import type { LocalMember } from './local-member.ts'
+import type { Transport } from './peers/network.ts'
 import type { Startup } from './startup.ts'
 import type { Identity } from './storage/identity.ts'
 import type { IdentityFile } from './storage/identity-file.ts'
@@ -18,7 +18,7 @@ const PEER_GRACE_MS = 500
 const DISK_GRACE_MS = 2000
 
 export interface LifetimeDependencies {
-  readonly member: ClusterMember
+  readonly member: LocalMember
   readonly startup: Pick<Startup<unknown>, 'run'>
   readonly readiness: Pick<Readiness, 'ticked'>
   readonly transport: Pick<Transport, 'drain' | 'close'>

@@ -6,7 +6,7 @@ import { eventually } from '../../test/child.ts'
 import type { Message, SnapshotMetadata } from '../raft/messages.ts'
 import type { Save } from '../raft/ready.ts'
 import type { ReadyLoopDependencies } from './loop.ts'
-import { PendingRequests } from './pending-requests.ts'
+import { PendingRequests } from './requests/pending-requests.ts'
 import { add, ListMachine } from './test/list-machine.ts'
 import { newCore, openLoop, quickDisk, voters } from './test/open-loop.ts'
 

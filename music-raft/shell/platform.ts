@@ -1,8 +1,9 @@
-import type { Clock } from '../../common/clock.ts'
-import type { Network } from './network.ts'
+import { randomUUID } from 'node:crypto'
+import { type Clock, systemClock } from '../../common/clock.ts'
+import type { Network } from './peers/network.ts'
 import type { StorageOptions } from './storage/raft-storage.ts'
 
-/** All that a node needs of the world. The real one is in system-platform.ts, and the simulation has its own. */
+/** All that a node needs of the world. The simulation has its own. */
 export interface Platform {
   readonly clock: Clock
   /** A number from 0 up to, but not including, 1. */
@@ -11,4 +12,9 @@ export interface Platform {
   /** `directory` is the data directory. The caller sees to it that no other process uses it. */
   readonly disk: Omit<StorageOptions, 'clock' | 'kinds'>
   readonly network: Network
+}
+
+/** With the clock and the random numbers of the system. */
+export function systemPlatform(disk: Platform['disk'], network: Network): Platform {
+  return { clock: systemClock, random: Math.random, uuid: randomUUID, disk, network }
 }

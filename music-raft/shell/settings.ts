@@ -11,7 +11,7 @@ export interface Timing {
 /** How a node behaves. */
 export interface NodeSettings extends Timing {
   readonly id: NodeId
-  /** The configured addresses, this node's included. They override those in the log (membership.ts). */
+  /** The configured addresses, this node's included. They override those in the log (known-members.ts). */
   readonly members: readonly Member[]
   /** The members that a new cluster is bootstrapped with. Empty for a node that joins a running cluster. */
   readonly initialConfiguration: Configuration
@@ -23,7 +23,7 @@ export interface NodeSettings extends Timing {
   readonly maxLogBytes: number
   readonly snapshotEntries: number
   readonly snapshotIntervalMs: number
-  /** How long a new cluster waits for nodes that do not answer (bootstrap.ts). */
+  /** How long a new cluster waits for nodes that do not answer (discover-cluster.ts). */
   readonly bootstrapGraceMs: number
   /** See peers/failure-detector.ts. */
   readonly fastFailover: boolean
@@ -31,8 +31,8 @@ export interface NodeSettings extends Timing {
   readonly logGrowsWithState?: boolean
   /** A node that starts applies the entries that it has seen committed, without waiting for a leader. */
   readonly appliesAtStart?: boolean
-  /** See founding.ts. */
-  readonly guardsFounding?: boolean
+  /** See second-cluster-guard.ts. */
+  readonly guardsBootstrap?: boolean
   /** Options of the Raft core that have no setting. */
   readonly core?: Partial<Options>
 }

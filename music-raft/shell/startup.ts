@@ -1,17 +1,17 @@
 import type { Logger } from '../../common/process/logger.ts'
 import { NO_CONFIGURATION } from '../raft/configuration.ts'
 import { RaftNode } from '../raft/node.ts'
-import { type Discovery, discoverCluster, NEW_CLUSTER } from './bootstrap.ts'
+import { type Discovery, discoverCluster, NEW_CLUSTER } from './bootstrap/discover-cluster.ts'
+import type { SecondClusterGuard } from './bootstrap/second-cluster-guard.ts'
 import { encodeEntry } from './entry-codec.ts'
-import type { Founding } from './founding.ts'
+import type { LostWriteDetector } from './integrity/lost-writes.ts'
+import type { StaleDiskDetector } from './integrity/stale-disk-detector.ts'
+import type { LocalMember } from './local-member.ts'
 import { ReadyLoop } from './loop.ts'
-import type { LostWriteDetector } from './lost-writes.ts'
-import type { ClusterMember } from './member.ts'
-import type { MembershipTracker } from './membership-tracker.ts'
-import type { Transport } from './network.ts'
+import type { ConfigurationTracker } from './membership/configuration-tracker.ts'
+import type { Transport } from './peers/network.ts'
 import type { Platform } from './platform.ts'
-import { type Recording, recordedCore } from './recorded-core.ts'
-import type { RollbackDetector } from './rollback-detector.ts'
+import { type Recording, recordedCore } from './recording/recorded-core.ts'
 import type { NodeSettings } from './settings.ts'
 import type { StateMachine } from './state-machine.ts'
 import { Compactor, growthFor } from './storage/compaction.ts'
@@ -29,14 +29,14 @@ export interface StartupDependencies<Outcome> {
   readonly settings: NodeSettings
   readonly platform: Platform
   readonly machine: StateMachine<Outcome>
-  readonly member: ClusterMember<Outcome>
+  readonly member: LocalMember<Outcome>
   readonly disk: Disk
   readonly identity: IdentityFile
   readonly transport: Transport
-  readonly tracker: Pick<MembershipTracker, 'restored'>
-  readonly rollback: Pick<RollbackDetector, 'checkAtStartup'>
+  readonly tracker: Pick<ConfigurationTracker, 'restored'>
+  readonly rollback: Pick<StaleDiskDetector, 'checkAtStartup'>
   readonly lostWrites: Pick<LostWriteDetector, 'outgoing'>
-  readonly founding: Founding | null
+  readonly secondCluster: SecondClusterGuard | null
   readonly recording: Recording | null
   readonly log: Logger
   fatal(error: unknown): void
@@ -71,7 +71,7 @@ export class Startup<Outcome> {
 
   /** A node with an empty disk asks the others whether the cluster is bootstrapped. False: it stops before that. */
   async #bootstrap(signal: AbortSignal): Promise<boolean> {
-    const { settings, platform, member, disk, identity, founding } = this.#deps
+    const { settings, platform, member, disk, identity, secondCluster } = this.#deps
     const { id } = settings
     const { clock } = platform
     const found =
@@ -79,7 +79,7 @@ export class Startup<Outcome> {
     if (signal.aborted) return false
     const { term, hadEntries } = found
     // If only a stranger knows the cluster, the settings say nothing about the members that it began with.
-    const called = found.clusterId === '' ? (founding?.leadersCluster ?? '') : ''
+    const called = found.clusterId === '' ? (secondCluster?.leadersCluster ?? '') : ''
     const clusterId = found.clusterId || called
     const initialConfiguration = called === '' ? settings.initialConfiguration : NO_CONFIGURATION
     const joins = initialConfiguration.voters.length === 0
@@ -95,12 +95,12 @@ export class Startup<Outcome> {
   }
 
   async #discover(signal: AbortSignal): Promise<Discovery> {
-    const { settings, platform, transport, founding, log } = this.#deps
+    const { settings, platform, transport, secondCluster, log } = this.#deps
     const { id, initialConfiguration, bootstrapGraceMs: graceMs } = settings
     const { voters } = initialConfiguration
     const { clock } = platform
-    founding?.begin()
-    const isCalled = () => Boolean(founding?.leadersCluster)
+    secondCluster?.begin()
+    const isCalled = () => Boolean(secondCluster?.leadersCluster)
     const found = await discoverCluster(
       id,
       voters,
@@ -111,7 +111,7 @@ export class Startup<Outcome> {
       graceMs,
       isCalled,
     )
-    if (found.clusterId === '') await founding?.waitForCall(signal)
+    if (found.clusterId === '') await secondCluster?.waitForCall(signal)
     return found
   }
 

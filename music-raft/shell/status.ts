@@ -3,7 +3,7 @@ import type { Status } from '../raft/status.ts'
 import { deadlineMs, type Facts, type HealthSettings } from './health/facts.ts'
 import { type FollowerTrouble, troubleOf } from './health/overdue.ts'
 import type { Readiness } from './health/readiness.ts'
-import type { ClusterMember } from './member.ts'
+import type { LocalMember } from './local-member.ts'
 import type { StateMachine } from './state-machine.ts'
 import type { DiskSpaceMonitor } from './storage/disk-space-monitor.ts'
 import type { Identity } from './storage/identity.ts'
@@ -60,7 +60,7 @@ export interface DiskStatus {
 
 export interface StatusSources {
   readonly settings: HealthSettings
-  readonly member: ClusterMember
+  readonly member: LocalMember
   readonly machine: Pick<StateMachine<unknown>, 'stateHash'>
   readonly storage: RaftStorage
   readonly identity: IdentityFile

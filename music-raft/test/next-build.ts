@@ -10,7 +10,7 @@ const BUILD = new URL('../../', import.meta.url).href
 const edits = [
   edit('music-raft/server/replica.ts', 'PLAY: 1,', 'PLAY: 1, QUEUE: 99,'),
   edit(
-    'music-raft/shell/proposer.ts',
+    'music-raft/shell/requests/proposer.ts',
     'async propose(write) {',
     `async propose(write) {
       if (write.command === 'ADD' && this.#deps.member.membership.allSupport('QUEUE')) {

@@ -1,4 +1,4 @@
-import { type Cluster, clusters } from '../../cli/clusters.ts'
+import { type Cluster, clusters } from '../../cli/clusters/clusters.ts'
 
 /** The pictures cluster of `npm start`, but with other ports. */
 export function picturesOn(data: string, ports: Readonly<Record<string, number>>): Cluster {

@@ -1,7 +1,7 @@
 // Runs the pictures cluster as `npm start -- 2pc` does, with its data in the folder DATA. PORTS is JSON that gives the
 // new port for each usual one.
 import { join } from 'node:path'
-import { supervise } from '../../cli/supervise.ts'
+import { supervise } from '../../cli/start/supervise.ts'
 import { picturesOn } from './own-ports.ts'
 
 const BUILD = join(import.meta.dirname, '../..')

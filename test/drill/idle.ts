@@ -5,7 +5,7 @@ import { MUSIC_NODES } from '../situations.ts'
 import type { Installation } from './installation.ts'
 
 /**
- * More than two gossip rounds (rollback-detector.ts): a node sends its position in one, and its peers save it in the
+ * More than two gossip rounds (stale-disk-detector.ts): a node sends its position in one, and its peers save it in the
  * next. A round takes up to 3 s, because it waits for a heartbeat.
  */
 const QUIET_MS = 8000

@@ -8,11 +8,11 @@ import { MemoryDisk } from '../../../common/record-log/test/memory-disk.ts'
 import { RaftLog } from '../../raft/log.ts'
 import { type Entry, type LogPosition, NOOP } from '../../raft/messages.ts'
 import { RaftNode } from '../../raft/node.ts'
-import { discoverCluster } from '../../shell/bootstrap.ts'
+import { discoverCluster } from '../../shell/bootstrap/discover-cluster.ts'
 import { encodeEntry } from '../../shell/entry-codec.ts'
-import { LostWriteDetector } from '../../shell/lost-writes.ts'
+import { LostWriteDetector } from '../../shell/integrity/lost-writes.ts'
+import { NOTHING_KNOWN, StaleDiskDetector } from '../../shell/integrity/stale-disk-detector.ts'
 import { checkMembership } from '../../shell/peers/membership-check.ts'
-import { NOTHING_KNOWN, RollbackDetector } from '../../shell/rollback-detector.ts'
 import { dataFolder } from '../../shell/storage/data-folder.ts'
 import { emptyDisk, type Identity } from '../../shell/storage/identity.ts'
 import { IdentityFile } from '../../shell/storage/identity-file.ts'
@@ -84,8 +84,8 @@ function identityFile(fields: Partial<Identity>, id: number): IdentityFile {
   return file
 }
 
-function detector(id: number, own: Position, heard: Identity['heard'], other?: RollbackDetector) {
-  return new RollbackDetector({
+function detector(id: number, own: Position, heard: Identity['heard'], other?: StaleDiskDetector) {
+  return new StaleDiskDetector({
     identity: identityFile({ heard }, id),
     storage: { position: own === 'none' ? null : POSITIONS[own], clusterId: 'c' },
     peers: {

@@ -1,6 +1,6 @@
 import type { CodedError, ErrorCode } from '../../../common/errors.ts'
 import type { HttpResponse } from '../../../common/http/response.ts'
-import { SessionExpired } from '../../shell/errors.ts'
+import { SessionExpired } from '../../shell/requests/errors.ts'
 
 export function problem(status: number, code: string, message: string): HttpResponse {
   return { status, body: { code, message } }

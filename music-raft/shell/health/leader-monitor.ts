@@ -2,13 +2,13 @@ import type { Clock } from '../../../common/clock.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import type { NodeId } from '../../raft/messages.ts'
 import { transferLeadership } from '../leadership.ts'
-import type { ClusterMember } from '../member.ts'
+import type { LocalMember } from '../local-member.ts'
 import type { Observer } from '../observer.ts'
 import { leaderInputs, transferOf } from './hand-over.ts'
 import { FOLLOWER_TROUBLES, type FollowerTrouble, troubleOf } from './overdue.ts'
 
 export interface LeaderMonitorDependencies {
-  readonly member: ClusterMember
+  readonly member: LocalMember
   readonly diskSpace: { readonly isFull: boolean }
   readonly log: Logger
   readonly clock: Clock

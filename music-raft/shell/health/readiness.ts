@@ -1,17 +1,17 @@
 import type { Logger } from '../../../common/process/logger.ts'
 import type { NodeId } from '../../raft/messages.ts'
 import type { RaftEvent } from '../../raft/ready.ts'
-import type { DivergenceGuard } from '../divergence.ts'
-import type { ClusterMember } from '../member.ts'
-import type { Transport } from '../network.ts'
+import type { DivergenceGuard } from '../integrity/divergence.ts'
+import type { LocalMember } from '../local-member.ts'
+import { NO_MEMBER } from '../membership/removal-check.ts'
 import type { Observer } from '../observer.ts'
-import { NO_MEMBER } from '../removal.ts'
-import type { Router } from '../router.ts'
+import type { Transport } from '../peers/network.ts'
+import type { Router } from '../requests/router.ts'
 import { deadlineMs, type HealthSettings } from './facts.ts'
 import { whyOverdue } from './overdue.ts'
 
 export interface ReadinessDependencies {
-  readonly member: ClusterMember
+  readonly member: LocalMember
   readonly check: Pick<DivergenceGuard, 'divergence'>
   readonly router: Pick<Router, 'forwardedTicks'>
   readonly transport: Pick<Transport, 'unresolved'>

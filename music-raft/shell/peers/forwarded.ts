@@ -14,8 +14,8 @@ import type {
 } from '../../../protos/types/raft/ForwardedReply.ts'
 import type { ForwardedWrite } from '../../../protos/types/raft/ForwardedWrite.ts'
 import type { ForwardedWrites as Sent } from '../../../protos/types/raft/ForwardedWrites.ts'
-import type { ForwardResult } from '../network.ts'
-import { Refused } from '../pending-requests.ts'
+import { Refused } from '../requests/pending-requests.ts'
+import type { ForwardResult } from './network.ts'
 import type { RaftDefinition, WireEnvelope } from './wire.ts'
 
 type Calls = MultiplexClient<

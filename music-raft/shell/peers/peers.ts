@@ -4,18 +4,18 @@ import { hostOf } from '../../../common/rpc/client.ts'
 import type { LogFormatter } from '../../../common/rpc/logging.ts'
 import type { Certificates } from '../../../common/tls/certificates.ts'
 import type { Configuration, Member, Message, NodeId } from '../../raft/messages.ts'
-import type { Membership } from '../membership.ts'
-import type { ForwardResult, PositionInfo } from '../network.ts'
-import { Refused } from '../pending-requests.ts'
+import type { KnownMembers } from '../membership/known-members.ts'
+import { Refused } from '../requests/pending-requests.ts'
 import type { Proposal } from '../state-machine.ts'
 import type { DiskLogPosition } from '../storage/identity.ts'
 import type { SnapshotFile } from '../storage/snapshot-file.ts'
+import type { ForwardResult, PositionInfo } from './network.ts'
 import { Peer, type PeerListener } from './peer.ts'
 import { ReplyStreams } from './reply-streams.ts'
 import { isResponse } from './wire.ts'
 
 export interface PeersOptions {
-  readonly membership: Membership
+  readonly membership: KnownMembers
   readonly configured: readonly Member[]
   readonly snapshot: Pick<SnapshotFile, 'openChecked'>
   readonly log: Logger

@@ -246,7 +246,7 @@ export function readVote(args: VoteArgs__Output, envelope: WireEnvelope): Reques
   return { type: 'RequestVote', from, to, sequence, ...vote }
 }
 
-/** null: the sender has an empty disk (bootstrap.ts). */
+/** null: the sender has an empty disk (discover-cluster.ts). */
 export function readPosition({
   disk,
   term,

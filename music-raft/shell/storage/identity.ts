@@ -30,9 +30,9 @@ const own = {
   initialConfiguration: z.custom<Configuration>(isConfiguration),
   /** The disk was empty though the cluster was bootstrapped (raft/recovery.ts). */
   lostDisk: z.boolean(),
-  /** Superseded addresses: those in the settings that no longer count (membership.ts). */
+  /** Superseded addresses: those in the settings that no longer count (known-members.ts). */
   outdated: z.array(member).readonly().default([]),
-  /** The last known log position and disk id of each peer, by node id (rollback-detector.ts). */
+  /** The last known log position and disk id of each peer, by node id (stale-disk-detector.ts). */
   heard: z
     .record(
       z.string(),

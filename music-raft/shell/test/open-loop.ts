@@ -4,7 +4,7 @@ import type { Options } from '../../raft/options.ts'
 import type { RaftEvent } from '../../raft/ready.ts'
 import { encodeEntry } from '../entry-codec.ts'
 import { ReadyLoop, type ReadyLoopDependencies } from '../loop.ts'
-import { PendingRequests } from '../pending-requests.ts'
+import { PendingRequests } from '../requests/pending-requests.ts'
 import { ListMachine } from './list-machine.ts'
 
 export const voters = [1, 2, 3].map((id) => ({ id, address: `n${id}:1` }))

@@ -1,12 +1,12 @@
 import { createLogger } from '../../../common/process/logger.ts'
 import type { Message } from '../../raft/messages.ts'
 import { openNode } from '../assembly.ts'
-import type { Endpoint, Network, PositionInfo } from '../network.ts'
-import { Refused } from '../pending-requests.ts'
+import type { Endpoint, Network, PositionInfo } from '../peers/network.ts'
 import type { Platform } from '../platform.ts'
+import { systemPlatform } from '../platform.ts'
+import { Refused } from '../requests/pending-requests.ts'
 import { inTicks, type NodeSettings } from '../settings.ts'
 import type { StateMachine } from '../state-machine.ts'
-import { systemPlatform } from '../system-platform.ts'
 import { ListMachine } from './list-machine.ts'
 
 export const silent = createLogger({ node: '1', level: 'silent', format: 'json' }).log

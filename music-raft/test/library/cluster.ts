@@ -6,7 +6,7 @@ import { eventually } from '../../../test/child.ts'
 import { temporaryFolder } from '../../../test/leftovers.ts'
 import { freePorts } from '../../../test/ports.ts'
 import { type Machine, openRaft, type RaftNode, type RaftOptions } from '../../library/index.ts'
-import type { Commands } from '../../library/machine.ts'
+import type { Commands } from '../../library/machine/machine.ts'
 
 /** Nodes of one machine in this process. They are closed when the test ends. */
 export class Cluster<State, C extends Commands<State>, Row> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Replica } from '../../library/replica.ts'
+import type { Replica } from '../../library/replica/replica.ts'
 import { exampleMachine } from '../../library/test/example.ts'
 import type { ReplicatedNode } from '../../shell/assembly.ts'
 import { runSeed } from '../simulation/run-seed.ts'

@@ -2,6 +2,8 @@ import { CorruptLog, DiskFull } from '../../../common/disk/storage-errors.ts'
 import { CodedError } from '../../../common/errors.ts'
 import type { InstallSnapshot, Message, NodeId } from '../../raft/messages.ts'
 import type { Input } from '../../raft/ready.ts'
+import { NOTHING_KNOWN } from '../../shell/integrity/stale-disk-detector.ts'
+import { checkMembership } from '../../shell/peers/membership-check.ts'
 import type {
   Endpoint,
   ForwardResult,
@@ -9,8 +11,7 @@ import type {
   PositionInfo,
   Transport,
   TransportOptions,
-} from '../../shell/network.ts'
-import { checkMembership } from '../../shell/peers/membership-check.ts'
+} from '../../shell/peers/network.ts'
 import { connectionFor } from '../../shell/peers/peer.ts'
 import {
   isResponse,
@@ -19,8 +20,7 @@ import {
   type WireEnvelope,
   wireEnvelope,
 } from '../../shell/peers/wire.ts'
-import { Refused } from '../../shell/pending-requests.ts'
-import { NOTHING_KNOWN } from '../../shell/rollback-detector.ts'
+import { Refused } from '../../shell/requests/pending-requests.ts'
 import { electionTimeoutMs } from '../../shell/settings.ts'
 import type { Proposal } from '../../shell/state-machine.ts'
 import type { DiskLogPosition } from '../../shell/storage/identity.ts'

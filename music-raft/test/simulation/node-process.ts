@@ -13,7 +13,7 @@ import type { ClockModel, ProcessIncarnation } from '../../../lab/world/incarnat
 import { Machine } from '../../../lab/world/machine.ts'
 import { Random } from '../../../lab/world/random.ts'
 import type { NodeId } from '../../raft/messages.ts'
-import { UNKNOWN_DISK } from '../../shell/rollback-detector.ts'
+import { UNKNOWN_DISK } from '../../shell/integrity/stale-disk-detector.ts'
 import type { NodeSettings } from '../../shell/settings.ts'
 import { dataFolder } from '../../shell/storage/data-folder.ts'
 import { emptyDisk } from '../../shell/storage/identity.ts'
@@ -385,7 +385,7 @@ function settingsOf(world: World, id: NodeId, joins: boolean): NodeSettings {
     snapshotEntries: cluster.snapshotEntries,
     snapshotIntervalMs: cluster.snapshotIntervalMs,
     maxLogBytes: cluster.maxLogBytes,
-    // A majority of empty disks that does not reach the recovered node would begin another cluster (bootstrap.ts).
+    // A majority of empty disks that does not reach the recovered node would begin another cluster (discover-cluster.ts).
     bootstrapGraceMs: isRecovered ? Number.POSITIVE_INFINITY : 0,
     fastFailover: false, // see failure-hints.ts
     core: { ...settings?.core, ...cluster.options, trailingEntries: cluster.trailingEntries },

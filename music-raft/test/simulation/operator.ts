@@ -6,7 +6,7 @@ import type { NodeProcess } from './node-process.ts'
 import { addressOf, MAX_NODES } from './plan.ts'
 import type { World } from './world.ts'
 
-/** A change may wait this long before the core gets it (shell/member-changes.ts), on a slow clock. */
+/** A change may wait this long before the core gets it (shell/membership/add-and-remove.ts), on a slow clock. */
 const PROBE_MS = 3000
 
 /** The person who runs the cluster: adds, promotes and removes nodes, and moves leadership. */

@@ -78,7 +78,7 @@ export interface ClientModel {
 export interface Plan {
   readonly seed: number
   readonly cluster: ClusterModel
-  /** Node 1 begins as the only member, and adds the others by itself (shell/auto-join.ts). */
+  /** Node 1 begins as the only member, and adds the others by itself (shell/membership/auto-join.ts). */
   readonly isRecovered: boolean
   readonly clients: ClientModel
   readonly network: FaultModel

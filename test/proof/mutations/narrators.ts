@@ -12,7 +12,7 @@ export const narrators: Readonly<Record<string, { readonly name: string; readonl
     'music-raft/shell/storage/raft-storage.ts': { name: 'RaftStorage', file: 'calls' },
     'music-raft/shell/peers/membership-check.ts': { name: 'checkMembership', file: 'calls' },
     'picture-2pc/shell/picture-name.ts': { name: 'pictureName', file: 'calls' },
-    'music-raft/shell/pending-requests.ts': { name: 'PendingRequests', file: 'calls' },
+    'music-raft/shell/requests/pending-requests.ts': { name: 'PendingRequests', file: 'calls' },
     'picture-2pc/protocol/coordinator.ts': { name: 'Coordinator', file: 'core' },
     'picture-2pc/protocol/participant.ts': { name: 'Participant', file: 'core' },
     'picture-2pc/shell/effect-loop.ts': { name: 'EffectLoop', file: 'calls' },

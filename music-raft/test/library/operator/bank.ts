@@ -1,4 +1,4 @@
-import { type AnyMachine, defineMachine } from '../../../library/machine.ts'
+import { type AnyMachine, defineMachine } from '../../../library/machine/machine.ts'
 
 /** The serial numbers of the writes. */
 export interface Bank {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { TIMEOUT_MS } from '../../../library/call-queue.ts'
+import { TIMEOUT_MS } from '../../../library/calls/call-queue.ts'
 import { Site } from './site.ts'
 
 for (const size of [1, 3]) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Random } from '../../../../lab/world/random.ts'
 import type { RaftError } from '../../../library/error.ts'
-import type { Replica } from '../../../library/replica.ts'
+import type { Replica } from '../../../library/replica/replica.ts'
 import { settingsOf } from '../../../library/settings.ts'
 import type { Member, NodeId } from '../../../raft/messages.ts'
 import { addressOf } from '../../simulation/plan.ts'

@@ -1,0 +1,148 @@
+import { join } from 'node:path'
+import type { ControlAddress } from '../processes/control.ts'
+import type { TlsSetup } from '../tls/tls-setup.ts'
+import { type PortMap, readPortMap } from './port-map.ts'
+
+/** One node of a cluster, as it runs on this machine without containers. */
+export interface Member {
+  readonly name: string
+  /** Path of its compiled main, relative to the build folder. */
+  readonly main: string
+  /** The ports that it listens on, by their purpose. */
+  readonly ports: Readonly<Record<string, number>>
+  readonly env: Readonly<Record<string, string>>
+  /** What people see on the page of the whole cluster. Only one node of each cluster has it. */
+  readonly page?: string
+}
+
+export interface Cluster {
+  readonly members: readonly Member[]
+  /** The port where `start` accepts commands for these nodes. */
+  readonly control: ControlAddress
+}
+
+export type Clusters = Readonly<Record<string, Cluster>>
+
+/**
+ * All clusters, by the names that `start` accepts. The ports are the same as in the compose files, unless the data
+ * folder has a `ports.json`. `host` is where all nodes listen.
+ */
+export function clusters(
+  dataFolder: string,
+  tlsSetup: TlsSetup | null = null,
+  host = '127.0.0.1',
+): Clusters {
+  const at = reachable(host)
+  const web = tlsSetup === null ? 'HTTP' : 'HTTPS'
+  const port = readPortMap(dataFolder)
+  const protect = (member: Member): Member => {
+    return { ...member, env: { ...member.env, ...tlsSetup?.env(member.name) } }
+  }
+  return {
+    raft: {
+      members: musicRaft(dataFolder, web, host, port).map(protect),
+      control: { cluster: 'raft', port: port(15161), dataFolder },
+    },
+    '2pc': {
+      members: picture2pc(dataFolder, web, at, port).map(protect),
+      control: { cluster: '2pc', port: port(15162), dataFolder },
+    },
+  }
+}
+
+/** Where the supervisor serves the pages. Under Compose, nginx has this port. */
+export function gatewayPort(dataFolder: string): number {
+  return readPortMap(dataFolder)(RAFT_HTTP_PORT)
+}
+
+/** The host in the address of a node that listens at `host`. */
+export function reachable(host: string): string {
+  if (host === '0.0.0.0') return '127.0.0.1'
+  if (host === '::') return '[::1]'
+  return host.includes(':') ? `[${host}]` : host
+}
+
+/** The host in the address of a page. A page can go on with another node only under the name that PAGES has. */
+export function siteOf(host: string): string {
+  const at = reachable(host)
+  return at === '127.0.0.1' || at === '[::1]' ? 'localhost' : at
+}
+
+const HTTP_PORT = 5001
+const COORDINATOR_GRPC_PORT = 15160
+const PARTICIPANT_PORTS = { 'grpc-node1': 50061, 'grpc-node2': 50062, 'grpc-node3': 50063 }
+
+/** The protocol of the addresses of pages. */
+type Web = 'HTTP' | 'HTTPS'
+
+function picture2pc(dataFolder: string, web: Web, at: string, portFor: PortMap): readonly Member[] {
+  const [http, grpc] = [portFor(HTTP_PORT), portFor(COORDINATOR_GRPC_PORT)]
+  const participants = Object.entries(PARTICIPANT_PORTS).map(
+    ([name, usual]) => [name, portFor(usual)] as const,
+  )
+  const addresses = participants.map(([name, port]) => `${name}=${at}:${port}`).join(',')
+  const coordinator: Member = {
+    name: 'http-node1',
+    main: 'picture-2pc/coordinator/main.js',
+    page: 'the pictures',
+    ports: { [web]: http, gRPC: grpc },
+    env: {
+      NODE_NAME: 'http-node1',
+      PORT: String(http),
+      GRPC_PORT: String(grpc),
+      PARTICIPANTS: addresses,
+      DATA_DIR: join(dataFolder, 'http-node1'),
+    },
+  }
+  return [
+    coordinator,
+    ...participants.map(([name, port]) => ({
+      name,
+      main: 'picture-2pc/participant/main.js',
+      ports: { gRPC: port },
+      env: {
+        NODE_NAME: name,
+        PORT: String(port),
+        COORDINATORS: `http-node1=${at}:${grpc}`,
+        PEERS: addresses,
+        DATA_DIR: join(dataFolder, name),
+      },
+    })),
+  ]
+}
+
+const RAFT_IDS = [1, 2, 3, 4, 5]
+const RAFT_CLIENT_PORT = 50050
+const RAFT_HTTP_PORT = 18080
+const RAFT_PEER_PORT = 15150
+
+/** Each port is one of these numbers plus the number of the node. */
+function musicRaft(
+  dataFolder: string,
+  web: Web,
+  host: string,
+  portFor: PortMap,
+): readonly Member[] {
+  const [at, site] = [reachable(host), siteOf(host)]
+  const peers = RAFT_IDS.map((id) => `${id}=${at}:${portFor(RAFT_PEER_PORT + id)}`).join(',')
+  const scheme = web.toLowerCase()
+  const pages = RAFT_IDS.map((id) => `${id}=${scheme}://${site}:${portFor(RAFT_HTTP_PORT + id)}/`)
+  return RAFT_IDS.map((id) => {
+    const name = `raft-node${id}`
+    const [client, http] = [portFor(RAFT_CLIENT_PORT + id), portFor(RAFT_HTTP_PORT + id)]
+    return {
+      name,
+      main: 'music-raft/server/main.js',
+      ...(id === 1 ? { page: 'the music' } : {}),
+      ports: { [web]: http, gRPC: client, peers: portFor(RAFT_PEER_PORT + id) },
+      env: {
+        NODE_ID: String(id),
+        PEERS: peers,
+        PAGES: pages.join(','),
+        PORT: String(client),
+        HTTP_PORT: String(http),
+        DATA_DIR: join(dataFolder, name),
+      },
+    }
+  })
+}

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { cp, mkdir, symlink, writeFile } from 'node:fs/promises'
+import { createServer, Server } from 'node:net'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { temporaryFolder } from '../../test/leftovers.ts'
+import { needsShell } from '../../test/needs.ts'
+import { freePort } from '../../test/ports.ts'
+import { readPortMap } from './port-map.ts'
+import { preflight } from './preflight.ts'
+
+const ROOT = join(import.meta.dirname, '../../..')
+
+test('reserved ports are refused with a ports.json that avoids them', async ({ mock }) => {
+  mock.method(
+    Server.prototype,
+    'listen',
+    function (this: Server, port: number, _host: string, listening: () => void) {
+      if (port < 50_060) listening()
+      else this.emit('error', Object.assign(new Error('permission denied'), { code: 'EACCES' }))
+    },
+  )
+  const data = temporaryFolder('reserved-')
+  const file = join(data, 'ports.json')
+  await writeFile(file, '{"50062": 50100}')
+  const said = await preflight([], {}, data).catch(String)
+  assert.match(said, /port 50061 .* is reserved .*Hyper-V/s)
+  assert.ok(said.includes(file), said)
+  await writeFile(file, said.slice(said.lastIndexOf('{')))
+  assert.equal(await preflight([], {}, data), '127.0.0.1')
+})
+
+test('ports.json may have the encodings that PowerShell writes', async () => {
+  const data = temporaryFolder('encodings-')
+  for (const encoding of ['utf8', 'utf16le'] as const) {
+    await writeFile(join(data, 'ports.json'), '\ufeff{"5001": 6001}\r\n', encoding)
+    assert.equal(readPortMap(data)(5001), 6001)
+  }
+})
+
+test('ports.json counts when start must build first', { skip: needsShell }, async (context) => {
+  const clone = temporaryFolder('unbuilt-')
+  for (const name of ['cli', 'common', 'scripts', 'package.json', 'tsconfig.json']) {
+    await cp(join(ROOT, name), join(clone, name), { recursive: true })
+  }
+  await symlink(join(ROOT, 'node_modules'), join(clone, 'node_modules'))
+  await writeFile(join(clone, 'scripts/build.mjs'), 'process.exit(3)')
+  const ports: Record<number, number> = {}
+  for (const usual of [5001, 15160, 15162, 50061, 50062, 50063]) ports[usual] = await freePort()
+  const server = createServer((socket) => socket.destroy()).listen(ports[5001], '127.0.0.1')
+  context.after(() => server.close())
+  await once(server, 'listening')
+  await mkdir(join(clone, 'data'))
+  await writeFile(join(clone, 'data/ports.json'), JSON.stringify(ports))
+  const start = (...words: readonly string[]) =>
+    String(
+      spawnSync(process.execPath, ['cli/program.mjs', 'start', '2pc', ...words], {
+        cwd: clone,
+        env: {},
+      }).stderr,
+    )
+  assert.match(start(), new RegExp(`^port ${ports[5001]} .* is in use`, 'm'))
+  assert.match(start('--data', 'other'), /^Building/)
+})

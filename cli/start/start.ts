@@ -1,0 +1,104 @@
+import { access, constants, mkdir } from 'node:fs/promises'
+import { networkInterfaces } from 'node:os'
+import { join } from 'node:path'
+import { messageOf } from '../../common/errors.ts'
+import { clusters, gatewayPort } from '../clusters/clusters.ts'
+import type { Directories } from '../clusters/directories.ts'
+import { addressOf, chosenOf, preflight } from '../clusters/preflight.ts'
+import { type CommandFormatter, template } from '../command-formatter.ts'
+import { roomAddresses } from '../gateway/room-address.ts'
+import { NODE_ENVIRONMENT, nodeFlagsFor } from '../processes/node-flags.ts'
+import { readTlsSetup } from '../tls/tls-setup.ts'
+import { offerRecordings } from './recordings.ts'
+import { supervise } from './supervise.ts'
+
+const BUILD = join(import.meta.dirname, '../..')
+
+interface StartOptions {
+  readonly called: CommandFormatter
+  readonly environment: NodeJS.ProcessEnv
+  /** Whether guests in the local network are let in. */
+  readonly hasRoom: boolean
+}
+
+/**
+ * Runs the clusters with these names, or all, as processes of this machine until Ctrl-C. Resolves with the exit code.
+ * Rejects if they cannot be started.
+ */
+export async function start(
+  names: readonly string[],
+  { data, certificates }: Directories,
+  { called, environment, hasRoom }: StartOptions,
+): Promise<number> {
+  const room = hasRoom ? await chooseRoom(environment, certificates) : null
+  const host = await preflight(names, hasRoom ? {} : environment, data)
+  try {
+    await mkdir(data, { recursive: true })
+    await access(data, constants.W_OK)
+  } catch (error) {
+    throw new Error(
+      `The data cannot be kept in ${data} (${messageOf(error)}): make it a folder of your own, or choose another one with --data DIR.`,
+    )
+  }
+  console.log(`Data is in ${data}.`)
+  const tlsSetup = readTlsSetup(certificates)
+  if (tlsSetup !== null) {
+    console.log(
+      `Connections are protected with ${certificates}; pages ask for the token in token.env.`,
+    )
+  }
+  if (tlsSetup?.isFor(host) === false) {
+    console.log(
+      `HOST makes the nodes listen at ${host}, and their certificates lack this address, so the client will refuse them. Leave HOST empty, or add the address to your names: ${called(`certificates ${host}`)}`,
+    )
+  }
+  const chosen = chosenOf(names, clusters(data, tlsSetup, host))
+  for (const [name, { members }] of chosen) {
+    const next = environment['RECORD']
+    await offerRecordings(name, members, { data, next, called, say: console.log })
+  }
+  // The pictures alone leave the port free, for the music in another terminal or in containers.
+  const hasGateway = hasRoom || chosen.some(([name]) => name === 'raft')
+  return supervise({
+    members: chosen.flatMap(([, { members }]) =>
+      members.map((member) => ({
+        ...member,
+        main: join(BUILD, member.main),
+        flags: nodeFlagsFor(member.main),
+        env: {
+          ...NODE_ENVIRONMENT,
+          ...environment,
+          ...member.env,
+          HOST: host,
+          VOTELAB_COMMAND: template(called),
+        },
+      })),
+    ),
+    controls: chosen.map(([, { control }]) => control),
+    host,
+    process,
+    environment,
+    called,
+    gateway: hasGateway ? { port: gatewayPort(data), room, data } : null,
+  })
+}
+
+/** The address for the guests. HOST chooses among several, and the nodes stay on loopback. Rejects if there can be no room. */
+async function chooseRoom(environment: NodeJS.ProcessEnv, certificates: string): Promise<string> {
+  const setting = ['API_TOKEN', 'TLS_CERT'].find((name) => environment[name])
+  if (setting !== undefined || readTlsSetup(certificates) !== null) {
+    const remedy =
+      setting === undefined
+        ? `Move ${certificates} away, or choose other data with --data DIR`
+        : `Leave ${setting} empty`
+    throw new Error(
+      `--room lets guests in without a password, but the nodes would ask them for one. ${remedy}.`,
+    )
+  }
+  const host = await addressOf(environment['HOST'] || '127.0.0.1')
+  const [address = '', ...others] = roomAddresses(host, networkInterfaces())
+  if (others.length > 0) {
+    console.log(`The room is at ${address}. For another network, set HOST: ${others.join(', ')}.`)
+  }
+  return address
+}

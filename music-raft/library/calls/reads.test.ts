@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { systemClock } from '../../../common/clock.ts'
+import type { ReplicatedNode } from '../../shell/assembly.ts'
+import { Refused } from '../../shell/requests/pending-requests.ts'
+import { catchUpPatiently } from './reads.ts'
+
+/** A read whose first attempt runs out of time, when the node is no longer paused. A second one would succeed. */
+function lateRead(loop: { isPaused: boolean }): Promise<void> {
+  const attempts = [new Promise(() => undefined), Promise.resolve()]
+  const node = { member: { loop }, read: () => attempts.shift() } as unknown as ReplicatedNode
+  const reading = catchUpPatiently(node, systemClock, systemClock.now())
+  loop.isPaused = false
+  return reading
+}
+
+test('a read whose deadline expired during a pause is retried', async () => {
+  await assert.doesNotReject(lateRead({ isPaused: true }))
+})
+
+test('without a pause, a read fails at its deadline', async () => {
+  await assert.rejects(lateRead({ isPaused: false }), Refused)
+})

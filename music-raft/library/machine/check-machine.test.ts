@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
+import { test } from 'node:test'
+import { exampleMachine } from '../test/example.ts'
+import { checkMachine } from './check-machine.ts'
+import { defineMachine } from './machine.ts'
+
+interface State {
+  items: Map<string, unknown>
+  count: number
+}
+
+/** Checks a machine that is sound until `changes` replace parts of it. `value` makes what its command stores. */
+function check(value: (state: State) => unknown, changes: object = {}, times = 3): void {
+  const machine = defineMachine({
+    name: 'things',
+    initial: (): State => ({ items: new Map(), count: 0 }),
+    commands: {
+      store(state, key: string) {
+        state.items.set(key, value(state))
+        state.count += 1
+      },
+    },
+    save: ({ items, count }) => [{ items: [...items], count }],
+    load: ([row]) => ({ items: new Map(row?.items), count: row?.count ?? 0 }),
+    ...changes,
+  })
+  checkMachine(
+    machine,
+    Array.from({ length: times }, (_, at) => ['store', `k${at}`] as const),
+  )
+}
+
+test('the example passes, also with a command that throws', async () => {
+  checkMachine(await exampleMachine(), [
+    ['put', { key: 'a', value: { b: [1, null] } }],
+    ['add', { key: 'a', amount: 1 }],
+    ['add', { key: 'n', amount: 1 }],
+    ['delete', { key: 'a' }],
+  ])
+})
+
+test('a state machine with harmless quirks passes the check', () => {
+  check(() => ({ missing: undefined }))
+  check(() => Object.assign(Object.create(null), { a: 1 }))
+  check(() => new Date(5).toISOString())
+  check(({ count }) => count, {}, 1000)
+})
+
+const { now } = Date
+let outside = 0
+for (const [what, value, report] of [
+  ['a rare use of Math.random', () => Math.random() < 1e-9, /calls Math\.random\(\)/],
+  ['a comparison with Date.now', () => Date.now() > 0, /calls Date\.now\(\)/],
+  ['the year', () => new Date().getFullYear(), /calls new Date\(\)/],
+  ['performance.now', () => performance.now() > 0, /calls performance\.now\(\)/],
+  ['process.hrtime.bigint', () => process.hrtime.bigint() > 0n, /calls process\.hrtime\.bigint/],
+  ['the global crypto', () => crypto.randomUUID().length, /calls crypto\.randomUUID/],
+  ['an import from node:crypto', () => randomUUID(), /time, chance.*state\.items\.get\('k0'\)/],
+  ['a clock that was kept before', () => now(), /depends on time/],
+  ['a variable outside of the state', () => outside++, /depends on time.* is 1 in place of 0/],
+  ['a Set, which JSON empties', () => new Set([1]), /save and load .* is \{\} in place of Set/],
+  ['a Date, which JSON makes a string', () => new Date(5), /save and load/],
+  ['NaN', () => Number.NaN, /save and load .* is null in place of NaN/],
+  ['a BigInt', () => 1n, /save or load throws: .*BigInt/],
+] as const) {
+  test(`checkMachine detects ${what}, and restores the globals`, () => {
+    const globals = () => [Date, Date.now, Math.random, performance.now, process.hrtime.bigint]
+    const before = globals()
+    assert.throws(() => check(value), report)
+    assert.throws(() => check(value), /fails at command 1, \["store","k0"\]/)
+    assert.deepEqual(globals(), before)
+  })
+}
+
+test('it finds a field that save leaves out, although no command returns it', () => {
+  const save = ({ items }: State) => [{ items: [...items] }]
+  assert.throws(() => check(() => 1, { save }), /state\.count is 0 in place of 1/)
+})
+
+test('it finds a private field that save leaves out', () => {
+  class Tickets {
+    #next = 0
+    take = () => this.#next++
+  }
+  const machine = defineMachine({
+    name: 'tickets',
+    initial: () => new Tickets(),
+    commands: { take: (tickets) => tickets.take() },
+    save: () => [],
+    load: () => new Tickets(),
+  })
+  assert.throws(() => checkMachine(machine, [['take'], ['take']]), /command 2.*save and load/)
+})
+
+test('it finds an initial state that is shared, or random, or no object', () => {
+  const shared = { items: new Map(), count: 0 }
+  assert.throws(() => check(() => 1, { initial: () => shared }), /a new state each time/)
+  const initial = () => ({ ...shared, count: Math.random() })
+  assert.throws(() => check(() => 1, { initial }), /the initial state: it calls Math\.random/)
+  assert.throws(() => check(() => 1, { initial: () => 0 }), /must return an object/)
+})
+
+test('a machine of the wrong form is refused, with the name of what is wrong', () => {
+  for (const [changes, problem] of [
+    [{ name: '' }, /name must be/],
+    [{ name: 'n'.repeat(101) }, /name must be/],
+    [{ commands: {} }, /commands must be/],
+    [{ commands: { store: 1 } }, /commands\.store must be a function/],
+    [{ commands: { store: async () => 1 } }, /commands\.store must not be async/],
+    [{ commands: { other: () => 1 } }, /has no command "store"/],
+    [{ load: undefined }, /load must be a function/],
+  ] as const) {
+    assert.throws(() => check(() => 1, changes), { name: 'RaftError', message: problem })
+  }
+  check(() => 1, { name: 'n'.repeat(100) })
+})
+
+test('a command that changes the state and then throws passes with one warning, also after many clean throws', (context) => {
+  const { mock } = context.mock.method(process, 'emitWarning', () => undefined)
+  check(() => assert.fail('before any change'))
+  assert.equal(mock.callCount(), 0)
+  const store = (state: State, key: string) => {
+    if (Number(key.slice(1)) < 250) throw new Error('refused')
+    state.count += 1
+    throw new Error('too late')
+  }
+  check(() => 1, { commands: { store } }, 260)
+  assert.equal(mock.callCount(), 1)
+  assert.match(String(mock.calls[0]?.arguments[0]), /then throws at command 251.*state\.count is 1/)
+})

@@ -1,0 +1,156 @@
+import assert from 'node:assert/strict'
+import { Readable } from 'node:stream'
+import { test } from 'node:test'
+import type { AnyMachine } from '../machine/machine.ts'
+import { Warnings } from '../machine/warnings.ts'
+import { BATCH, encodeRegistration, encodeWrites, RETRY } from './batch.ts'
+import { MAX_SESSIONS, Replica } from './replica.ts'
+
+type Notes = Map<string, string[]>
+
+const machine = {
+  name: 'notes',
+  initial: () => new Map(),
+  commands: {
+    note(notes: Notes, text: string) {
+      if (!notes.has('all')) notes.set('all', [])
+      notes.get('all')?.push(text)
+      return notes.get('all')
+    },
+  },
+  save: (notes: Notes) => notes.entries(),
+  load: (rows: [string, string[]][]) => new Map(rows),
+} as unknown as AnyMachine
+
+function apply(replica: Replica, data: Uint8Array, command = BATCH) {
+  return replica.apply({ term: 1, index: 1, command, data, encoded: data })
+}
+const registration = (client: string) =>
+  encodeRegistration({ client, request: 1, node: 1, commands: ['note'] })
+const notes = (request: number, ...texts: string[]) =>
+  encodeWrites(
+    'a',
+    request,
+    texts.map((text) => JSON.stringify(['note', text])),
+  )
+const notesOf = ({ state }: Replica) => (state as Notes).get('all')
+
+function registered(of = machine): Replica {
+  const replica = new Replica(of)
+  apply(replica, registration('a'))
+  return replica
+}
+
+test('a batch is applied once, and each result reflects the state right after its command', () => {
+  const replica = registered()
+  const results = ['[["x"]]', '[["x","y"]]']
+  assert.deepEqual(apply(replica, notes(2, 'x', 'y')), results)
+  assert.deepEqual(apply(replica, notes(2, 'x', 'y'), RETRY), results)
+  assert.deepEqual(notesOf(replica), ['x', 'y'])
+})
+
+test('a batch that was given up does not overtake a later one', () => {
+  const replica = registered()
+  apply(replica, notes(3, 'later'))
+  assert.throws(() => replica.respond(apply(replica, notes(2, 'late'))), {
+    code: 'OUTCOME_UNKNOWN',
+  })
+  assert.deepEqual(notesOf(replica), ['later'])
+})
+
+test('after its session has expired, a first attempt has no effect, and a retry is not applied again', () => {
+  const replica = registered()
+  const others = (count: number) => {
+    for (let at = 0; at < count; at++) apply(replica, registration(`${count}-${at}`))
+  }
+  others(MAX_SESSIONS - 1)
+  assert.deepEqual(apply(replica, notes(2, 'x')), ['[["x"]]'])
+  others(MAX_SESSIONS)
+  assert.equal(apply(replica, notes(2, 'x'), RETRY), null)
+  assert.equal(apply(replica, notes(3, 'y')), 'noSession')
+  assert.deepEqual(notesOf(replica), ['x'])
+})
+
+test('a snapshot restores the point-in-time state and the sessions, however it is chunked', async () => {
+  const replica = registered()
+  const texts = ['line\nbreak', '€😀\u2028', '\ud800']
+  const results = apply(replica, notes(2, ...texts))
+  const hash = replica.stateHash()
+  const snapshot = [...replica.snapshot()]
+  apply(replica, notes(3, 'after'))
+
+  const other = new Replica(machine)
+  await other.restore(Readable.from([...Buffer.concat(snapshot)].map((byte) => Buffer.of(byte))))
+  assert.deepEqual(notesOf(other), texts)
+  assert.equal(other.stateHash(), hash)
+  assert.deepEqual([other.lacks(1, 'note'), other.lacks(1, 'newer')], [false, true])
+  assert.deepEqual(apply(other, notes(2, ...texts), RETRY), results)
+  assert.deepEqual(notesOf(other), texts)
+})
+
+test('a damaged snapshot is reported by its checksum, not by the line that cannot be read', async () => {
+  async function* damaged() {
+    yield Buffer.from('{"form\n')
+    throw new Error('its checksum does not match')
+  }
+  await assert.rejects(new Replica(machine).restore(damaged()), /checksum/)
+})
+
+test('the state hash depends on command results, but not on error messages', () => {
+  const hashWith = (note: () => unknown) => {
+    const replica = registered({ ...machine, commands: { note } })
+    apply(replica, notes(2, 'x'))
+    return replica.stateHash()
+  }
+  const throwing = (text: string) => hashWith(() => assert.fail(text))
+  assert.notEqual(
+    hashWith(() => 1),
+    hashWith(() => 2),
+  )
+  assert.equal(throwing('one'), throwing('other'))
+})
+
+test('a batch with a command that the machine lacks is not applied in part', () => {
+  const replica = registered()
+  const data = encodeWrites('a', 2, ['["note","x"]', '["toString"]'])
+  assert.throws(() => apply(replica, data), /holds the command "toString"/)
+  assert.equal(notesOf(replica), undefined)
+})
+
+test('the leader takes only batches that every node can read', () => {
+  const check = (text: string | Uint8Array, command = BATCH) =>
+    new Replica(machine).check({
+      command,
+      data: Buffer.from(text),
+      triedFrom: 0,
+      method: 'Write',
+      brief: false,
+    })
+  check(notes(2, 'x'))
+  check(registration('a'))
+  assert.throws(() => check(notes(2, 'x'), 'OTHER'), { code: 'INVALID_ARGUMENT' })
+  const session = '"client":"a","request":2'
+  const wrong = ['', 'null', '{}', `{${session}}`, `{${session},"writes":[1]}`]
+  for (const text of [...wrong, `{${session},"writes":1,"node":1,"commands":[]}`]) {
+    assert.throws(() => check(text), { code: 'INVALID_ARGUMENT' }, text)
+  }
+})
+
+test('a version that lacks an already applied command logs an error, also from its own snapshots and backups', async () => {
+  const told: string[] = []
+  const rolledBack = async (chunks: Iterable<Uint8Array>): Promise<Replica> => {
+    const warnings = new Warnings((text, level) => told.push(`${level} ${text.slice(0, 18)}`))
+    const older = new Replica({ ...machine, commands: { other: () => 1 } }, warnings)
+    await older.restore(Readable.from([...chunks]))
+    return older
+  }
+  const replica = registered()
+  await rolledBack(replica.snapshot())
+  assert.equal(told.length, 0, 'the command has not run yet')
+  apply(replica, notes(2, 'x'))
+  const older = await rolledBack(replica.snapshot())
+  await rolledBack(older.snapshot())
+  await rolledBack(older.backup())
+  assert.deepEqual(told, Array(3).fill('error The command "note"'))
+  assert.equal(older.stateHash(), replica.stateHash())
+})

@@ -1,0 +1,185 @@
+import { crc32c } from '@node-rs/crc32'
+import { CodedError } from '../../../common/errors.ts'
+import { ConfigError } from '../../../common/process/config-error.ts'
+import type { Entry, NodeId } from '../../raft/messages.ts'
+import { Sessions } from '../../raft/sessions.ts'
+import { SessionExpired } from '../../shell/requests/errors.ts'
+import type { Proposal, StateMachine } from '../../shell/state-machine.ts'
+import { execute, hasThrown, type Result } from '../machine/command.ts'
+import type { AnyMachine } from '../machine/machine.ts'
+import { rowsOf } from '../machine/rows.ts'
+import { Warnings } from '../machine/warnings.ts'
+import {
+  BATCH,
+  type Batch,
+  decodeBatch,
+  encodeResponse,
+  isBatch,
+  RETRY,
+  type Response,
+} from './batch.ts'
+import { KeptResults, type OwnResults } from './results.ts'
+import { decodeSnapshot, encodeSnapshot } from './snapshot.ts'
+
+/**
+ * A node has one session from its start to its stop, which keeps the results of its last batch. All nodes must have the
+ * same limit.
+ */
+export const MAX_SESSIONS = 256
+
+/** null: the batch was not applied now, and may have been before. */
+type Outcome = Response | null
+
+/** This node's copy of the user's state, as the state machine that the shell replicates. */
+export class Replica implements StateMachine<Outcome> {
+  readonly name: string
+  readonly kinds = { [BATCH]: 1, [RETRY]: 1 }
+  readonly streamsSnapshots = true
+  readonly machine: AnyMachine
+  readonly warnings: Warnings
+  /** The session of this node. null: it has none yet. */
+  own: OwnResults | null = null
+  /** Called when writes or a snapshot change the state, which may not be complete yet. */
+  onChange: () => void = () => undefined
+  #state: unknown
+  #sessions = new Sessions<readonly Result[]>()
+  #commands = new Map<NodeId, readonly string[]>()
+  #used = new Set<string>()
+  #hash = 0
+
+  constructor(machine: AnyMachine, warnings = new Warnings()) {
+    // With the prefix, no name of a user is that of a machine of this project.
+    this.name = `user/${machine.name}`
+    this.machine = machine
+    this.warnings = warnings
+    this.#state = machine.initial()
+  }
+
+  get state(): unknown {
+    return this.#state
+  }
+
+  /** Whether the node had no such command when it last started. False for a node that has never started. */
+  lacks(node: NodeId, command: string): boolean {
+    return this.#commands.get(node)?.includes(command) === false
+  }
+
+  /** The results of a batch that were kept, while it is the last one of its session. */
+  resultsOf(client: string, request: number): readonly Result[] | null {
+    const session = this.#sessions.list().find(({ clientId }) => clientId === client)
+    return session?.requestId === request ? session.answer : null
+  }
+
+  check({ command, data }: Proposal): void {
+    if (command !== BATCH || !isBatch(data)) {
+      throw new CodedError('INVALID_ARGUMENT', 'the batch cannot be read')
+    }
+  }
+
+  asRetry(data: Uint8Array): { command: string; data: Uint8Array } {
+    return { command: RETRY, data }
+  }
+
+  /** Throws ConfigError if the machine lacks a command of the entry. */
+  apply({ command, data }: Entry): Outcome {
+    const batch = decodeBatch(data)
+    // Only a registration begins a session. So writes without one come from a session that has expired.
+    const triedAgo = 'writes' in batch ? Number.POSITIVE_INFINITY : 0
+    const request = {
+      clientId: batch.client,
+      requestId: batch.request,
+      maxSessions: MAX_SESSIONS,
+      triedAgo,
+    }
+    this.#hash = crc32c(data, this.#hash)
+    const done = this.#sessions.applyOnce(request, 0, () => this.#execute(batch))
+    if ('answer' in done) return done.answer
+    return done.kind === 'FORGOTTEN' && command === BATCH ? 'noSession' : null
+  }
+
+  respond(outcome: Outcome): Uint8Array {
+    if (outcome === null) throw new SessionExpired()
+    return encodeResponse(outcome)
+  }
+
+  /** A hash of all commands so far and their results. */
+  stateHash(): string {
+    return this.#hash.toString(16).padStart(8, '0')
+  }
+
+  snapshot(): Iterable<Uint8Array> {
+    const books = {
+      machine: this.machine.name,
+      hash: this.#hash,
+      commands: [...this.#commands],
+      used: [...this.#used],
+      sessions: this.#sessions.list(),
+    }
+    return encodeSnapshot(books, rowsOf(this.machine, this.#state, this.warnings))
+  }
+
+  /** A snapshot with which a new cluster can begin: it says nothing about the nodes of this one. */
+  backup(): Iterable<Uint8Array> {
+    const books = {
+      machine: this.machine.name,
+      hash: 0,
+      commands: [],
+      used: [...this.#used],
+      sessions: [],
+    }
+    return encodeSnapshot(books, rowsOf(this.machine, this.#state, this.warnings))
+  }
+
+  async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const { machine, hash, commands, used = [], sessions, rows } = await decodeSnapshot(chunks)
+    if (machine !== this.machine.name) {
+      throw new ConfigError([`It holds the machine "${machine}", not "${this.machine.name}".`])
+    }
+    this.#reportMissing(used)
+    this.#state = this.machine.load(rows)
+    this.#used = new Set(used)
+    this.#sessions = new Sessions(sessions)
+    this.#commands = new Map(commands)
+    this.#hash = hash
+    this.onChange()
+  }
+
+  /** The node goes on, as it did in older releases: `load` may well know all rows of such a command. */
+  #reportMissing(used: readonly string[]): void {
+    const { name, commands } = this.machine
+    for (const command of used.filter((each) => !Object.hasOwn(commands, each))) {
+      this.warnings.once(
+        `The command "${command}"`,
+        `has changed the state, but this version of "${name}" does not have it. If load passes over the rows of that command, this node loses them at its next snapshot. Start a version that has it`,
+        'error',
+      )
+    }
+  }
+
+  #execute(batch: Batch): readonly Result[] {
+    if (!('writes' in batch)) {
+      this.#commands.set(batch.node, batch.commands)
+      return []
+    }
+    const { machine } = this
+    const [unknown] = batch.writes.find(([name]) => !Object.hasOwn(machine.commands, name)) ?? []
+    if (unknown !== undefined) {
+      throw new ConfigError([
+        `The log holds the command "${unknown}", which this version of "${machine.name}" does not have. Start a version that has it.`,
+      ])
+    }
+    const own = this.own?.client === batch.client ? this.own : undefined
+    own?.begin(batch.request)
+    const kept = new KeptResults()
+    for (const write of batch.writes) {
+      this.#used.add(write[0])
+      const result = execute(machine, this.#state, write, own)
+      // The text of an error can differ between versions of Node.js.
+      this.#hash = crc32c(hasThrown(result) ? '"' : result, this.#hash)
+      kept.add(result)
+      own?.add(result)
+    }
+    this.onChange()
+    return kept.list
+  }
+}

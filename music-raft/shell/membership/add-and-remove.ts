@@ -1,0 +1,92 @@
+import { type Clock, sleep } from '../../../common/clock.ts'
+import { CodedError } from '../../../common/errors.ts'
+import { applyChange, voterIds } from '../../raft/configuration.ts'
+import type { LogIndex, NodeId } from '../../raft/messages.ts'
+import { quorum } from '../../raft/quorum.ts'
+import type { MembershipChange } from '../../raft/ready.ts'
+import type { LocalMember } from '../local-member.ts'
+import type { Observer } from '../observer.ts'
+import { Refused } from '../requests/pending-requests.ts'
+import type { AutoJoin } from './auto-join.ts'
+import { NoMember } from './removal-check.ts'
+
+/** The command line waits three seconds for a response. */
+const PROBE_TIMEOUT_MS = 2000
+const POLL_MS = 20
+/** After a transfer, the response waits at most this long for the new leader. */
+const ELECTION_MS = 3000
+
+/** What an operator asks of the leader. Any other node rejects with Refused, and names the leader. */
+export class MemberChanges {
+  readonly #member: LocalMember
+  readonly #autoJoin: Pick<AutoJoin, 'hasMade'>
+  readonly #clock: Clock
+
+  constructor(member: LocalMember, autoJoin: Pick<AutoJoin, 'hasMade'>, clock: Clock) {
+    this.#member = member
+    this.#autoJoin = autoJoin
+    this.#clock = clock
+  }
+
+  /** Resolves with the index of the new configuration, when it is committed. Rejects with Refused or CodedError. */
+  async change(change: MembershipChange): Promise<LogIndex> {
+    const member = this.#member
+    if (member.isOutside) throw new NoMember()
+    if (member.leadership.role === 'leader' && this.#autoJoin.hasMade(change)) {
+      return member.raft.configurationIndex
+    }
+    await this.#probeQuorum(change)
+    const done = await member.request((requestId) => ({
+      kind: 'changeMembership',
+      requestId,
+      change,
+    }))
+    return done.index
+  }
+
+  /** `target`: null for the best successor. Resolves with the next leader, if it is known. Rejects like `change`. */
+  async transferLeadership(target: NodeId | null): Promise<NodeId | null> {
+    const { leadership, isOutside } = this.#member
+    if (isOutside) throw new NoMember()
+    await this.#member.request((requestId) => ({ kind: 'transfer', requestId, target }))
+    if (leadership.leaderId === null) await leadership.waitForNewLeader(ELECTION_MS)
+    return leadership.leaderId
+  }
+
+  /**
+   * Rejects with Refused unless a majority of the new configuration's voters responds now. The core refuses a change if
+   * too few of them were recently active, but a node that died a second ago was recently active, too.
+   */
+  async #probeQuorum(change: MembershipChange): Promise<void> {
+    const member = this.#member
+    const clock = this.#clock
+    const { id, role, configuration } = member.raft
+    const result = applyChange(configuration, change)
+    if (role !== 'leader' || 'refusal' in result) return // the core says why not
+    const voters = voterIds(result.configuration)
+    const unanswered = new Set(voters.filter((voter) => voter !== id))
+    const hasQuorum = () => voters.length - unanswered.size >= quorum(voters.length)
+    const observer: Observer = { received: ({ from }) => void unanswered.delete(from) }
+    member.observers.add(observer)
+    // For a read, the leader sends its heartbeats at once.
+    member.read().catch(() => undefined)
+    const until = clock.now() + PROBE_TIMEOUT_MS
+    while (!hasQuorum() && !member.isEnded && clock.now() < until) await sleep(clock, POLL_MS)
+    member.observers.delete(observer)
+    if (hasQuorum() || member.isEnded) return
+    const isLearnerUnresponsive = change.kind === 'promote' && unanswered.has(change.id)
+    throw new Refused(isLearnerUnresponsive ? 'notCaughtUp' : 'tooFewAnswer', id)
+  }
+}
+
+/** Throws CodedError INVALID_ARGUMENT, like `checkAddress`. */
+export function checkNodeId(id: number, field = 'id'): NodeId {
+  if (Number.isSafeInteger(id) && id >= 1 && id <= 2 ** 31 - 1) return id
+  throw new CodedError('INVALID_ARGUMENT', `${field} must be a node id from 1 to 2147483647`)
+}
+
+export function checkAddress(address: string): string {
+  const [, port] = /^(?:\[[0-9A-Fa-f:.]+\]|[0-9A-Za-z._-]{1,253}):(\d{1,5})$/.exec(address) ?? []
+  if (port !== undefined && Number(port) >= 1 && Number(port) <= 65_535) return address
+  throw new CodedError('INVALID_ARGUMENT', 'address must be host:port of the peer port')
+}

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { createLogger } from '../../../common/process/logger.ts'
+import { checkMembership } from '../peers/membership-check.ts'
+import { wireEnvelope } from '../peers/wire.ts'
+import { KnownMembers } from './known-members.ts'
+
+const { log } = createLogger({ node: '0', level: 'silent', format: 'json' })
+const member = (id: number) => ({ id, address: `node${id}:1` })
+
+function node(id: number, kinds: Record<string, number> = { OLD: 1, NEW: 2 }): KnownMembers {
+  const members = [1, 2, 3].map(member)
+  const storage = { clusterId: 'c', adoptCluster: () => undefined }
+  const made = new KnownMembers({ id, members }, { name: 'm', kinds }, storage, log)
+  made.configuration = { voters: members, learners: [] }
+  return made
+}
+
+function send(from: KnownMembers, to: KnownMembers, isLeader = false): void {
+  checkMembership(to, wireEnvelope({ to: to.id, sequence: 0 }, from), isLeader)
+}
+
+/** Node 2, which has heard only its leader. That has heard `third`. */
+function follower(third: KnownMembers): KnownMembers {
+  const [leader, second] = [node(1), node(2)]
+  for (const other of [second, third]) send(other, leader)
+  send(leader, second, true)
+  return second
+}
+
+test('a new leader accepts new entry kinds if the previous leader knew that all members support them', () => {
+  assert.equal(follower(node(3)).allSupport('NEW'), true)
+  assert.equal(follower(node(3, { OLD: 1 })).allSupport('NEW'), false)
+  assert.equal(node(2).allSupport('NEW'), false)
+})
+
+test('a member’s own report of the entry kinds it supports overrides the leader’s', () => {
+  const second = follower(node(3))
+  send(node(3, { OLD: 1 }), second)
+  assert.equal(second.allSupport('NEW'), false)
+})
+
+test('the leader’s report of supported entry kinds does not cover a member added later', () => {
+  const second = follower(node(3))
+  second.configuration = { ...second.configuration, learners: [member(4)] }
+  assert.equal(second.allSupport('NEW'), false)
+})
