@@ -1,16 +1,21 @@
 // The pages: where their sources are, and how they are built.
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'vite'
 import { brokenCores } from './lab-cores.mjs'
 
 const root = join(import.meta.dirname, '..')
+const shared = (file) => readFileSync(join(root, 'common/web', file), 'utf8')
+const oldestBrowsers = Object.entries(JSON.parse(shared('oldest-browsers.json')))
 
 /** The name of each page of a cluster, and the folder of its sources. */
 export const pages = { raft: 'music-raft', pictures: 'picture-2pc' }
 
 /** Builds the pages and the lab into a folder, each under its name. */
 export async function buildPages(folder) {
-  const live = Object.keys(pages).map((name) => build(configOf(name, join(folder, name))))
+  const live = Object.keys(pages).map((name) =>
+    build({ ...configOf(name, join(folder, name)), plugins: [tooOld()] }),
+  )
   await Promise.all([...live, buildLab(join(folder, 'lab'))])
 }
 
@@ -35,7 +40,7 @@ export function configOf(name, outDir) {
     build: {
       outDir,
       emptyOutDir: true,
-      target: 'es2022',
+      target: oldestBrowsers.map(([browser, version]) => browser.toLowerCase() + version),
       // The policy of the pages allows nothing inline, data: URLs included.
       assetsInlineLimit: 0,
       modulePreload: { polyfill: false },
@@ -57,6 +62,24 @@ function labConfig(folder) {
   const assert = join(root, 'lab/web/assert.ts')
   const alias = [{ find: /^node:assert(\/strict)?$/, replacement: assert }]
   return { ...configOf('lab', folder), resolve: { alias } }
+}
+
+/** Adds the script with which an older browser says so. It is a file of its own, because that browser may not parse the bundle. */
+function tooOld() {
+  const fileName = 'too-old.js'
+  const names = oldestBrowsers.map((each) => each.join(' '))
+  const choice = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names)
+  return {
+    name: 'too-old',
+    buildStart() {
+      const source = shared(fileName).replace('OLDEST_BROWSERS', choice)
+      this.emitFile({ type: 'asset', name: fileName, source })
+    },
+    transformIndexHtml(_html, { bundle }) {
+      const script = Object.values(bundle).find((each) => each.names?.includes(fileName))
+      return [{ tag: 'script', attrs: { src: `./${script.fileName}` }, injectTo: 'body' }]
+    },
+  }
 }
 
 /** Puts scripts and styles into the page, under its new name. */

@@ -1,3 +1,4 @@
+import { anySignal } from './model/any-signal.ts'
 import { type BackOffOptions, backOffMs } from './model/back-off.ts'
 import { type Cause, type Connection, causeOfSilence } from './model/connection.ts'
 import { fieldsOf, parsed, textOf } from './model/json.ts'
@@ -108,7 +109,7 @@ export class EventClient {
     let wasConnected = false
     try {
       const headers = this.#lastId === '' ? {} : { 'last-event-id': this.#lastId }
-      const signal = AbortSignal.any([end.signal, moved])
+      const signal = anySignal([end.signal, moved])
       const response = await fetch(this.#url, { headers, signal, cache: 'no-store' })
       if (!response.ok || response.body === null) return await refusalOf(response)
       wasConnected = true

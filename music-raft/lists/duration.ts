@@ -133,7 +133,7 @@ export function secondsIn(text: string, durations: Durations): number {
   const value = text
     .normalize('NFKC')
     .toLowerCase()
-    .replace(/(?<!\d)\s|\s(?!\d)|\s(?=\d{3}\b)/g, '')
+    .replace(/(\d\s(?=\d)(?!\d{3}\b))|\s/g, '$1') // a space stays only between two numbers
   if (isMissing(value)) return 0
   const clock = /^(?:(\d+):)?(\d+)[:'’]([0-5]\d)(?:[.,]\d+)?(?:"|min)?$/.exec(value)
   if (clock !== null) return ofClock(value, toSeconds(clock), durations)

@@ -102,7 +102,7 @@ function isClosed(field: string, separator: string): boolean {
 export async function* alignedRecords(chunks: Chunks, heading: string): AsyncGenerator<CsvRecord> {
   const starts = [
     0,
-    ...[...heading.matchAll(/(?<=\S) {2,}(?=\S)/g)].map((gap) => gap.index + gap[0].length),
+    ...[...heading.matchAll(/\S {2,}(?=\S)/g)].map((gap) => gap.index + gap[0].length),
   ]
   let line = 0
   for await (const untrimmed of linesOf(chunks)) {

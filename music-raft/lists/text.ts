@@ -175,7 +175,6 @@ const GARBLED: readonly RegExp[] = [
   /\p{L}[^\0-\x7f\p{Script=Latin}\s’“”…®™©°ºª²»«´·]/u, // Zo‘, Ma³gorzata
   /\p{L}(?:[“”™]\p{L}|·(?!l))/u, // C™te
   /[¢£¤¥¦§¨©¬®¯±³µ¶¸¹¼½¾€†‡•™]\p{L}/u, // €rzte
-  /(?<!\b(?:[cdjlmnost]|qu))’(?!(?:s|t|d|m|n|re|ll|ve|am|em|all)\b)\p{Ll}/iu, // Garc’a, but not l’amour
   /\p{Ll}[À-ÞŒ]|\p{L}[À-ÞŒ]\p{Ll}/u, // CafÇ
   /[À-ÿ]{3}/, // Ãðóïïà
   /[àåæèêïñòøù][áéíóú]|[áéíóú][àåæèêïñòøù]/, // Dvoøák
@@ -183,7 +182,12 @@ const GARBLED: readonly RegExp[] = [
   /[ÐðÞþÝý]|õ(?!e)/, // Gülþen, Erdõ
 ]
 
+/** An apostrophe that stands for a letter, as in Garc’a. That of an elision, as in l’amour, does not count. */
+const STRAY_APOSTROPHE = /’(?!(?:s|t|d|m|n|re|ll|ve|am|em|all)\b)\p{Ll}/iu
+const ELISION = /\b([cdjlmnost]|qu)’/giu
+
 function isPlausible(text: string): boolean {
+  if (STRAY_APOSTROPHE.test(text.replace(ELISION, '$1 '))) return false
   return !NEVER_WESTERN.test(text) && !GARBLED.some((pattern) => pattern.test(text))
 }
 

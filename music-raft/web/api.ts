@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals'
+import { anySignal } from '../../common/web/model/any-signal.ts'
 import { fieldsOf, parsed, textOf } from '../../common/web/model/json.ts'
 import type { Track } from '../queue/track.ts'
 import { base, findNode, untilMoved } from './failover.ts'
@@ -119,9 +120,9 @@ async function callQueue(
   headers: Readonly<Record<string, string>>,
   signal?: AbortSignal,
 ): Promise<HttpAnswer> {
-  const stop = AbortSignal.any([untilMoved(), ...(signal === undefined ? [] : [signal])])
+  const stops = signal === undefined ? [untilMoved()] : [untilMoved(), signal]
   try {
-    const answer = await post(`${base.peek()}api/queue/${rpc}`, body, headers, stop)
+    const answer = await post(`${base.peek()}api/queue/${rpc}`, body, headers, stops)
     if (answer.status >= 500) void findNode()
     return answer
   } catch (error) {
@@ -135,14 +136,13 @@ async function post(
   url: string,
   body: unknown,
   headers: Readonly<Record<string, string>>,
-  signal?: AbortSignal,
+  stops: readonly AbortSignal[] = [],
 ): Promise<HttpAnswer> {
-  const timeout = AbortSignal.timeout(TIMEOUT_MS)
   const response = await fetch(url, {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'x-node': 'page', ...headers },
     body: JSON.stringify(body),
-    signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
+    signal: anySignal([...stops, AbortSignal.timeout(TIMEOUT_MS)]),
   })
   const text = await response.text()
   return { status: response.status, body: parsed(text) }

@@ -1,4 +1,5 @@
 import { computed, signal } from '@preact/signals'
+import { anySignal } from '../../common/web/model/any-signal.ts'
 import { server } from '../../common/web/server.ts'
 import { about, pageOf } from './about.ts'
 import { chooseRoute, type Probe, type Route } from './model/node-choice.ts'
@@ -63,7 +64,7 @@ async function chooseAgain(): Promise<void> {
 async function probeAll(pages: ReadonlyMap<number, string>): Promise<Map<number, Probe>> {
   const began = performance.now()
   const late = new AbortController()
-  const signal = AbortSignal.any([late.signal, AbortSignal.timeout(PROBE_TIMEOUT_MS)])
+  const signal = anySignal([late.signal, AbortSignal.timeout(PROBE_TIMEOUT_MS)])
   const probes = [...pages].map(async ([id, page]) => {
     const said = await probe(baseOf(page), signal)
     const graceMs = Math.max(MIN_GRACE_MS, 2 * (performance.now() - began))

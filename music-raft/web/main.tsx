@@ -10,7 +10,8 @@ initTheme()
 startClock()
 // What the page offers depends on who serves it.
 void fetchAbout().then(() => {
-  initPage()
   const app = document.getElementById('app')
-  if (app !== null) render(<Page />, app)
+  if (app === null) return // too-old.js has taken its place
+  initPage()
+  render(<Page />, app)
 })

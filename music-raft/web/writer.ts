@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals'
+import { anySignal } from '../../common/web/model/any-signal.ts'
 import { backOffMs } from '../../common/web/model/back-off.ts'
 import { toast } from '../../common/web/view/Toasts.tsx'
 import { waited } from '../../common/web/waited.ts'
@@ -79,8 +80,9 @@ async function settle({ rpc, body, requestId }: Write): Promise<void> {
     outbox.ended(requestId, outcome)
     show()
     if (!isNext(requestId)) break
-    await waited(backOffMs(attempts, BACK_OFF, Math.random), AbortSignal.any([stop.signal, moved]))
+    await waited(backOffMs(attempts, BACK_OFF, Math.random), anySignal([stop.signal, moved]))
   }
+  stop.abort()
 }
 
 function isNext(requestId: number): boolean {

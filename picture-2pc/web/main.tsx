@@ -14,12 +14,13 @@ startClock()
 guardUnload()
 // What the page offers depends on who serves it.
 void fetchFacts().then(() => {
+  const app = document.getElementById('app')
+  if (app === null) return // too-old.js has taken its place
   followAddress()
   beginListening(({ touched, renewed, others, begunAnew }) => {
     for (const name of renewed) renew(name)
     if (begunAnew) void reload()
     touch(touched, others)
   })
-  const app = document.getElementById('app')
-  if (app !== null) render(<Page />, app)
+  render(<Page />, app)
 })

@@ -31,7 +31,7 @@ export function Tile({ picture, isTabStop }: PictureProps) {
         <Thumbnail key={url} url={url} />
       </button>
       <HolderBadges picture={picture} />
-      <div class="caption">
+      <div class="caption always-dark">
         <UserText text={name} oneLine />
         <PictureTools picture={picture} isTabStop={isTabStop} />
       </div>

@@ -57,7 +57,7 @@ export function Viewer({ name }: { readonly name: string }) {
   return (
     <dialog
       ref={dialog}
-      class="viewer"
+      class="viewer always-dark"
       aria-label={name}
       data-testid="viewer"
       onClose={closePicture}
