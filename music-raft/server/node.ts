@@ -130,6 +130,10 @@ export async function openRaftNode(
       replica,
       applied,
       describe,
+      describeState: (trailer) => {
+        trailer.set('x-cluster-id', member.membership.clusterId())
+        trailer.set('x-applied-index', String(member.raft.lastApplied))
+      },
     }),
     replica,
   )

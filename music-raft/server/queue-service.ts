@@ -31,6 +31,8 @@ export interface QueueServiceDependencies {
   readonly replica: { readonly machine: QueueMachine }
   readonly applied: Pick<AppliedTimes, 'before' | 'newest'>
   describe(trailer: Metadata): void
+  /** Says which state a read sees now: that of which cluster, after which entry. */
+  describeState(trailer: Metadata): void
 }
 
 const UNKNOWN_METHOD = 'the method does not write this command'
@@ -120,6 +122,7 @@ function reads(deps: QueueServiceDependencies) {
     const since = performance.now()
     try {
       if (call.metadata.get('x-consistency')[0] !== 'stale') await node.read()
+      deps.describeState(call.trailer)
       return view()
     } catch (error) {
       throw namingTheSlow(deps, readError(error), since)

@@ -3,6 +3,7 @@ import { anySignal } from '../../common/web/model/any-signal.ts'
 import { fieldsOf, parsed, textOf } from '../../common/web/model/json.ts'
 import type { Track } from '../queue/track.ts'
 import { base, findNode, untilMoved } from './failover.ts'
+import { MonotonicReads } from './model/monotonic-reads.ts'
 import { type Outcome, outcomeOf } from './model/outbox.ts'
 import type { Listed } from './model/whole-queue.ts'
 
@@ -17,9 +18,11 @@ const NO_ANSWER = 'no answer came'
 /** The id under which the cluster knows this page. A page that is opened again gets a new one. */
 export const clientId = uuid()
 
+const reads = new MonotonicReads()
+
 /**
  * Reads a page of a list that the leader has confirmed. Without a leader, reads the local list of this node, which may
- * be stale. Rejects if the node does not answer.
+ * be stale. Rejects if the node does not answer, or only with an older state than the page has seen.
  */
 export async function readList(
   name: ListName,
@@ -27,12 +30,17 @@ export async function readList(
   limit: number,
   signal?: AbortSignal,
 ): Promise<Listed> {
-  const confirmed = await callQueue(name, { offset, limit }, {}, signal)
-  if (confirmed.status === 200) return listOf(confirmed.body, true)
-  const stale = { 'x-consistency': 'stale' }
-  const { status, body } = await callQueue(name, { offset, limit }, stale, signal)
+  const first = await callQueue(name, { offset, limit }, {}, signal)
+  const confirmed = first.status === 200
+  const { status, headers, body } = confirmed
+    ? first
+    : await callQueue(name, { offset, limit }, { 'x-consistency': 'stale' }, signal)
   if (status !== 200) throw new Error(`answer ${status}`)
-  return listOf(body, false)
+  const listed = listOf(body, confirmed)
+  const clusterId = headers.get('x-cluster-id') ?? ''
+  const appliedIndex = Number(headers.get('x-applied-index'))
+  if (!reads.accept({ clusterId, appliedIndex }, listed)) throw new Error('the node is behind')
+  return listed
 }
 
 /** Resolves with an empty track if this id is not queued. Rejects without a confirmed answer. */
@@ -110,6 +118,7 @@ export async function administer(
 
 interface HttpAnswer {
   readonly status: number
+  readonly headers: Headers
   readonly body: unknown
 }
 
@@ -145,7 +154,7 @@ async function post(
     signal: anySignal([...stops, AbortSignal.timeout(TIMEOUT_MS)]),
   })
   const text = await response.text()
-  return { status: response.status, body: parsed(text) }
+  return { status: response.status, headers: response.headers, body: parsed(text) }
 }
 
 function listOf(body: unknown, confirmed: boolean): Listed {

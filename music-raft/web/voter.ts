@@ -1,4 +1,4 @@
-import { effect, signal } from '@preact/signals'
+import { batch, effect, signal } from '@preact/signals'
 import type { Track } from '../queue/track.ts'
 import { history, queue } from './lists.ts'
 import {
@@ -15,8 +15,16 @@ import { change } from './writer.ts'
 
 const KEY = 'votes'
 
-/** This browser's votes. All its tabs of this page share them. */
+/** This browser's votes that the cluster has confirmed. All its tabs of this page share them. */
 export const votes = signal<Votes>(stored())
+/** The steps that are not answered yet. They are not stored, because a reload ends their retries. */
+const pending = signal<readonly { readonly id: string; readonly step: number }[]>([])
+
+/** This browser's vote on a track. It includes the pending steps, so that the next click builds on them. */
+export function voteOn(id: string): number {
+  const steps = pending.value.filter((each) => each.id === id)
+  return steps.reduce((sum, { step }) => sum + step, votes.value.get(id)?.count ?? 0)
+}
 
 /** Follows the other tabs, and forgets the votes of tracks that have left the queue. Call it once. */
 export function watchVotes(): void {
@@ -35,7 +43,7 @@ export function watchVotes(): void {
 
 /** Casts a vote, takes it back, or turns it round. */
 export function vote(track: Track, arrow: 1 | -1): void {
-  const before = votes.peek().get(track.id)?.count ?? 0
+  const before = voteOn(track.id)
   let count = before
   for (const step of stepsOf(before, arrow)) {
     const cast = step > 0 ? 'Upvote' : 'Downvote'
@@ -44,18 +52,17 @@ export function vote(track: Track, arrow: 1 | -1): void {
   }
 }
 
-/** A step is remembered before it is answered, so that the next click builds on it. It is undone if it had no effect. */
 async function send({ id, title }: Track, step: number, words: string): Promise<void> {
-  remember(id, step)
+  const sent = { id, step }
+  const played = history.listed.peek()?.total ?? Number.MAX_SAFE_INTEGER
+  pending.value = [...pending.peek(), sent]
   const body = { id, up: step > 0 }
   const { state, code } = await change({ rpc: 'VoteTrack', body, words, subject: title || id })
-  if (code === 'NOT_QUEUED') forgetVotes([id])
-  else if (state === 'refused' || state === 'noEffect') remember(id, -step)
-}
-
-function remember(id: string, step: number): void {
-  const played = history.listed.peek()?.total ?? Number.MAX_SAFE_INTEGER
-  store(counted(votes.peek(), id, step, played))
+  batch(() => {
+    pending.value = pending.peek().filter((each) => each !== sent)
+    if (state === 'done') store(counted(votes.peek(), id, step, played))
+    else if (code === 'NOT_QUEUED') forgetVotes([id])
+  })
 }
 
 /** For tracks that have left the queue, or have just entered it. */

@@ -15,6 +15,8 @@ interface ShellProps {
   readonly tabs?: ComponentChildren
   readonly intro: ComponentProps<typeof Intro>
   readonly connection: Connection
+  /** In a word or two: that the cluster takes no changes, although events come. Otherwise ''. */
+  readonly trouble: string
   /** Whether the nodes record what happens. */
   readonly records: boolean
   /** A time of this page's clock. Ages are calculated from it. */
@@ -24,7 +26,7 @@ interface ShellProps {
 
 /** The frame of a page: its name, tabs, connection and theme. */
 export function Shell(props: ShellProps) {
-  const { title, icon, tabs, intro, connection, records, now, children } = props
+  const { title, icon, tabs, intro, connection, trouble, records, now, children } = props
   return (
     <div class="shell">
       <a class="skip-link" href="#main">
@@ -46,7 +48,7 @@ export function Shell(props: ShellProps) {
             >
               The lab
             </a>
-            <ConnectionBadge connection={connection} now={now} />
+            <ConnectionBadge connection={connection} trouble={trouble} now={now} />
             <ThemeButton />
           </div>
         </div>
@@ -61,21 +63,18 @@ export function Shell(props: ShellProps) {
   )
 }
 
-interface ConnectionBadgeProps {
-  readonly connection: Connection
-  readonly now: number
-}
+type ConnectionBadgeProps = Pick<ShellProps, 'connection' | 'trouble' | 'now'>
 
 /** Says whether events come, and if not, since when and why. Screen readers do not read out the growing time. */
-export function ConnectionBadge({ connection, now }: ConnectionBadgeProps) {
+export function ConnectionBadge({ connection, trouble, now }: ConnectionBadgeProps) {
   const { kind } = connection
   const title = kind === 'lost' ? connection.reason : undefined
   const silent = kind === 'live' ? null : connection.before
   return (
     <span data-testid="connection" data-state={kind} title={title}>
       {kind === 'live' ? (
-        <Badge tone="good" icon="circle">
-          Live
+        <Badge tone={trouble ? 'warn' : 'good'} icon={trouble ? 'warning' : 'circle'}>
+          {trouble || 'Live'}
         </Badge>
       ) : (
         <Badge tone="warn" icon="clock">

@@ -33,7 +33,7 @@ export function shareWith(
   if (origin === undefined || !origins.includes(origin) || !SHARED.test(path)) return false
   checkHost(headers)
   response.setHeader('access-control-allow-origin', origin)
-  response.setHeader('access-control-expose-headers', 'x-leader')
+  response.setHeader('access-control-expose-headers', 'x-leader, x-cluster-id, x-applied-index')
   response.setHeader('vary', 'origin')
   return true
 }

@@ -161,12 +161,12 @@ export class JsonApi {
     return json.write(answer)
   }
 
-  /** Headers that name this node and the leader. */
+  /** Headers that name this node, the leader, and the state that was read. */
   #headers(trailer: Metadata): Readonly<Record<string, string>> {
-    const leader = ['x-leader', 'x-term'].flatMap((name) =>
+    const named = ['x-leader', 'x-term', 'x-cluster-id', 'x-applied-index'].flatMap((name) =>
       trailer.get(name).map((value) => [name, String(value)]),
     )
-    return { 'x-served-by': this.#deps.node, ...Object.fromEntries(leader) }
+    return { 'x-served-by': this.#deps.node, ...Object.fromEntries(named) }
   }
 }
 

@@ -45,6 +45,8 @@ export class ClusterModel {
   readonly #blind = new BoundedList<{ from: number; until: number | null }>(MAX_BLIND)
   /** When the last event came, by this page's clock. */
   heardAt = 0
+  /** The highest commit index that was heard, and its cluster. A node forgets its own when it restarts. */
+  highestCommit = { clusterId: '', index: 0 }
   #commitIndex = 0
   #commitTime = 0
   /** Rates are counted from this time on, because a stream begins with states of different ages. */
@@ -169,12 +171,18 @@ export class ClusterModel {
       case 'status': {
         const { role: state, term } = event.state
         this.roles.mark(node, { time, state, term })
+        this.#rememberCommit(event.state)
         if (state === 'leader') this.#findSilent(event)
         break
       }
       default:
     }
     this.#committed(reading.state?.commitIndex ?? 0, time)
+  }
+
+  #rememberCommit({ clusterId, commitIndex: index }: RaftNodeState): void {
+    const known = clusterId === this.highestCommit.clusterId ? this.highestCommit.index : 0
+    if (index > known) this.highestCommit = { clusterId, index }
   }
 
   /** If this page never had contact with a node, only the leader knows since when it is unresponsive. */

@@ -53,7 +53,7 @@ export interface ClusterView {
   /** How many voters respond now, and how many there are in the last known configuration. */
   readonly votersHeard: number
   readonly voters: number
-  /** The highest one of all nodes that respond now. */
+  /** The highest one that was heard of the cluster whose nodes respond now. Null if none was. */
   readonly commitIndex: number | null
   /** The id of the cluster, as its leader says now. Empty if none is heard. */
   readonly clusterId: string
@@ -80,12 +80,14 @@ export function clusterView(
   const voters = nodes.filter(({ member }) => member?.voter === true)
   const live = nodes.filter(({ freshness }) => freshness === 'live')
   const commits = live.map(({ state }) => state?.commitIndex ?? 0)
+  const { clusterId, index } = model.highestCommit
+  if (live.some(({ state }) => state?.clusterId === clusterId)) commits.push(index)
   return {
     nodes,
     leadership,
     voters: voters.length,
     votersHeard: voters.filter(({ freshness }) => freshness === 'live').length,
-    commitIndex: commits.length === 0 ? null : Math.max(...commits),
+    commitIndex: Math.max(0, ...commits) || null,
     clusterId: leader?.state?.clusterId ?? '',
     live: live.length > 0,
   }

@@ -3,6 +3,7 @@ import { server } from '../../../common/web/server.ts'
 import { Notice } from '../../../common/web/view/parts.tsx'
 import { about, pageOf, throughGateway } from '../about.ts'
 import { route } from '../failover.ts'
+import { noMajority } from '../majority.ts'
 import { connection } from '../store.ts'
 
 function ownServer(): string {
@@ -15,7 +16,7 @@ function silence(): string {
   return silenceWords(causeOf(connection.value), ownServer(), 'No node answers')
 }
 
-/** Says in one line that the page's own node has failed, and how it goes on. `view`: where the links lead. */
+/** Says in one line that the page's own node or the majority has failed, and how it goes on. `view`: the chosen tab. */
 export function Detour({ view }: { readonly view: string }) {
   const chosen = route.value
   const cause = causeOf(connection.value)
@@ -47,6 +48,12 @@ export function Detour({ view }: { readonly view: string }) {
           {offersLinks && chosen.alive.length === 0 && others.length > 0 && (
             <> This page reaches no other node. Try the page of {links(others)}.</>
           )}
+        </Notice>
+      )}
+      {/* The view of the cluster says it in its banner. */}
+      {view !== 'cluster' && noMajority.value !== '' && (
+        <Notice tone="warn" testId="no-majority">
+          {noMajority.value}
         </Notice>
       )}
     </div>

@@ -59,8 +59,8 @@ function badgeOf(freshness: Freshness | Aged, at: number) {
       return (
         <Badge tone="bad" icon="cross">
           {freshness.before === null
-            ? 'No answer yet'
-            : `No answer: as of ${ageText(at - freshness.before)} ago`}
+            ? 'Not known yet'
+            : `Last known ${ageText(at - freshness.before)} ago`}
         </Badge>
       )
   }

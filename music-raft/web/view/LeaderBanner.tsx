@@ -1,10 +1,8 @@
 import { ageText, clockText, countText } from '../../../common/web/model/time-format.ts'
-import { server } from '../../../common/web/server.ts'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
-import { ownAnswers } from '../failover.ts'
+import { noMajority } from '../majority.ts'
 import type { ClusterView, Leadership } from '../model/node-views.ts'
-import { remedyOf, type Starter } from '../model/remedy.ts'
 import { model, view } from '../store.ts'
 
 /** Shows who leads, in which term and since when, and whether the cluster can work. */
@@ -25,19 +23,13 @@ export function LeaderBanner() {
         <div>
           <h2 aria-live="polite">{title}</h2>
           <p class="banner-detail" data-testid="banner-detail">
-            {remedyOf(cluster, starter()) || detail}
+            {noMajority.value || detail}
           </p>
         </div>
       </div>
       {leadership.kind !== 'unknown' && <Stats cluster={cluster} />}
     </section>
   )
-}
-
-/** Who can start a node. The buttons of a node's own page need that node. */
-function starter(): Starter {
-  if (server.value.isGuest) return 'another'
-  return ownAnswers.value ? 'viewer' : 'terminal'
 }
 
 function Stats({ cluster }: { readonly cluster: ClusterView }) {

@@ -5,6 +5,7 @@ import { TabPanel, Tabs } from '../../../common/web/view/Tabs.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
 import { about, fetchAbout } from '../about.ts'
 import { route } from '../failover.ts'
+import { noMajority } from '../majority.ts'
 import { watchClusterId } from '../new-cluster.ts'
 import { connection, startListening } from '../store.ts'
 import { watchVotes } from '../voter.ts'
@@ -60,6 +61,7 @@ export function Page() {
       tabs={<Tabs label="Views" tabs={tabs.value} chosen={chosen.value} choose={choose} />}
       intro={{ sentence: introSentence(), other: 'Pictures' }}
       connection={connection.value}
+      trouble={noMajority.value === '' ? '' : 'No majority'}
       records={about.value?.records === true && chosen.value !== 'queue'}
       now={now.value}
     >

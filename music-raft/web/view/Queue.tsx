@@ -11,7 +11,7 @@ import { load } from '../loader.ts'
 import { MAX_READ } from '../model/whole-queue.ts'
 import { addSamples } from '../samples.ts'
 import { view } from '../store.ts'
-import { vote, votes } from '../voter.ts'
+import { vote, voteOn } from '../voter.ts'
 import { answered } from '../writer.ts'
 import { AddTrack } from './AddTrack.tsx'
 import { Changes, LatestChange } from './Changes.tsx'
@@ -126,9 +126,10 @@ function QueueCard() {
 
 function emptyWords(total: number | null, searched: boolean): string {
   if (searched) return results.value === null ? 'Searching…' : 'No track fits'
-  return total === null
-    ? 'Asking for the queue…'
-    : 'Nothing is queued. Add a track, or drop a playlist here.'
+  if (total !== null) return 'Nothing is queued. Add a track, or load a playlist.'
+  return queue.freshness.value.kind === 'failed'
+    ? 'The queue is not known until a majority of the nodes answers.'
+    : 'Asking for the queue…'
 }
 
 interface RowProps {
@@ -139,7 +140,7 @@ interface RowProps {
 
 function QueueRow({ track, position }: RowProps) {
   const { id, title, artist, duration } = track
-  const mine = votes.value.get(id)?.count ?? 0
+  const mine = voteOn(id)
   const name = title === '' ? id : title
   return (
     <li class="track" data-testid="track" data-track={id}>

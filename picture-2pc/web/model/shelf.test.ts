@@ -111,3 +111,17 @@ test('pinned pictures are shown first and once, also beyond the pages that were 
   for (let count = 0; count < 100; count += 1) shelf.pin(`x${count}`)
   assert.deepEqual([shown(), shelf.unlisted.length], ['abc', 24])
 })
+
+test('a participant that is behind takes away no picture and no like while the others are silent', () => {
+  const shelf = new Shelf()
+  const after = (body: object, silent: readonly string[]) => {
+    shelf.take('', pageOf(body, null, silent))
+    return shelf.pictures.map(({ name, likes }) => `${name} ${likes}`)
+  }
+  const nodes = ['n1', 'n2']
+  after({ a: { nodes: ['n2'] }, b: { nodes, likes: 3 }, deleted: { nodes } }, [])
+  const behind = { b: { nodes: ['n1'], likes: 2 } }
+  assert.deepEqual(after(behind, ['n2']), ['a 0', 'b 3'])
+  assert.deepEqual(after(behind, ['n2']), ['a 0', 'b 3'])
+  assert.deepEqual(after(behind, []), ['b 2'])
+})

@@ -57,7 +57,7 @@ export class Shelf {
     if (this.#pinned.size > MAX_PINNED) this.#pinned.delete(oldest)
   }
 
-  /** Replaces a page of the list by a new answer. Pictures that are missing in the answer are removed. */
+  /** Replaces a page of the list by a new answer. Pictures that are missing in the answer are removed, unless none of their holders has answered. */
   take(after: string, { pictures, next, silent }: ListPage): void {
     const before = this.#pictures.filter(({ name }) => name <= after && after !== '')
     const behind = next === null ? [] : this.#pictures.filter(({ name }) => name > next)
@@ -66,7 +66,12 @@ export class Shelf {
       if (known !== '' && known !== uploadedAt) this.renew(name)
     }
     const listed = pictures.map((each) => this.#numbered(each))
-    this.#pictures = [...before, ...listed, ...behind]
+    const names = new Set(listed.map(({ name }) => name))
+    const unheard = this.#pictures
+      .slice(before.length, this.#pictures.length - behind.length)
+      .filter((known) => !names.has(known.name) && isUnheard(known, silent))
+      .map((known) => ({ ...known, nodes: [], silent: holdersOf(known) }))
+    this.#pictures = [...before, ...[...listed, ...unheard].sort(byName), ...behind]
     if (behind.length === 0) this.next = next
     this.silent = silent
   }
@@ -109,7 +114,11 @@ export class Shelf {
   }
 
   #numbered(picture: Omit<Picture, 'generation'>): Picture {
-    return { ...picture, generation: this.#generations.get(picture.name) ?? 0 }
+    const generation = this.#generations.get(picture.name) ?? 0
+    const known = this.#known(picture.name)
+    // The participants that answer may still be in doubt about a like that a silent one has committed.
+    const mayLag = picture.silent.length > 0 && known?.generation === generation
+    return { ...picture, generation, likes: Math.max(picture.likes, mayLag ? known.likes : 0) }
   }
 
   #known(name: string): Picture | undefined {
@@ -130,6 +139,19 @@ export class Shelf {
   }
 }
 
+/** The participants that held a picture when it was last seen. */
+function holdersOf({ nodes, silent }: Picture): readonly string[] {
+  return nodes.length > 0 ? nodes : silent
+}
+
+function isUnheard(picture: Picture, silent: readonly string[]): boolean {
+  return silent.length > 0 && holdersOf(picture).every((node) => silent.includes(node))
+}
+
+function byName(one: Pick<Picture, 'name'>, other: Pick<Picture, 'name'>): number {
+  return one.name < other.name ? -1 : 1
+}
+
 const MAX_RENEWED = 5000
 /** About one screen. Each of them may cost a request whenever the list is read again. */
 const MAX_PINNED = 24
@@ -148,7 +170,7 @@ export function nearest(pictures: readonly Picture[], wanted: string): Picture |
 export function pageOf(body: unknown, next: string | null, silent: readonly string[]): ListPage {
   const entries = Object.entries(fieldsOf(body))
   const pictures = entries.map(([name, value]) => ({ name, silent, ...aboutPicture(value) }))
-  return { pictures: pictures.sort((a, b) => (a.name < b.name ? -1 : 1)), next, silent }
+  return { pictures: pictures.sort(byName), next, silent }
 }
 
 function aboutPicture(value: unknown) {

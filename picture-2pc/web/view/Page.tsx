@@ -32,6 +32,7 @@ export function Page() {
       tabs={<Tabs label="Views" tabs={views.value} chosen={view} choose={showView} />}
       intro={{ sentence: `${WHAT}: ${TO_TRY[view]}.`, other: 'Music' }}
       connection={connection.value}
+      trouble={heard.value.board.absent.length === 0 ? '' : 'Read-only'}
       records={facts.value.records && view !== 'gallery'}
       now={now.value}
     >

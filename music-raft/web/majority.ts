@@ -1,0 +1,14 @@
+import { computed } from '@preact/signals'
+import { server } from '../../common/web/server.ts'
+import { ownAnswers } from './failover.ts'
+import { remedyOf, type Starter } from './model/remedy.ts'
+import { view } from './store.ts'
+
+/** If no majority answers, what this viewer is told. Otherwise ''. */
+export const noMajority = computed<string>(() => remedyOf(view.value, starter()))
+
+/** Who can start a node. The buttons of a node's own page need that node. */
+function starter(): Starter {
+  if (server.value.isGuest) return 'another'
+  return ownAnswers.value ? 'viewer' : 'terminal'
+}
