@@ -2,6 +2,7 @@ import { countText } from '../../common/web/model/time-format.ts'
 import type { NewTrack } from '../queue/validate.ts'
 import { queue, readQueue } from './lists.ts'
 import { positionOfSong } from './model/search.ts'
+import { newSongId } from './new-song.ts'
 import { forgetVotes } from './voter.ts'
 import { change } from './writer.ts'
 
@@ -24,7 +25,10 @@ export async function addTrack(track: NewTrack, hasOwnId: boolean): Promise<stri
   const [position] = await looked
   if (position !== null) return `“${title}” is already queued, at place ${countText(position)}.`
   const write = await change({ rpc: 'AddTrack', body: { ...track }, words: 'Add', subject: title })
-  if (write.state === 'done') forgetVotes([id])
+  if (write.state === 'done') {
+    forgetVotes([id])
+    newSongId.value = id
+  }
   if (write.code !== 'ALREADY_QUEUED') return ''
   return hasOwnId
     ? `A track with the id “${id}” is already queued.`

@@ -1,8 +1,10 @@
-import { type Signal, signal } from '@preact/signals'
+import { computed, type Signal, signal } from '@preact/signals'
+import { server } from '../../common/web/server.ts'
 import { waited } from '../../common/web/waited.ts'
 import { type ListName, readList } from './api.ts'
 import { untilMoved } from './failover.ts'
 import { type Listed, MAX_READ, readPages } from './model/whole-queue.ts'
+import { restMs } from './pace.ts'
 
 /** How current a list is. */
 export type Freshness =
@@ -16,18 +18,24 @@ export type Freshness =
 const RETRY_MS = 1500
 /** Tracks that are shown at first. */
 const PAGE_SIZE = 100
+/** So few can be read every second within a guest's share of the network. */
+const GUEST_PAGE_SIZE = 20
 
 /** The beginning of a list of the cluster, or its end. It is read again when something changed. */
 class RemoteList {
   /** null: not known yet. */
   readonly listed: Signal<Listed | null> = signal(null)
   readonly freshness: Signal<Freshness> = signal({ kind: 'asking' })
+  readonly #pages = signal(1)
   /** Tracks that are shown. */
-  readonly length = signal(PAGE_SIZE)
+  readonly length = computed(
+    () => this.#pages.value * (server.value.isGuest ? GUEST_PAGE_SIZE : PAGE_SIZE),
+  )
   readonly #name: ListName
   readonly #part: 'beginning' | 'end'
   #asking = false
   #again = false
+  #rest = new AbortController()
   #readAt: number | null = null
 
   constructor(name: ListName, part: 'beginning' | 'end') {
@@ -36,8 +44,14 @@ class RemoteList {
   }
 
   showMore(): void {
-    this.length.value += PAGE_SIZE
+    this.#pages.value += 1
+    this.hurry()
     this.changed()
+  }
+
+  /** The viewer waits for the next read, so it comes without a rest. */
+  hurry(): void {
+    this.#rest.abort()
   }
 
   changed(): void {
@@ -50,9 +64,15 @@ class RemoteList {
     while (this.#again) {
       this.#again = false
       const moved = untilMoved()
-      if (await this.#read()) continue
-      await waited(RETRY_MS, moved)
-      this.#again = true
+      this.#rest = new AbortController()
+      const before = this.listed.peek()?.items
+      if (await this.#read()) {
+        const items = this.listed.peek()?.items ?? []
+        if (items !== before) await waited(restMs(items, 'list'), this.#rest.signal)
+      } else {
+        await waited(RETRY_MS, moved)
+        this.#again = true
+      }
     }
     this.#asking = false
   }
@@ -61,10 +81,9 @@ class RemoteList {
   async #read(): Promise<boolean> {
     const length = Math.min(MAX_READ, this.length.peek())
     try {
-      let listed = await readList(this.#name, 0, this.#part === 'beginning' ? length : 1)
-      if (this.#part === 'end') {
-        listed = await readList(this.#name, Math.max(0, listed.total - length), length)
-      }
+      const listed = await (this.#part === 'end'
+        ? this.#readEnd(length)
+        : readList(this.#name, 0, length))
       this.listed.value = listed
       this.#readAt = Date.now()
       const kind = listed.confirmed ? 'confirmed' : 'unconfirmed'
@@ -76,6 +95,19 @@ class RemoteList {
       this.freshness.value = { kind: 'failed', since, before: this.#readAt }
       return false
     }
+  }
+
+  /** The history grows only at its end. So its length and its last track tell whether it has changed. */
+  async #readEnd(length: number): Promise<Listed> {
+    const known = this.listed.peek()
+    const { items, total, confirmed } = await readList(
+      this.#name,
+      Math.max(0, (known?.total ?? 0) - 1),
+      1,
+    )
+    const endsAlike = JSON.stringify(items[0]) === JSON.stringify(known?.items.at(-1))
+    if (total === known?.total && endsAlike) return { ...known, confirmed }
+    return readList(this.#name, Math.max(0, total - length), length)
   }
 }
 

@@ -1,4 +1,5 @@
-import { useRef, useState } from 'preact/hooks'
+import { createRef } from 'preact'
+import { useState } from 'preact/hooks'
 import { Button, Card, Field, UserText } from '../../../common/web/view/parts.tsx'
 import { addTrack } from '../adder.ts'
 import { type TrackForm, trackOfForm } from '../model/track-form.ts'
@@ -7,12 +8,26 @@ import { ChoosePlaylist } from './playlist-file.tsx'
 
 const EMPTY: TrackForm = { id: '', title: '', artist: '', duration: '' }
 
+const element = createRef<HTMLFormElement>()
+
+function focusForm(): void {
+  element.current?.querySelector('input')?.focus()
+}
+
+/** For narrow screens, where the form stands below the whole queue. */
+export function GoToForm() {
+  return (
+    <Button icon="plus" onClick={focusForm}>
+      New track
+    </Button>
+  )
+}
+
 /** A form that adds one track to the queue, and the way to add a playlist. */
 export function AddTrack() {
   const [form, setForm] = useState(EMPTY)
   const [asksForId, setAsksForId] = useState(false)
   const [problem, setProblem] = useState('')
-  const element = useRef<HTMLFormElement>(null)
   const input = (name: keyof TrackForm, placeholder: string) => (id: string) => (
     <input
       id={id}
@@ -31,7 +46,7 @@ export function AddTrack() {
     setProblem(typeof track === 'string' ? track : '')
     if (typeof track === 'string') return
     setForm({ ...EMPTY, artist: form.artist })
-    element.current?.querySelector('input')?.focus()
+    focusForm()
     const remark = await addTrack(track, id !== '')
     if (remark !== '') setProblem(remark)
   }

@@ -51,8 +51,12 @@ function badgeOf(freshness: Freshness | Aged, at: number) {
       )
     case 'unconfirmed':
       return (
-        <Badge tone="warn" icon="question" title="No leader has confirmed this, so it may be old">
-          From one node, not confirmed
+        <Badge
+          tone="warn"
+          icon="question"
+          title="From one node: no leader has confirmed this, so it may be old"
+        >
+          Not confirmed
         </Badge>
       )
     default:

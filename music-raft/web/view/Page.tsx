@@ -7,6 +7,7 @@ import { about, fetchAbout } from '../about.ts'
 import { route } from '../failover.ts'
 import { noMajority } from '../majority.ts'
 import { watchClusterId } from '../new-cluster.ts'
+import { watchNewSong } from '../new-song.ts'
 import { connection, startListening } from '../store.ts'
 import { watchVotes } from '../voter.ts'
 import { guardUnload } from '../writer.ts'
@@ -47,6 +48,7 @@ export function initPage(): void {
   })
   guardUnload()
   watchVotes()
+  watchNewSong()
   watchClusterId()
   acceptDrops(() => choose('queue'))
   startListening()

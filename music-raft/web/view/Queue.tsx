@@ -9,11 +9,12 @@ import { base } from '../failover.ts'
 import { history, queue } from '../lists.ts'
 import { load } from '../loader.ts'
 import { MAX_READ } from '../model/whole-queue.ts'
+import { newSongBelow, newSongId } from '../new-song.ts'
 import { addSamples } from '../samples.ts'
 import { view } from '../store.ts'
 import { vote, voteOn } from '../voter.ts'
 import { answered } from '../writer.ts'
-import { AddTrack } from './AddTrack.tsx'
+import { AddTrack, GoToForm } from './AddTrack.tsx'
 import { Changes, LatestChange } from './Changes.tsx'
 import { Fresh } from './Fresh.tsx'
 import { NowPlaying } from './NowPlaying.tsx'
@@ -48,6 +49,7 @@ export function Queue() {
   }, [applied, settled, source])
   useEffect(() => {
     void settled
+    queue.hurry()
     searchNow()
   }, [settled])
   return (
@@ -75,10 +77,14 @@ function QueueCard() {
   const freshness = found === null ? queue.freshness.value : searchFreshness.value
   const box = useRef<HTMLDivElement>(null)
   useKeptFocus(box)
+  const below = found === null ? newSongBelow.value : null
   const note = total === null ? '' : `${countText(total)} ${total === 1 ? 'track' : 'tracks'}`
   return (
     <Card title="Queue" note={note} tools={<Fresh freshness={freshness} />} testId="queue">
-      <SearchBox />
+      <div class="queue-tools">
+        <SearchBox />
+        <GoToForm />
+      </div>
       <LatestChange />
       <div class="queue-head" aria-hidden="true">
         <span>Place</span>
@@ -118,6 +124,11 @@ function QueueCard() {
               )}
             </p>
           )}
+          {below !== null && (
+            <ul aria-label="Your new song, further down the queue">
+              <QueueRow key={below.id} track={below} position={null} />
+            </ul>
+          )}
         </Scroll>
       </div>
     </Card>
@@ -134,17 +145,27 @@ function emptyWords(total: number | null, searched: boolean): string {
 
 interface RowProps {
   readonly track: Track
-  /** The position in the whole list, from 1. */
-  readonly position: number
+  /** The position in the whole list, from 1. Null if it is not known. */
+  readonly position: number | null
 }
+
+/** The page scrolls to a new song only once. */
+let scrolledTo = ''
 
 function QueueRow({ track, position }: RowProps) {
   const { id, title, artist, duration } = track
   const mine = voteOn(id)
   const name = title === '' ? id : title
+  const isNew = id === newSongId.value
+  const row = useRef<HTMLLIElement>(null)
+  useEffect(() => {
+    if (!isNew || scrolledTo === id) return
+    scrolledTo = id
+    row.current?.scrollIntoView({ block: 'nearest' })
+  }, [isNew, id])
   return (
-    <li class="track" data-testid="track" data-track={id}>
-      <span class="track-place">{countText(position)}</span>
+    <li ref={row} class={isNew ? 'track new' : 'track'} data-testid="track" data-track={id}>
+      <span class="track-place">{placeText(position)}</span>
       <span class="track-words">
         <UserText text={name} oneLine />
         <span class="track-artist one-line">
@@ -183,6 +204,10 @@ function QueueRow({ track, position }: RowProps) {
   )
 }
 
+function placeText(position: number | null): string {
+  return position === null ? '…' : countText(position)
+}
+
 function HistoryCard() {
   const { items, total } = history.listed.value ?? { items: [], total: null }
   const note = total === null ? '' : `${countText(total)} played, newest first`
@@ -207,7 +232,7 @@ function HistoryCard() {
 function HistoryRow({ track: { id, title, artist, duration }, position }: RowProps) {
   return (
     <li class="played" data-testid="played">
-      <span class="track-place">{countText(position)}</span>
+      <span class="track-place">{placeText(position)}</span>
       <span class="track-words">
         <UserText text={title || id} oneLine />
         <span class="track-artist one-line">

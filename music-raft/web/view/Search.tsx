@@ -4,6 +4,7 @@ import { waited } from '../../../common/web/waited.ts'
 import type { Track } from '../../queue/track.ts'
 import { type Freshness, readQueue } from '../lists.ts'
 import { type Found, searcher } from '../model/search.ts'
+import { restMs } from '../pace.ts'
 
 /**
  * Fetching the whole queue is much work for a node. After a fetch, the page waits this many times as long as it took,
@@ -79,22 +80,25 @@ async function fetchWhileOld(): Promise<void> {
   while (searching.peek() && fetched.peek()?.version !== version) {
     const began = performance.now()
     rest = new AbortController()
-    await fetchOnce()
-    await waited(Math.max(MIN_REST_MS, REST * (performance.now() - began)), rest.signal)
+    const tracks = await fetchOnce()
+    const tookMs = performance.now() - began
+    await waited(Math.max(MIN_REST_MS, REST * tookMs, restMs(tracks, 'search')), rest.signal)
   }
   fetching = false
 }
 
-async function fetchOnce(): Promise<void> {
+async function fetchOnce(): Promise<readonly Track[]> {
   const before = version
   try {
     const { items, confirmed } = await readQueue()
     const at = Date.now()
     fetched.value = { version: before, at, search: searcher(items) }
     searchFreshness.value = { kind: confirmed ? 'confirmed' : 'unconfirmed', at }
+    return items
   } catch {
     const known = searchFreshness.peek()
     const since = known.kind === 'failed' ? known.since : Date.now()
     searchFreshness.value = { kind: 'failed', since, before: fetched.peek()?.at ?? null }
+    return []
   }
 }
