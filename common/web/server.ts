@@ -8,8 +8,16 @@ export interface Server {
   readonly isGuest: boolean
   /** The address of the page of the other half. Empty if there is none. */
   readonly otherPage: string
-  /** For the teacher: the address of the room, and its QR code as the address of an image. */
-  readonly room: { readonly address: string; readonly code: string } | null
+  /** Only the teacher is told. */
+  readonly room: Room | null
+}
+
+export interface Room {
+  readonly address: string
+  /** The QR code of the address, as the address of an image. */
+  readonly code: string
+  /** Why guests may not get in, or who else can. It comes and goes. Empty if there is none. */
+  readonly warning: string
 }
 
 export const server = signal<Server>(serverOf(null))
@@ -19,6 +27,7 @@ export const processes = signal<ReadonlyMap<string, string> | null>(null)
 
 const ABOUT_TIMEOUT_MS = 5000
 const POLL_MS = 500
+const ROOM_POLL_MS = 2000
 const POLL_TIMEOUT_MS = 5000
 
 let isPolling = false
@@ -27,31 +36,46 @@ let isPolling = false
 export async function readAbout(): Promise<unknown> {
   const body = await read('./about', ABOUT_TIMEOUT_MS)
   server.value = serverOf(body)
-  if (server.value.isSupervisor && !server.value.isGuest && !isPolling) void pollProcesses()
+  if (server.value.isSupervisor && !server.value.isGuest && !isPolling) {
+    isPolling = true
+    void poll(POLL_MS, readProcesses)
+    if (server.value.room !== null) void poll(ROOM_POLL_MS, readRoom)
+  }
   return body
 }
 
 function serverOf(body: unknown): Server {
   const { supervisor, guest, other_page: otherPage, room } = fieldsOf(body)
-  const { address, code } = fieldsOf(room)
+  const { address, code, warning } = fieldsOf(room)
   return {
     isSupervisor: supervisor === true,
     isGuest: guest === true,
     otherPage: textOf(otherPage),
-    room: typeof address === 'string' ? { address, code: textOf(code) } : null,
+    room:
+      typeof address === 'string'
+        ? { address, code: textOf(code), warning: textOf(warning) }
+        : null,
   }
 }
 
-async function pollProcesses(): Promise<never> {
-  isPolling = true
+async function poll(everyMs: number, ask: () => Promise<void>): Promise<never> {
   for (;;) {
-    if (!document.hidden) {
-      const states = await read('./nodes', POLL_TIMEOUT_MS).catch(() => null)
-      const entries = Object.entries(fieldsOf(states)).map(([id, is]) => [id, textOf(is)] as const)
-      processes.value = states === null ? null : new Map(entries)
-    }
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS))
+    if (!document.hidden) await ask()
+    await new Promise((resolve) => setTimeout(resolve, everyMs))
   }
+}
+
+async function readProcesses(): Promise<void> {
+  const states = await read('./nodes', POLL_TIMEOUT_MS).catch(() => null)
+  const entries = Object.entries(fieldsOf(states)).map(([id, is]) => [id, textOf(is)] as const)
+  processes.value = states === null ? null : new Map(entries)
+}
+
+async function readRoom(): Promise<void> {
+  const known = server.peek()
+  const told = await read('./about', POLL_TIMEOUT_MS).then(serverOf, () => known)
+  // A new value would draw every row and every tile again.
+  if (JSON.stringify(told) !== JSON.stringify(known)) server.value = told
 }
 
 async function read(url: string, timeoutMs: number): Promise<unknown> {

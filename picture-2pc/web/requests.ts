@@ -1,14 +1,23 @@
 import { signal } from '@preact/signals'
 import { allAnswer, type Change, change, newKey } from './api.ts'
 import { facts } from './cluster.ts'
-import { renew, showFirst, touch } from './gallery.ts'
-import { afterUnknown, isSettled, type RequestState, type Result } from './model/answers.ts'
+import { listed, renew, showFirst, touch } from './gallery.ts'
+import {
+  afterUnknown,
+  isSettled,
+  type RequestState,
+  type Result,
+  wouldReplace,
+} from './model/answers.ts'
+import { otherName } from './model/other-name.ts'
 import { hasSucceeded, isWorthWaiting } from './model/outcome.ts'
 import { bytesText } from './model/words.ts'
 
 /** A request of this page, and its state. */
 export interface PictureRequest extends Change {
   readonly id: number
+  /** If its name is taken, the upload gets another one. Many phones give all their photos the same name. */
+  readonly mayRename: boolean
   readonly state: RequestState
   /** How its last attempt has ended. Null before that. */
   readonly last: Result | null
@@ -22,6 +31,8 @@ const KEPT = 200
 const POLL_MS = 1000
 /** An upload is given up when this many attempts have failed although all nodes answer. */
 const MAX_ATTEMPTS = 5
+/** With so many random hexadecimal digits, a new name is as good as certainly free. */
+const TAG_DIGITS = 8
 
 export const requests = signal<readonly PictureRequest[]>([])
 /** The request that was finished last. */
@@ -34,10 +45,11 @@ let lastId = 0
 let uploading = false
 
 /** Sends a change, or lets it wait. Files are sent one after the other. They replace nothing until the viewer wants it. */
-export function ask(wanted: Omit<Change, 'key' | 'mayReplace'>): number {
+export function ask(wanted: Omit<Change, 'key' | 'mayReplace'>, mayRename = false): number {
   lastId += 1
   const request: PictureRequest = {
     ...wanted,
+    mayRename,
     mayReplace: false,
     key: newKey(),
     id: lastId,
@@ -64,15 +76,6 @@ export function askAgain(id: number, mayReplace = false): void {
   }
   replace(renewed)
   begin(renewed)
-}
-
-/** For guests, who may replace nothing. Many phones give all their photos the same name. */
-export function askUnderNewName(id: number): void {
-  const request = requests.value.find((each) => each.id === id)
-  if (request === undefined) return
-  requests.value = requests.value.filter((each) => each !== request)
-  const filename = request.filename.replace(/(\.[^.]*)?$/, `-${newKey().slice(0, 4)}$1`)
-  ask({ kind: 'upload', filename, nodes: null, file: request.file })
 }
 
 /** Ends the uploads that wait. Those that were never sent are dropped. The one that is being sent goes on. */
@@ -109,7 +112,7 @@ async function uploadAll(): Promise<void> {
     requests.value.findLast(({ kind, state }) => kind === 'upload' && state.kind === 'queued')
   let isFirstStored = true
   for (let next = oldest(); next !== undefined; next = oldest()) {
-    const ended = await upload(next)
+    const ended = await (next.mayRename ? uploadUnderFreeName(next) : upload(next))
     if (ended === null) continue
     if (hasSucceeded(ended.state)) {
       showFirst(ended.filename, isFirstStored)
@@ -124,6 +127,19 @@ async function uploadAll(): Promise<void> {
 
 /** A request after an attempt. */
 type Ended = PictureRequest & { readonly state: Result }
+
+/** A name that the gallery shows is not even tried, which saves sending the file twice. Null as for `upload`. */
+async function uploadUnderFreeName(request: PictureRequest): Promise<Ended | null> {
+  // An earlier attempt may have stored this very file. Only its own name and key can find that out.
+  const isTaken =
+    request.last === null && listed.peek().pictures.some(({ name }) => name === request.filename)
+  if (!isTaken) {
+    const ended = await upload(request)
+    if (ended === null || !wouldReplace(ended.state)) return ended
+  }
+  const filename = otherName(request.filename, newKey().slice(0, TAG_DIGITS))
+  return upload({ ...request, filename, key: newKey(), last: null })
+}
 
 /** While a node is away, this upload waits, and with it all later ones. Null: the viewer has cancelled it meanwhile. */
 async function upload(request: PictureRequest): Promise<Ended | null> {

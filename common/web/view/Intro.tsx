@@ -1,6 +1,7 @@
 import { useSignal } from '@preact/signals'
-import { type Server, server } from '../server.ts'
+import { type Room, server } from '../server.ts'
 import { Dialog } from './Dialog.tsx'
+import { Notice } from './parts.tsx'
 
 interface IntroProps {
   /** What the page is, and what to try. */
@@ -26,13 +27,19 @@ export function Intro({ sentence, other }: IntroProps) {
 }
 
 /** A click makes the code large enough for a projector. */
-function Invitation({ address, code }: NonNullable<Server['room']>) {
+function Invitation({ address, code, warning }: Room) {
   const isLarge = useSignal(false)
   const enlarge = (yes: boolean) => () => {
     isLarge.value = yes
   }
+  const notice = warning !== '' && (
+    <div class="room-warning" role="alert">
+      <Notice tone="warn">{warning}</Notice>
+    </div>
+  )
   return (
     <>
+      {notice}
       <button type="button" class="invitation" title="Enlarge the code" onClick={enlarge(true)}>
         <span>
           Guests join at <b>{address}</b>
@@ -41,6 +48,7 @@ function Invitation({ address, code }: NonNullable<Server['room']>) {
       </button>
       {isLarge.value && (
         <Dialog title={`Join at ${address}`} onClose={enlarge(false)}>
+          {notice}
           <img class="large-code" src={code} alt={`The QR code of ${address}`} />
         </Dialog>
       )}

@@ -41,7 +41,7 @@ function SaveDialog({ onClose }: { onClose(): void }) {
   return (
     <Dialog title="Save what happened" foot={save} onClose={onClose}>
       <p>
-        You get one file with everything that the nodes have recorded. Drop it on{' '}
+        You get one file with everything that the nodes have recorded. Open it in{' '}
         <a href="./lab">the lab</a> to see it again.
       </p>
       <div role="status" data-testid="completeness">

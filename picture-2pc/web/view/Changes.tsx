@@ -7,7 +7,6 @@ import { isSettled, type RequestState, wouldReplace } from '../model/answers.ts'
 import { hasFailed, isUnknown, mayTryAgain, outcomeText } from '../model/outcome.ts'
 import {
   askAgain,
-  askUnderNewName,
   cancelWaiting,
   forgetSettled,
   type PictureRequest,
@@ -194,12 +193,9 @@ function RequestRow({ request }: { readonly request: PictureRequest }) {
         )}
         {state.kind === 'unknown' && <Button onClick={() => askAgain(id)}>Ask again</Button>}
         {mayTryAgain(state) && <Button onClick={() => askAgain(id)}>Try again</Button>}
-        {wouldReplace(state) &&
-          (server.value.isGuest ? (
-            <Button onClick={() => askUnderNewName(id)}>Keep both</Button>
-          ) : (
-            <Button onClick={() => askAgain(id, true)}>Replace it</Button>
-          ))}
+        {wouldReplace(state) && !server.value.isGuest && (
+          <Button onClick={() => askAgain(id, true)}>Replace it</Button>
+        )}
       </div>
     </div>
   )

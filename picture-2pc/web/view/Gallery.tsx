@@ -1,6 +1,7 @@
 import { signal, useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import { countText } from '../../../common/web/model/time-format.ts'
+import { server } from '../../../common/web/server.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { Button, Card } from '../../../common/web/view/parts.tsx'
 import { contains, listed, lookFor } from '../gallery.ts'
@@ -65,6 +66,12 @@ function Pictures() {
   const { pictures, complete, problem, asked } = listed.value
   return (
     <>
+      {server.value.isGuest && (
+        <p class="upload-terms">
+          Everybody in the room can download the originals that you upload, with the place where
+          they were taken.
+        </p>
+      )}
       <Outage />
       <Grid pictures={pictures} empty={asked && problem === '' && <Empty complete={complete} />} />
       <Changes />
@@ -78,7 +85,9 @@ function Empty({ complete }: { readonly complete: boolean }) {
   return (
     <>
       <Icon name="pictures" />
-      <p>No pictures yet. Drop some anywhere on this page.</p>
+      <p>
+        No pictures yet.<span class="mouse-only"> Drop some anywhere on this page.</span>
+      </p>
       <Button kind="primary" onClick={() => void uploadSamples()}>
         Upload five samples
       </Button>

@@ -1,5 +1,6 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
+import { server } from '../../../common/web/server.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { toast } from '../../../common/web/view/Toasts.tsx'
 import { facts } from '../cluster.ts'
@@ -7,12 +8,16 @@ import { droppedFiles } from '../dropped-files.ts'
 import { bytesText } from '../model/words.ts'
 import { ask } from '../requests.ts'
 
+/** What the gallery can show. An iPhone that is asked for these converts its HEIC photos. */
+const SHOWN_FORMATS = 'image/jpeg,image/png,image/gif,image/webp,image/avif'
+
 /** A button to choose pictures. It also takes those that are dropped anywhere on the page. `nodes` as in `Change`. */
 export function Upload({ nodes }: { readonly nodes: readonly string[] | null }) {
+  const { isGuest } = server.value
   const obstacle = nodes?.length === 0 ? 'No node is chosen.' : null
   const take = (files: Iterable<File>) => {
     if (obstacle !== null) return toast('bad', `Nothing was uploaded. ${obstacle}`)
-    for (const file of files) ask({ kind: 'upload', filename: file.name, nodes, file })
+    for (const file of files) ask({ kind: 'upload', filename: file.name, nodes, file }, isGuest)
   }
   const isOver = useDropped(take)
   const most = facts.value.maxPictureBytes
@@ -20,16 +25,14 @@ export function Upload({ nodes }: { readonly nodes: readonly string[] | null }) 
   const terms = `Each is stored ${where}${most === null ? '' : `, and may have ${bytesText(most)}`}.`
   return (
     <>
-      <label
-        class="button primary upload"
-        title={obstacle ?? `Choose pictures, or drop them on the page. ${terms}`}
-      >
+      <label class="button primary upload" title={obstacle ?? `Choose pictures. ${terms}`}>
         <Icon name="upload" />
         Upload
         <input
           class="file-input"
           type="file"
           multiple
+          accept={isGuest ? SHOWN_FORMATS : undefined}
           disabled={obstacle !== null}
           data-testid="file-input"
           onChange={({ currentTarget: input }) => {

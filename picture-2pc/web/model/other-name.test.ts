@@ -1,0 +1,11 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { otherName } from './other-name.ts'
+
+test('another name for a picture keeps its extension, and has at most 255 bytes', () => {
+  assert.equal(otherName('my.image.jpg', 'ab'), 'my.image-ab.jpg')
+  assert.equal(otherName('image', 'ab'), 'image-ab')
+  for (const letters of [124, 125]) {
+    assert.equal(otherName(`${'é'.repeat(letters)}.jpg`, 'ab'), `${'é'.repeat(124)}-ab.jpg`)
+  }
+})
