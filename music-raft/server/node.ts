@@ -132,7 +132,7 @@ export async function openRaftNode(
       describe,
       describeState: (trailer) => {
         trailer.set('x-cluster-id', member.membership.clusterId())
-        trailer.set('x-applied-index', String(member.raft.lastApplied))
+        trailer.set('x-applied-index', String((member.loop ?? member.raft).lastApplied))
       },
     }),
     replica,

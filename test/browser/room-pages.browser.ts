@@ -45,14 +45,27 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     await page.getByRole('button', { name: 'Upload five samples' }).waitFor()
   })
 
-  test('a guest keeps both pictures of one name, and can delete none', async () => {
+  test('a guest’s photo gets a free name, and a guest can like it but delete none', async () => {
     await room.teacher.upload('image.png', plain(1))
     await using pictures = await PicturesPage.open(phones, `${GUESTS}/pictures`, { size: 'phone' })
     const { page, tab } = pictures
     tab.expect(/status of 412/)
     await pictures.upload('image.png', [], plain(2))
-    await page.getByRole('button', { name: 'Keep both' }).click()
-    await page.locator('[data-testid=picture][data-name^=image-]').waitFor()
+    const renamed = page.locator('[data-testid=picture][data-name^=image-]')
+    await renamed.waitFor()
+    // Another guest takes the name while this upload is on its way.
+    await page.route(
+      '**/upload',
+      (route) => room.teacher.upload('photo.png', plain(3)).then(() => route.continue()),
+      { times: 1 },
+    )
+    await pictures.upload('photo.png', [], plain(4))
+    await page.locator('[data-testid=picture][data-name^=photo-]').waitFor()
+    await page.getByRole('button', { name: 'All 2' }).waitFor()
+    await renamed.getByRole('button', { name: 'liked 0 times' }).tap()
+    await renamed.getByRole('button', { name: 'liked 1 times' }).waitFor()
+    await page.getByText(/can download the originals .* where they were taken/).waitFor()
+    assert.match(`${await page.getByTestId('file-input').getAttribute('accept')}`, /^image\/jpeg,/)
     assert.deepEqual(await page.getByRole('tab').allTextContents(), ['Gallery', 'Protocol'])
     await page.getByRole('tab', { name: 'Protocol' }).click()
     await page.getByRole('button', { name: 'Open image.png' }).click()
@@ -85,6 +98,26 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     await page.getByRole('button', { name: 'Hand over' }).click()
     await page.getByText('Done: Hand over').waitFor()
     await raft.tab.assertAccessible('the members on a phone')
+  })
+
+  test('the room’s warning comes and goes on the teacher’s open page', async () => {
+    await using raft = await RaftPage.open(laptop, TEACHER)
+    const { body } = await room.teacher.ask('/about')
+    const json = { ...body, room: { ...body.room, warning: 'The address has gone.' } }
+    const warning = raft.page.getByTestId('intro').getByText(json.room.warning)
+    await raft.page.route('**/about', (route) => route.fulfill({ json }))
+    await warning.waitFor()
+    await raft.page.unroute('**/about')
+    await warning.waitFor({ state: 'detached' })
+  })
+
+  test('a browser that is too old says so on both pages', async () => {
+    await using page = await phones.newPage()
+    await page.addInitScript('delete Array.prototype.toSorted')
+    for (const address of [GUESTS, `${GUESTS}/pictures/`]) {
+      await page.goto(address)
+      assert.match(await page.locator('body').innerText(), /^This browser is too old.* Safari 16, /)
+    }
   })
 
   test('a song that a restore has lost is not called done', async () => {

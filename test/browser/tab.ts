@@ -70,6 +70,8 @@ export class Tab implements AsyncDisposable {
     })
     context.setDefaultTimeout(30_000)
     await context.addInitScript(WATCH)
+    // As in Safari before 17.4.
+    if (size === 'phone') await context.addInitScript('delete AbortSignal.any')
     const page = await context.newPage()
     const tab = new Tab(page, context)
     await page.goto(url)

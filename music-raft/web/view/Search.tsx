@@ -2,7 +2,7 @@ import { computed, signal } from '@preact/signals'
 import { countText } from '../../../common/web/model/time-format.ts'
 import { waited } from '../../../common/web/waited.ts'
 import type { Track } from '../../queue/track.ts'
-import { type Freshness, readQueue } from '../lists.ts'
+import { type Freshness, queue, readQueue } from '../lists.ts'
 import { type Found, searcher } from '../model/search.ts'
 import { restMs } from '../pace.ts'
 
@@ -21,7 +21,7 @@ const wanted = signal(0)
 /** The last fetch, and the version at its beginning. */
 const fetched = signal<{
   readonly version: number
-  readonly at: number
+  readonly at: number | null
   search(text: string): readonly Found<Track>[]
 } | null>(null)
 /** How current the fetched tracks are. */
@@ -99,6 +99,8 @@ async function fetchOnce(): Promise<readonly Track[]> {
     const known = searchFreshness.peek()
     const since = known.kind === 'failed' ? known.since : Date.now()
     searchFreshness.value = { kind: 'failed', since, before: fetched.peek()?.at ?? null }
+    // Until a node answers, the tracks that the page shows can still be searched.
+    fetched.value ??= { version: -1, at: null, search: searcher(queue.listed.peek()?.items ?? []) }
     return []
   }
 }
