@@ -109,6 +109,7 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
   })
 
   test('with five votes a second, the page’s reads take at most half of its 10 kB/s', async (t) => {
+    await addSongs(13, 120)
     for (let played = 0; played < 20; played += 1) await call('PlayNext')
     await using raft = await open()
     await raft.page.getByTestId('history').getByText('20 played').waitFor()
