@@ -113,6 +113,8 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
     for (let played = 0; played < 20; played += 1) await call('PlayNext')
     await using raft = await open()
     await raft.page.getByTestId('history').getByText('20 played').waitFor()
+    await raft.add({ id: 'own', title: 'Own' })
+    await raft.track('own').waitFor()
     const network = await raft.page.context().newCDPSession(raft.page)
     await network.send('Network.enable')
     let bytes = 0
