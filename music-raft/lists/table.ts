@@ -13,6 +13,7 @@ import { guessedOptions, missingColumns } from './guesses.ts'
 import { isForeignHeading, matchOf, unitIn } from './headings.ts'
 import { type Layout, usualWidth } from './layout.ts'
 import { addressesAsArtists, divided, hasDash, orderText } from './names.ts'
+import { isRowInOneCell, ROW_IN_ONE_CELL, rowsInOneCell } from './row-in-one-cell.ts'
 import {
   columnName,
   columnOption,
@@ -49,7 +50,9 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
       if (above >= 0 || line === session?.line) continue
       if (problem === '' && isNothing(fields, headings)) continue
       const song = songOf(record, headings, indexes, width)
-      if (order === null || typeof song === 'string') yield { line, song }
+      if (typeof song === 'string')
+        yield { line, song: isRowInOneCell(fields, headings) ? ROW_IN_ONE_CELL : song }
+      else if (order === null) yield { line, song }
       else yield { line, song: { ...song, ...divided(song.title ?? '', order) } }
     }
   }
@@ -80,6 +83,7 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
       warnings: [
         ...doubtsAbout(layout, sample, indexes, options),
         ...doubts,
+        ...rowsInOneCell(rows, headings),
         ...addressesAsArtists(artists),
         ...missingColumns(sample, indexes, options),
         ...(durations.isNative ? warningsAbout(valuesAt(sample, indexes.duration)) : []),

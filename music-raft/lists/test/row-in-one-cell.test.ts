@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { open, songs } from './read.ts'
+
+async function warning(content: string): Promise<string> {
+  const list = await open(content)
+  list.close()
+  return list.decision.warnings.find(({ reason }) => reason.includes('first cell'))?.reason ?? ''
+}
+
+test('a whole row in the id cell is refused with that cause', async () => {
+  for (const emptyCells of [',,,', '']) {
+    const list = `id,artist,title,year\n1,Me,Blue,2001\n"2,The Two,""Go, Go"",1999"${emptyCells}\n`
+    assert.deepEqual(await songs(list), [
+      'Blue / Me / 0',
+      'line 3: the whole row stands in its first cell',
+    ])
+  }
+})
+
+test('a whole row in the title cell is still read as a title, with a warning', async () => {
+  for (const row of ['Red,You,3:00', 'Red;You;3:00']) {
+    const list = `title,artist,duration\nBlue,Me,2:00\n"${row}",,\n`
+    assert.deepEqual(await songs(list), ['Blue / Me / 120', `${row} /  / 0`])
+    assert.match(await warning(list), /^in line 3, .* the whole row stands in its first cell/)
+  }
+})
+
+test('the warning about rows in one cell names five lines and counts the rest', async () => {
+  const list = (rows: number): string => `title,artist\n${'"Red,You",\n'.repeat(rows)}`
+  assert.match(await warning(list(5)), /^in lines 2, 3, 4, 5, 6, it/)
+  assert.match(await warning(list(6)), /^in lines 2, 3, 4, 5, 6 and 1 more, it/)
+})
+
+test('a title with commas is not taken for a whole row', async () => {
+  for (const row of ['"Go, Go, Go",,', '"10,000 Steps",,', '"1,2,3",You,']) {
+    assert.equal(await warning(`title,artist,duration\nBlue,Me,2:00\n${row}\n`), '', row)
+  }
+})
