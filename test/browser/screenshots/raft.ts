@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises'
 import { type Node, RaftCluster } from '../../../music-raft/test/cluster.ts'
 import { freePort } from '../../ports.ts'
 import type { Studio } from './scenario.ts'
@@ -35,18 +36,26 @@ export async function raftScenario({ open, shoot }: Studio): Promise<void> {
   }
   await using cluster = await RaftCluster.start({ env: { ...TIMERS, ...control, FAULTS: 'true' } })
   const first = await cluster.leader()
+  const began = performance.now()
+  // The timeline shows one minute, so the events are spread over it.
+  const untilSecond = (second: number): Promise<void> =>
+    setTimeout(Math.max(0, began + second * 1000 - performance.now()))
   const [shown, away] = cluster.followers(first)
   if (shown === undefined || away === undefined) throw new Error('no followers')
   const url = `http://127.0.0.1:${shown.httpPort}/`
   const [light, dark] = [await open(url), await open(url, 'dark')]
   await fill(first)
+  await untilSecond(22)
   await first.child.end('SIGKILL')
   const second = await cluster.leader()
   await vote(second)
+  await untilSecond(35)
   first.child.start()
   await cluster.leader()
   const victim = second === away ? cluster.followers(second).find((node) => node !== shown) : away
+  await untilSecond(47)
   await victim?.child.end('SIGKILL')
+  await untilSecond(53)
   for (const tab of [light, dark]) {
     await tab.page.locator(`[data-testid=node-${victim?.id}][data-knowledge=stale]`).waitFor()
     await tab.page.getByRole('button', { name: 'Logs', exact: true }).click()
