@@ -5,8 +5,6 @@ import type { Measured } from './raft.ts'
 import type { Spread } from './rows.ts'
 
 const DOCUMENT = 'docs/PERFORMANCE.md'
-/** The manual of the library begins with its own results. */
-const DOCUMENTS = [DOCUMENT, 'docs/LIBRARY.md']
 
 /** What a bench has found: the last line that it prints, and the file of `--out`. */
 export interface Result extends Measured {
@@ -62,18 +60,10 @@ export function textOf(result: Result): string {
   ].join('\n')
 }
 
-/** Puts the text of each result between its marks in the documents. Returns whether something was different. */
+/** Puts the text of each result between its marks in the document. Returns whether something was different. */
 export function report(root: string, { check }: { readonly check: boolean }): boolean {
-  return documentsIn(root)
-    .map((path) => reportIn(path, root, check))
-    .includes(true)
-}
-
-function documentsIn(root: string): string[] {
-  return DOCUMENTS.map((name) => join(root, name)).filter((path) => existsSync(path))
-}
-
-function reportIn(path: string, root: string, check: boolean): boolean {
+  const path = join(root, DOCUMENT)
+  if (!existsSync(path)) return false
   const before = readFileSync(path, 'utf8')
   const after = before.replace(
     /(<!-- (\S+\.json) -->\n)[\s\S]*?(<!-- end -->)/g,
@@ -117,7 +107,8 @@ export function reportCommand(
 
 /** Whether a document shows this file. */
 export function isShown(root: string, file: string): boolean {
-  return documentsIn(root).some((path) => readFileSync(path, 'utf8').includes(`<!-- ${file} -->`))
+  const path = join(root, DOCUMENT)
+  return existsSync(path) && readFileSync(path, 'utf8').includes(`<!-- ${file} -->`)
 }
 
 function whole(value: number): string {
