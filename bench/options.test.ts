@@ -7,7 +7,7 @@ import { buildsOptions, photosOptions, raftOptions, twoPhaseCommitOptions } from
 
 const raft = (line: string) => raftOptions(line.split(' '))
 
-test('leaders are killed in a long run, and in a quick one that asks for it', () => {
+test('the bench measures failovers by default, and with --quick only on request', () => {
   const lines = [
     '--rounds 1',
     '--only reads',

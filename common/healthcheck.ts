@@ -67,7 +67,7 @@ function httpOk(port: number, path: string): Promise<string> {
   return new Promise((resolve, reject) => {
     // The process refuses a request under a name with dots, unless its certificate has that name.
     const headers = { host: `127.0.0.1:${port}` }
-    // An agent of its own, because the usual one may go through a proxy.
+    // A separate HTTP agent, because the global one may use a proxy.
     const address = { host, port, path, headers, agent: false } as const
     const request = tls === null ? get(address) : getSecurely({ ...address, ...tls })
     request.once('response', ({ statusCode = 0 }) => {

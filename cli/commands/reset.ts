@@ -66,7 +66,7 @@ async function stopAll(control: ControlAddress): Promise<void> {
 }
 
 async function deleteData(data: string, chosen: readonly Cluster[], isAll: boolean): Promise<void> {
-  // All folders are looked at first, so that a refusal leaves whole clusters.
+  // All folders are checked before any is deleted, so that a refusal leaves no cluster half deleted.
   const nodes = await nodeFolders(data, chosen, { mayRun: false })
   for (const name of nodes) await remove(join(data, name))
   const others = await readdir(data).catch(() => [])

@@ -263,7 +263,7 @@ function send(
 ): Promise<IncomingMessage | null> {
   const headers = { authorization: `Bearer ${secret}` }
   const signal = AbortSignal.timeout(timeoutMs)
-  // An agent of its own, because the usual one may go through a proxy.
+  // A separate HTTP agent, because the global one may use a proxy.
   const options = { method, headers, signal, agent: false }
   return new Promise((resolve, reject) => {
     request(`http://127.0.0.1:${port}${path}`, options, resolve)

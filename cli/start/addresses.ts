@@ -15,7 +15,7 @@ export function listed(ports: Member['ports'], host: string): string {
   return urls.join(', ')
 }
 
-/** The sentence that names the page of each cluster. In front of a room, the pictures too must outlive their node. */
+/** The sentence that names the page of each cluster. In a room, the pictures' address too must work while their node is down. */
 export function pagesOf(
   members: readonly Member[],
   host: string,

@@ -57,7 +57,7 @@ export async function start(
     const next = environment['RECORD']
     await offerRecordings(name, members, { data, next, called, say: console.log })
   }
-  // The pictures alone leave the port free, for the music in another terminal or in containers.
+  // If only the pictures run, the gateway's port stays free for a music cluster that is started separately.
   const hasGateway = hasRoom || chosen.some(([name]) => name === 'raft')
   return supervise({
     members: chosen.flatMap(([, { members }]) =>

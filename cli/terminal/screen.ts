@@ -9,7 +9,7 @@ type Output = Pick<NodeJS.WriteStream, 'isTTY' | 'columns' | 'rows' | 'hasColors
   on(event: 'resize', listener: () => void): unknown
 }
 
-/** The way to the output. It buffers what the reader has not taken yet. */
+/** The output stream. It buffers what the reader has not taken yet. */
 interface Sink {
   readonly writableLength: number
   write(text: string): unknown

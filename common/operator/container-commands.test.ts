@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { containerCommands } from './container-commands.ts'
 
-test('in a swarm, a repair is a job between a stop and a start, and asks nothing', () => {
+test('in a swarm, the repair commands stop the service, run repair --yes as a job, and start it again', () => {
   const swarm = containerCommands({ STARTED_BY: 'swarm' }) ?? assert.fail()
   assert.deepEqual(swarm.repair('grpc-node3', 'repair grpc-node3'), [
     'operating/swarm.sh stop pictures_grpc-node3',

@@ -73,7 +73,7 @@ describe('keepalive', { concurrency: true }, () => {
     assert.equal(relay.carried, 1)
   })
 
-  test('more bytes than the kernel buffers keep their connection, until the link dies', {
+  test('keepalive keeps a slow connection with a full send buffer open, and closes it when the link dies', {
     skip: needsLinux,
   }, async (context) => {
     const { client, relay, calls } = await link(context, 3000)

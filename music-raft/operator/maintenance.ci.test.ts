@@ -54,7 +54,7 @@ test('--from-backup takes a backup that was unpacked', async () => {
   assert.equal((await readAnyNode(directoryOf(1)))?.machine.size, 3)
 })
 
-test('--from-backup names a backup of the pictures, and leaves the disk alone', async () => {
+test('--from-backup on a music node rejects a backup of the pictures, and writes nothing', async () => {
   await assert.rejects(fromBackup(gzipSync(Buffer.alloc(1024))), /a backup of the pictures/)
   assert.deepEqual(await readdir(folder), [])
 })

@@ -15,12 +15,12 @@ import type { Observer } from './observer.ts'
 import { type Completion, PendingRequests, Refused } from './requests/pending-requests.ts'
 import { electionTimeoutMs, type NodeSettings } from './settings.ts'
 
-/** This node as a member of its cluster: its core, and the way to it. All other parts of a node talk to the core here. */
+/** This node as a member of its cluster: it holds the Raft core. All other parts of a node reach the core through it. */
 export class LocalMember<Outcome = unknown> {
   readonly id: NodeId
   readonly leadership: Leadership
   readonly membership: KnownMembers
-  /** The loop tells them what happens, in this order. A part that has nothing to watch leaves the set. */
+  /** The loop notifies these observers in this order. One that is no longer needed removes itself. */
   readonly observers = new Set<Observer>()
   readonly requests: PendingRequests<Outcome>
   /** null until the node knows whether its cluster is bootstrapped, and has asked whether its disk is the right one. */
@@ -58,7 +58,7 @@ export class LocalMember<Outcome = unknown> {
     return this.loop?.status ?? this.#core.status()
   }
 
-  /** What the health policy judges by. */
+  /** The inputs of the health policy. */
   facts(): Facts {
     return this.#collector.collect(this.raft)
   }
@@ -77,7 +77,7 @@ export class LocalMember<Outcome = unknown> {
     return isReportedRemoved || !isMember(configuration, this.id)
   }
 
-  /** The leader that clients are told. A node outside the cluster does not learn when that changes. */
+  /** The leader hint for clients. A node outside the cluster does not learn when that changes. */
   get currentLeader(): NodeId | null {
     return this.isOutside ? null : this.leadership.leaderId
   }

@@ -135,7 +135,7 @@ export function request(
   const headers = token
     ? { authorization: `Basic ${Buffer.from(`:${token}`).toString('base64')}` }
     : {}
-  // An agent of its own, because the usual one may go through a proxy.
+  // A separate HTTP agent, because the global one may use a proxy.
   const options = { headers, agent: false, timeout: idleMs } as const
   const tls = {
     ...ownCertificates()?.contents,

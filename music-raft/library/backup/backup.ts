@@ -48,7 +48,7 @@ export async function backUpAlone(
   return readAhead(copy.backup(), write, { clock })
 }
 
-/** Waits until the entries that the log has now are applied, as far as that is possible. The result gives the others. */
+/** Waits, for a limited time, until the current log is applied. The result gives the entries that are still unapplied. */
 async function unconfirmedEntries(
   { member }: ReplicatedNode,
   clock: Clock,

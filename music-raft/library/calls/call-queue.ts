@@ -23,7 +23,7 @@ export interface Call<Request> {
   reject: (error: unknown) => void
 }
 
-/** Lets go of a call that is settled. Until then its batch holds its promise, and with that its value. */
+/** Drops the batch's reference to a settled call, so that its result can be garbage-collected. */
 export function forget(call: Call<unknown>): void {
   call.resolve = ignore
   call.reject = ignore

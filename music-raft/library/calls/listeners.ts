@@ -2,7 +2,7 @@ import type { Clock } from '../../../common/clock.ts'
 import { finalError } from '../error.ts'
 import { textOf } from '../machine/command.ts'
 
-/** Functions of the user that are called after something has happened: in the next turn, once for all that has. */
+/** The user's listeners. Notifications are coalesced into one call in the next turn of the event loop. */
 export class Listeners {
   readonly #name: string
   readonly #clock: Clock

@@ -74,7 +74,7 @@ export function execute(
   }
 }
 
-/** Anything can be thrown, also what has no text. */
+/** Any value can be thrown, even one that cannot be converted to a string. */
 export function textOf(error: unknown): string {
   try {
     return String(messageOf(error))

@@ -10,7 +10,7 @@ import { explain, mayHaveEffect } from '../explain.ts'
 const CATCH_UP_MS = 60_000
 const RETRY_MS = 100
 
-/** These refusals end by themselves. */
+/** Transient refusals, which are worth a retry. */
 const TEMPORARY: readonly Refused['reason'][] = [
   'changePending',
   'noOwnTermCommit',

@@ -20,7 +20,7 @@ export class MemberWarnings implements Observer {
   readonly #peers: readonly NodeId[]
   readonly #log: Pick<Logger, 'warn'>
   readonly #clock: Clock
-  /** When a node outside the cluster says so. */
+  /** When to warn that this node is not a member. */
   #outsideAt = Number.NEGATIVE_INFINITY
   #toldMembers = ''
   /** The last configuration that was compared with `peers` while the node was ready. */

@@ -48,7 +48,7 @@ export class Replica implements StateMachine<Outcome> {
   #hash = 0
 
   constructor(machine: AnyMachine, warnings = new Warnings()) {
-    // With the prefix, no name of a user is that of a machine of this project.
+    // The prefix keeps the names of users' machines from colliding with the built-in ones.
     this.name = `user/${machine.name}`
     this.machine = machine
     this.warnings = warnings

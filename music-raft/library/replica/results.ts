@@ -51,7 +51,7 @@ export class OwnResults implements Witness {
     return this.#collected
   }
 
-  /** Forgets the batch before. 0: none is awaited. */
+  /** Discards the results of the previous batch. 0: no batch is awaited. */
   await(request: number): void {
     this.#awaited = request
     this.#collected = null
@@ -81,7 +81,7 @@ export class OwnResults implements Witness {
       if (!this.#warnings.has(subject))
         this.#warnings.losses(subject, new JsonCheck('result').check(value))
     } catch {
-      // The other nodes do not look, so this must not change the result.
+      // This check runs only on the caller's node, so it must not change the result.
     }
   }
 

@@ -27,7 +27,7 @@ describe('what a follower is sent', () => {
     assert(kibOf(toTwo(server)) < 48)
   })
 
-  test('a thousand reads cost a follower that does not answer four heartbeats', () => {
+  test('a thousand reads send only four heartbeats to an unresponsive follower', () => {
     const server = new SingleNode().lead().acknowledge(2, 3)
     const sent = Array.from({ length: 1000 }, (_, requestId) => {
       const appends = server.step({ kind: 'read', requestId }).sent('AppendEntries')

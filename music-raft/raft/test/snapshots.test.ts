@@ -176,7 +176,7 @@ describe('sending a snapshot', () => {
     assert.equal(cluster.server(3).status.snapshot?.lastIncludedIndex, 22)
   })
 
-  test('TestSnapshotSucceed: an answer that is lost is asked for again', () => {
+  test('TestSnapshotSucceed: replication resumes after a lost InstallSnapshotResponse', () => {
     const cluster = behind()
     cluster.filter = (m) => m.type !== 'InstallSnapshotResponse'
     cluster.restart(3)

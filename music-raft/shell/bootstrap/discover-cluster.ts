@@ -68,7 +68,7 @@ export async function discoverCluster(
     ) {
       await sleep(clock, POLL_MS, signal)
       if (signal.aborted || isObsolete()) break
-      // To begin without some nodes, it takes fresh answers of the others.
+      // Bootstrapping without some nodes requires fresh answers from the others.
       const kept = clock.now() < graceEndsAt ? answers : []
       answers = await Promise.all(
         others.map(({ id }, at) => kept[at] ?? peers.position(id, timeoutMs)),

@@ -30,7 +30,7 @@ export class DivergenceGuard implements Observer {
   readonly #check: StateCheck
   #isLeader = false
   #offerAt = Number.NEGATIVE_INFINITY
-  /** An offer holds up writes. So it goes only to followers that have this entry, which was committed lately. */
+  /** A leadership transfer blocks writes, so its target must already have this recently committed entry. */
   #offerIndex: LogIndex = 0
 
   constructor(deps: DivergenceDependencies) {
@@ -81,7 +81,7 @@ export class DivergenceGuard implements Observer {
     if (this.#deps.clock.now() >= this.#offerAt) void this.#offerLeadership()
   }
 
-  /** The offer comes before the hash, which would make sound followers count as diverged and refuse it. */
+  /** Try the transfer before proposing the hash: after it, correct followers would count as diverged and refuse to lead. */
   async #offerLeadership(): Promise<void> {
     const { member, clock } = this.#deps
     const { peers, commitIndex } = member.raft

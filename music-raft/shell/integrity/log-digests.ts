@@ -103,7 +103,7 @@ export class LogDigests {
     let last = this.#first + this.#sums.length - 1
     while (last >= this.#first && this.#terms[last - this.#first] !== log.term(last)) last -= 1
     if (last < Math.max(this.#first, this.#after)) {
-      // Nothing connects the log to what was known, as after a snapshot of the leader.
+      // The log no longer overlaps the known digests, for example after InstallSnapshot.
       last = start
       this.#first = start
       this.#sums = [0]

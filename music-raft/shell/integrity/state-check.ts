@@ -60,13 +60,13 @@ export class StateCheck {
     const own = this.#hashes.get(index)
     // A node that has restored a newer snapshot has no hash there. One that replays its log meets older comparisons.
     if (own === undefined || index < (this.verdict?.index ?? 0)) return
-    // To agree with itself proves nothing.
+    // A match with a hash that this node proposed itself does not clear a divergence.
     if (own === leader && (this.divergence === null || Number(author) === this.#id)) return
     this.verdict = { index, own, leader }
   }
 }
 
-/** The data of a CHECK entry: the hash of the leader's state after `index`. Older releases know no third word. */
+/** The data of a CHECK entry: the hash of the leader's state after `index`. Older releases lack the third field, the author's id. */
 export function encodeCheck(index: LogIndex, hash: string, leader: NodeId): Uint8Array {
   return Buffer.from(`${index} ${hash} ${leader}`, 'latin1')
 }

@@ -26,7 +26,7 @@ export class ConfigurationTracker implements Observer {
     this.#identity = identity
   }
 
-  /** Takes what the core has found on the disk. */
+  /** Initializes from the state that the core has loaded from disk. */
   restored({ recovering, lastIndex, configuration }: Status): void {
     this.#member.membership.outdated = this.#identity.current.outdated
     if (!recovering) this.#pastIndex = lastIndex

@@ -19,7 +19,7 @@ export interface Recording {
   readonly detailsOf: DetailsOf
 }
 
-/** Builds a core that is recorded: everything that it is given, and when it is asked what to do. */
+/** Builds a core that records every input, and every time that its outputs are collected. */
 export function recordedCore(
   { recorder, textOf, detailsOf }: Recording,
   { tickMs, clock }: { readonly tickMs: number; readonly clock: Clock },

@@ -2,7 +2,7 @@ import type { Entry, Message, NodeId } from '../../raft/messages.ts'
 import type { Options, RequiredOptions, RestartState } from '../../raft/options.ts'
 import type { Input, Ready } from '../../raft/ready.ts'
 
-// How a recording holds what a Raft core is given. This code also runs in browsers.
+// The format in which a recording stores the inputs of a Raft core. This code also runs in browsers.
 
 /**
  * A command in a recording. The core only counts the bytes of most commands. So instead of them there is what people should
@@ -42,7 +42,7 @@ export interface RaftStart {
   readonly restart: Omit<RestartState, 'entries'>
 }
 
-/** Gives what people should read of a command. */
+/** Returns a human-readable description of a command. */
 export type TextOf = (command: string, data: Uint8Array) => string
 
 export type DetailsOf = (data: Uint8Array) => object | undefined
@@ -97,7 +97,7 @@ function zeros(count: number): Uint8Array {
   return ZEROS.subarray(0, count)
 }
 
-/** A few words for each thing that the core asks for. Its messages are also in the parts of their receivers. */
+/** A short description of each output of the core. The full messages are in their receivers' recordings. */
 export function summarizeReady(ready: Ready | null): string[] {
   if (ready === null) return []
   const { events, sendNow, save, send, restore, apply, answers, releaseTo } = ready

@@ -9,7 +9,7 @@ import { Refused } from './pending-requests.ts'
 export class SessionExpired extends CodedError {
   constructor(advice = 'read the state') {
     super('OUTCOME_UNKNOWN')
-    // Without the sentence of the catalogue, which advises a retry. Clients look for "its answer is forgotten".
+    // Omits the error code's standard message, which advises a retry. Clients look for "its answer is forgotten".
     this.message = `The outcome is unknown: if an earlier attempt took effect, its answer is forgotten. So the request was not applied now, and repeating it will not help; ${advice}.`
   }
 }

@@ -39,7 +39,7 @@ export class Proposer<Outcome> {
       throw new CodedError('INVALID_ARGUMENT', 'the command cannot be read')
     }
     const isLeader = leadership.role === 'leader'
-    // The kind of the write itself counts, also if the entry is a retry that holds it.
+    // Checks the kind of the write itself, even if a retry entry wraps it.
     if (isLeader && !membership.allSupport(write.command))
       throw new CodedError('UPGRADE_UNFINISHED')
     const run = () => member.request((requestId) => ({ kind: 'propose', requestId, command, data }))

@@ -45,7 +45,7 @@ const RETRY_MS = 100
 const DEADLINE_MARGIN_MS = 100
 
 const LEADER_CHANGED: readonly string[] = ['notLeader', 'transferring']
-/** These refusals pass too, but later. */
+/** These refusals are transient too, but last longer. */
 const TRANSIENT: readonly string[] = [...LEADER_CHANGED, 'starting', 'replaced', 'DISK_FULL']
 
 /** Routes a write to the leader: proposes it on this node, or forwards it (§6.2). */

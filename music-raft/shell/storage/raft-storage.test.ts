@@ -82,7 +82,7 @@ for (const kind of ['memory', 'file'] as const) {
       return files(directory)
     }
 
-    test('is empty at first', async () => {
+    test('new storage has no hard state, entries or snapshot', async () => {
       const storage = await open()
       const { hardState, entries, snapshot } = await storage.reopen()
       assert.deepEqual([hardState, entries, snapshot], [null, [], null])
@@ -199,7 +199,7 @@ describe('storage on files', () => {
   const open = (disk: MemoryDisk) =>
     RaftStorage.open({ directory: folder, segmentBytes: SEGMENT_BYTES, fileSystem: disk })
 
-  test('a crash at any operation leaves what was confirmed, and whole saves', async () => {
+  test('a crash at any disk operation keeps every confirmed save, and leaves no partial save', async () => {
     const saves = [
       save({ hardState: { currentTerm: 1, votedFor: 1, recovering: 0 }, entries: run(1, 10, 1) }),
       save({ entries: run(11, 40, 1) }),

@@ -26,7 +26,7 @@ test('the size of an AVIF is the largest that an image or an animation in it nam
   assert.equal(inspect(avif(), null).pixels, 0)
 })
 
-test('features that sharp reads otherwise than a browser are found', () => {
+test('image features that sharp decodes differently from browsers are reported as unsupported', () => {
   const profile = (space: string, tags = '') => Buffer.from(`${' '.repeat(16)}${space}${tags}`)
   const apng = (...types: readonly string[]) =>
     Buffer.from(`\x89PNG\r\n\x1a\n${types.map((type) => `\0\0\0\0${type}0000`).join('')}`, 'latin1')

@@ -139,7 +139,7 @@ test('no bytes are returned of a picture whose file is corrupt, truncated or mis
   }
 })
 
-test('all files that had to be removed are gone, also if too many had to go at once', async () => {
+test('removed() waits until all of 1,100 concurrent file removals have finished', async () => {
   const names = Array.from({ length: 1100 }, (_, at) => `file${at}`)
   for (const name of names) await writeFile(join(folder, 'pictures', name), '')
   const removals = names.map((name) => store.remove(name))

@@ -142,7 +142,7 @@ test('State Machine Safety: detects a different or skipped entry at an index', (
   assertSees(/State Machine Safety: n1 applied 4 after 2/, sound, (checks) => applies(checks, 1, 4))
 })
 
-test('State hash: replicas that differ after the same entry', () => {
+test('the checker detects replicas whose state hashes differ after the same entry', () => {
   const sound = (checks: Checks) => applies(checks, 1, 1)
   assertSees(/State hash: n2 applied 1/, sound, (checks) => {
     checks.applies(2, request(1, 1), 'another')
