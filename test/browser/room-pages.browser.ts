@@ -86,7 +86,7 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     await raft.connected('live')
   })
 
-  test('the teacher sees the code, and changes members at the same address, also on a phone', async () => {
+  test('the teacher sees the QR code, and changes members at the same address, also on a phone', async () => {
     await using raft = await RaftPage.open(laptop, `${TEACHER}/#members`, { size: 'phone' })
     const { page } = raft
     await page.getByRole('button', { name: GUESTS }).click()
