@@ -3,6 +3,8 @@ import { Network, noFaults } from '../../../../lab/world/network.ts'
 import { Random } from '../../../../lab/world/random.ts'
 import { Scheduler } from '../../../../lab/world/scheduler.ts'
 import { FiveProperties } from '../../../invariants/five-properties.ts'
+import { FactCollector } from '../../../shell/health/facts.ts'
+import { leaderInputs } from '../../../shell/health/hand-over.ts'
 import type { LogIndex, Message, NodeId, Term } from '../../messages.ts'
 import type { RequestResult } from '../../ready.ts'
 import { bytes, configuration, ids } from '../build.ts'
@@ -30,6 +32,10 @@ export class Lab {
   readonly #network: Network<Message>
   readonly #watch = new FiveProperties((what) => assert.fail(what))
   readonly #answers = new Map<number, RequestResult>()
+  readonly #health = ids(5).map(() => ({
+    collector: new FactCollector({ ...TIMES, tickMs: TICK_MS, requestTimeoutMs: 5000 }),
+    savingTicks: 0,
+  }))
   #waiting: Message[] = []
   #requests = 0
 
@@ -89,7 +95,12 @@ export class Lab {
     for (const server of this.servers) {
       if (this.paused.has(server.id)) continue
       if (!this.stalled.has(server.id)) server.completeSaves()
-      server.step({ kind: 'tick' })
+      const health = this.#health[server.id - 1] ?? assert.fail()
+      const { status } = server
+      health.savingTicks = status.savedIndex < status.lastIndex ? health.savingTicks + 1 : 0
+      server.step(...leaderInputs(health.collector.collect(status), health.savingTicks), {
+        kind: 'tick',
+      })
     }
     this.#collect()
     for (const message of this.#waiting.splice(0)) this.#receive(message)
