@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { lengthOf, wantsMore } from './compare.ts'
 
-test('a comparison stops at its round count or time limit, but runs at least five rounds', () => {
+test('bench: a comparison stops at its round count or time limit, but runs at least five rounds', () => {
   const effort = { seconds: 0.1, rounds: 50, until: 100, failovers: 0 }
   assert.equal(wantsMore(effort, 49, 99), true)
   assert.equal(wantsMore(effort, 50, 99), false)
@@ -11,7 +11,7 @@ test('a comparison stops at its round count or time limit, but runs at least fiv
   assert.equal(wantsMore({ ...effort, rounds: 1 }, 1, 0), false)
 })
 
-test('a run is longer than asked if each caller would make fewer than three calls', () => {
+test('bench: a run is extended until each caller can make at least three calls', () => {
   const task = { what: 'calls', operation: 'write', atATime: 1, warmUp: 1 } as const
   assert.deepEqual(lengthOf(task, 500, 0.1), { warmMs: 50, ms: 100 })
   assert.deepEqual(lengthOf({ ...task, atATime: 1000 }, 5000, 0.1), { warmMs: 50, ms: 600 })

@@ -21,7 +21,7 @@ test('the bench measures failovers by default, and with --quick only on request'
   )
 })
 
-test('songs are loaded in a long run, and in a quick one that asks for it', () => {
+test('bench: bulk loads run by default, and with --quick only on request', () => {
   const lines = ['--rounds 1', '--only reads', '--quick', '--quick --only bulk', '--bulk-loads 3']
   assert.deepEqual(
     lines.map((line) => raft(line).bulkLoads),
@@ -29,7 +29,7 @@ test('songs are loaded in a long run, and in a quick one that asks for it', () =
   )
 })
 
-test('parts and numbers are read, and wrong ones are named', () => {
+test('bench: options for parts and counts are parsed, and an invalid one is named in the error', () => {
   const { parts, writes, loadProcesses } = raft('--only reads,memory --writes 7 --load-processes 2')
   assert.deepEqual([parts, writes, loadProcesses], [['reads', 'memory'], 7, 2])
   assert.deepEqual(twoPhaseCommitOptions(['--concurrency', '2,64']).concurrencies, [2, 64])
@@ -37,27 +37,27 @@ test('parts and numbers are read, and wrong ones are named', () => {
   assert.throws(() => twoPhaseCommitOptions(['--concurrency', '1,0']), /--concurrency takes/)
 })
 
-test('every one of several runs gets all its rounds', () => {
+test('bench: --runs lifts the time limit, so that every run completes all its rounds', () => {
   const { runs, effort } = raft('--quick --runs 6')
   assert.deepEqual([runs, effort.until, raft('--quick').runs], [6, Number.POSITIVE_INFINITY, 1])
   assert.throws(() => raft('--runs 0'), /--runs takes/)
 })
 
-test('--cold leaves out the failover and the bulk load, and is refused where no first calls are measured', () => {
+test('bench: --cold leaves out the failover and the bulk load, and is refused where no first calls are measured', () => {
   const { onlyCold, effort, bulkLoads } = raft('--cold')
   assert.deepEqual([onlyCold, effort.failovers, bulkLoads], [true, 0, 0])
   assert.throws(() => raft('--cold --only reads'), /either --cold or --only/)
   assert.throws(() => photosOptions(['--cold']), /--cold is for/)
 })
 
-test('photos that are measured again after an idle time get all their rounds', () => {
+test('bench: --idle lifts the time limit, so that the photo benchmark completes all its rounds', () => {
   const { idle, effort } = photosOptions(['--idle', '300'])
   assert.deepEqual([idle, effort.until], [300, Number.POSITIVE_INFINITY])
   assert.equal(photosOptions([]).idle, 0)
   assert.throws(() => photosOptions(['--idle', 'long']), /--idle takes/)
 })
 
-test('builds needs a checkout that is built', (t) => {
+test('bench: the builds command rejects a checkout that has not been built', (t) => {
   const checkout = temporaryFolder('checkout-')
   t.after(() => removeFolder(checkout))
   assert.throws(() => buildsOptions([]), /--before is missing/)

@@ -7,11 +7,11 @@ import { needsLinux } from '../test/needs.ts'
 import { cpuMicrosOf } from './load/load.ts'
 import { report, reportCommand } from './report.ts'
 
-test('docs/PERFORMANCE.md shows what the committed results say: npm run bench -- report', () => {
+test('docs/PERFORMANCE.md matches the report generated from the committed benchmark results', () => {
   assert(!report(join(import.meta.dirname, '../..'), { check: true }))
 })
 
-test('report --check changes nothing, and exits with 1 until the page is regenerated', (t) => {
+test('bench: report --check changes nothing, and exits with 1 until the page is regenerated', (t) => {
   const root = temporaryFolder('report-')
   t.after(() => removeFolder(root))
   mkdirSync(join(root, 'docs'))
@@ -30,7 +30,7 @@ test('report --check changes nothing, and exits with 1 until the page is regener
   assert.deepEqual(said, ['docs/PERFORMANCE.md is not what the results say'])
 })
 
-test('CPU time counts a process and what it has started, in less than ticks', {
+test('bench: cpuMicrosOf measures CPU times shorter than a scheduler tick', {
   skip: needsLinux,
 }, () => {
   const before = cpuMicrosOf([process.pid])

@@ -9,7 +9,7 @@ function run(perSecond: number, callsMs: readonly number[] = [1]) {
   return { perSecond, latencies: times, serverMicros: 100, loadMicros: 10 }
 }
 
-test('a line has the mean of each figure, and the ratio of runs of the same round', () => {
+test('bench: a result row has each system’s geometric mean, and their ratio paired by round', () => {
   const rounds = [
     [run(10), run(20)],
     [run(160), run(20)],
@@ -20,20 +20,20 @@ test('a line has the mean of each figure, and the ratio of runs of the same roun
   assert.equal(rowOf('writes', [{ name: 'ours' }], [[run(10)]]).ratio, null)
 })
 
-test('tail latency is computed over all rounds, because most short rounds contain no pause', () => {
+test('bench: tail latency is computed over all rounds, because most short rounds contain no pause', () => {
   const quick = Array.from({ length: 20 }, () => 1)
   const rounds = [[run(1, quick)], [run(1, [...quick, 50])], [run(1, quick)]]
   const { ours } = rowOf('writes', [{ name: 'ours' }], rounds).figures
   assert.deepEqual([ours?.p50Ms, ours?.p99Ms], [1, 50])
 })
 
-test('a round in which the machine stood still changes neither the mean nor its error', () => {
+test('bench: a round during which the machine stalled changes neither the mean nor its error margin', () => {
   const { mean, error } = spreadOf([0.9, 1, 1.1, 1.2, 0.8])
   const disturbed = spreadOf([0.9, 1, 1.1, 1.2, 0.01])
   assert.deepEqual([disturbed.mean, disturbed.error, disturbed.least], [mean, error, 0.01])
 })
 
-test('the true ratio lies within the error in about 19 of 20 runs', () => {
+test('bench: the error margin covers the true ratio in about 19 of 20 runs', () => {
   let seed = 1
   const random = () => {
     seed = (seed * 48_271) % 2_147_483_647

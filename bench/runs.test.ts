@@ -14,7 +14,7 @@ function measured(ours: number) {
   return { rounds: 10, versions: {}, rows: [row], facts: [fact] }
 }
 
-test('the advantage of the first system cancels out, and the error is that between the runs', async () => {
+test('bench: alternating the order of the systems cancels order bias, and the error margin is taken across runs', async () => {
   const { runs, rows, facts } = await repeat(6, async (reversed) => measured(reversed ? 80 : 125))
   const { ratio, figures } = rows[0] ?? assert.fail()
   assert.deepEqual([runs, ratio?.mean, ratio?.least, ratio?.most], [6, 1, 0.8, 1.25])
@@ -23,6 +23,6 @@ test('the advantage of the first system cancels out, and the error is that betwe
   assert.deepEqual(facts[0]?.figures, { ours: 100, theirs: 7 })
 })
 
-test('a single run keeps the error of its rounds', async () => {
+test('bench: a single run reports the error margin across its rounds', async () => {
   assert.deepEqual(await repeat(1, async () => measured(80)), measured(80))
 })

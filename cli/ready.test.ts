@@ -57,7 +57,7 @@ for (const [what, name, packages, answer] of [
     /^The pages cannot be built in .*C#: rename the folder.*\n$/,
   ],
 ] as const) {
-  test(`one sentence says what to do when ${what}, and nothing is left behind`, async () => {
+  test(`npm start: one sentence says what to do when ${what}, and nothing is left behind`, async () => {
     const root = await clone(name, ...packages)
     const before = await readdir(root)
     for (const command of COMMANDS) assert.match(await run(root, command), answer, command)
@@ -65,7 +65,7 @@ for (const [what, name, packages, answer] of [
   })
 }
 
-test('one sentence says which Node.js is needed', async () => {
+test('npm start: an unsupported Node.js gets a one-sentence error that names the required version', async () => {
   const root = await clone('old')
   const pretend = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'18.19.0'})`
   for (const command of COMMANDS) {
@@ -98,11 +98,11 @@ async function built(name: string, ...packages: readonly string[]): Promise<stri
   return root
 }
 
-test('a build whose packages were deleted says what to do', async () => {
+test('npm start: if the installed packages were deleted after the build, the error says what to do', async () => {
   assert.match(await run(await built('cleaned'), 'cli/program.mjs start'), /^Packages are missing/)
 })
 
-test('a start builds only if a source is newer than the build', async () => {
+test('npm start rebuilds only if a source file is newer than the build', async () => {
   const root = await built('built', 'dependencies')
   assert.equal(await run(root, 'cli/program.mjs start'), 'runs\n')
   const later = new Date(Date.now() + 60_000)

@@ -22,7 +22,7 @@ function start(t: TestContext, capacity: number, connectionCapacity = Infinity, 
   return { enter, pass, evicted }
 }
 
-test('a freed permit goes at once to the oldest waiter', () => {
+test('AdmissionQueue: a freed permit goes at once to the oldest waiter', () => {
   const queue = new AdmissionQueue({ capacity: 3 })
   const tickets = Array.from({ length: 1000 }, () => queue.enter())
   for (const [index, ticket] of tickets.slice(0, -4).entries()) {
@@ -32,7 +32,7 @@ test('a freed permit goes at once to the oldest waiter', () => {
   }
 })
 
-test('new clients pass a thousand stalled ones after one stall timeout', (t) => {
+test('AdmissionQueue: new clients are admitted after one stall timeout, even behind a thousand stalled ones', (t) => {
   const { enter, pass } = start(t, 1)
   for (let count = 0; count < 1000; count += 1) enter('stalled')
   const clients = Array.from({ length: 10 }, () => enter('new'))
@@ -43,7 +43,7 @@ test('new clients pass a thousand stalled ones after one stall timeout', (t) => 
   }
 })
 
-test('only a stalled holder is evicted, and only if a waiter can use its permit', (t) => {
+test('AdmissionQueue: only a stalled holder is evicted, and only if a waiter can use its permit', (t) => {
   const { enter, pass, evicted } = start(t, 4, 1)
   let bytes = 0
   enter('moving', () => (bytes += 20))
@@ -65,7 +65,7 @@ for (const [burst, pauseMs] of [
   [500, 5 * STALL.ms],
   [100_000, 10 * STALL.ms],
 ] as const) {
-  test(`a holder that sends ${burst} bytes every ${pauseMs} ms is not evicted as stalled`, (t) => {
+  test(`AdmissionQueue: a holder that sends ${burst} bytes every ${pauseMs} ms is not evicted as stalled`, (t) => {
     const { enter, pass, evicted } = start(t, 1, Infinity, 10 * STALL.ms)
     let bytes = 0
     enter('bursts', () => bytes)
@@ -80,7 +80,7 @@ for (const [burst, pauseMs] of [
   })
 }
 
-test('whatever is asked for and whoever stalls, the limits hold and overtaking is bounded', () => {
+test('AdmissionQueue: under random requests and stalls, the limits hold and a waiter is overtaken a bounded number of times', () => {
   const request = fc.record({ weight: fc.integer({ min: 1, max: 4 }), connection: fc.nat(2) })
   const step = fc.record({ request, hasStalled: fc.boolean() })
   const steps = fc.array(step, { minLength: 600, maxLength: 600 })

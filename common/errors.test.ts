@@ -14,7 +14,7 @@ test('every error code has a gRPC error status, an HTTP error status and a messa
   }
 })
 
-test('what the client did wrong is 4xx, what the server cannot do is 5xx', () => {
+test('client errors map to HTTP 4xx, and server errors to 5xx', () => {
   const ours: readonly number[] = [status.INTERNAL, status.UNAVAILABLE, status.DATA_LOSS]
   for (const [code, { grpc, http }] of rows) {
     if (ours.includes(grpc)) assert.ok(http >= 500, code)
@@ -28,7 +28,7 @@ test('the error messages of the original system are unchanged', () => {
   assert.equal(catalogue.FILE_NOT_FOUND.message, 'File not found')
 })
 
-test('an error carries its code, both statuses and a detail', () => {
+test('a CodedError carries its code, its gRPC and HTTP statuses, and a detail', () => {
   const error = new CodedError('PICTURE_TOO_LARGE', 'at most 5 bytes')
   assert.deepEqual(
     [error.code, error.grpcStatus, error.httpStatus],

@@ -32,7 +32,7 @@ async function listening(server: Server, host = '127.0.0.1'): Promise<string> {
   return String((server.address() as AddressInfo).port)
 }
 
-test('grpc: a process is healthy if it answers SERVING', async () => {
+test('the gRPC health check passes if the process answers SERVING', async () => {
   const { log } = createLogger({ node: 'n', level: 'silent', format: 'json' })
   const host = '127.0.0.1'
   const server = await startServer({
@@ -53,7 +53,7 @@ test('grpc: a process is healthy if it answers SERVING', async () => {
   assert.match(text, /ECONNREFUSED/)
 })
 
-test('http: a process is healthy if it answers 2xx; no proxy is used', async () => {
+test('the HTTP health check passes on a 2xx response, and uses no proxy', async () => {
   const server = createServer((request, response) => {
     response.writeHead(request.url === '/livez' ? 200 : 503).end()
   })
@@ -92,7 +92,7 @@ test('the health check connects to 127.0.0.1 if HOST is a wildcard address', asy
   }
 })
 
-test('a process that accepts the connection and does not answer is unhealthy', async () => {
+test('health check: a process that accepts the connection and does not answer is unhealthy', async () => {
   const server = createServer(() => undefined)
   const port = await listening(server)
   const answers = await Promise.all([
@@ -104,7 +104,7 @@ test('a process that accepts the connection and does not answer is unhealthy', a
   server.close()
 })
 
-test('wrong arguments are reported', async () => {
+test('health check: wrong arguments are reported', async () => {
   for (const words of [
     [],
     ['grpc'],

@@ -9,7 +9,7 @@ const { fingerprintOf } = await import(
   new URL('../../scripts/fingerprint.mjs', import.meta.url).href
 )
 
-test('builds without a commit have the same version only if they have the same code', (t) => {
+test('builds without a Git commit have the same version string only if their code is identical', (t) => {
   const folder = temporaryFolder('version-')
   t.after(() => removeFolder(folder))
   writeFileSync(join(folder, 'package.json'), '{"version": "1.0.0"}')

@@ -20,7 +20,7 @@ const isThere = await run('promtool', ['--version']).then(
 /** Debian's package is called prometheus. */
 const skip = isThere ? false : 'needs Prometheus: programs prometheus and promtool'
 
-test('each alert fires when it is due and not before, and the configuration is valid', {
+test('each Prometheus alert fires when it is due and not before, and the configuration is valid', {
   skip,
 }, async () => {
   await run('promtool', ['check', 'config', join(FOLDER, 'prometheus.yml')])

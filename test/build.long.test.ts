@@ -8,7 +8,7 @@ import { eventually } from './child.ts'
 
 const root = join(import.meta.dirname, '../..')
 
-test('running clusters keep the files of their build until the next one is whole', async () => {
+test('a rebuild keeps the files that running clusters use until the new build is complete', async () => {
   const old = join(root, 'dist', 'of-the-old-build')
   mkdirSync(join(root, 'dist'), { recursive: true })
   writeFileSync(old, '')

@@ -62,13 +62,13 @@ async function refused(directory: string, why: RegExp, as = user): Promise<void>
 }
 
 describe('an unusable data directory is a configuration error', () => {
-  test('a directory owned by another user is rejected', async () => {
+  test('a data directory owned by another user is rejected', async () => {
     const directory = await mkdtemp(join(folder, 'theirs-'))
     chmodSync(directory, user === NOBODY ? 0o755 : 0o555)
     await refused(directory, new RegExp(`must belong, .* to the user of this process; .* ${user}`))
   })
 
-  test('a directory with a file of another user is rejected', async () => {
+  test('a data directory that contains another user’s file is rejected', async () => {
     const directory = await mkdtemp(join(folder, 'mixed-'))
     if (user === NOBODY) chownSync(directory, NOBODY, NOBODY)
     // These are the first files that the processes read.
@@ -78,7 +78,7 @@ describe('an unusable data directory is a configuration error', () => {
     await refused(directory, /must belong, with all that is in it, .*(current|identity\.json)/)
   })
 
-  test('a read-only file system is rejected', { skip: noDisks }, async () => {
+  test('a data directory on a read-only file system is rejected', { skip: noDisks }, async () => {
     await using disk = await mountDisk(1)
     execFileSync('mount', ['-o', 'remount,ro', disk.path])
     await refused(disk.path, /read-only; mount it so that it can be written/, 0)
@@ -117,7 +117,7 @@ const noLimits =
   spawnSync('prlimit', ['--version']).status === 0 ? false : 'there is no prlimit here'
 
 describe('running out of file descriptors is not a disk failure', { skip: noLimits }, () => {
-  test('a Raft node postpones its snapshot, and keeps running', async () => {
+  test('a Raft node that runs out of file descriptors postpones its snapshot, and keeps running', async () => {
     await using cluster = await RaftCluster.start({ size: 1, env: { SNAPSHOT_ENTRIES: '20' } })
     const node = cluster.node(1)
     const { pid } = node.child
@@ -130,7 +130,7 @@ describe('running out of file descriptors is not a disk failure', { skip: noLimi
     assert.equal(node.child.pid, pid)
   })
 
-  test('a participant refuses a picture, and takes it later', async () => {
+  test('a participant that runs out of file descriptors rejects an upload, and accepts it later', async () => {
     await using cluster = await PictureCluster.start({ participants: 1 })
     const [participant] = cluster.participants
     assert(participant !== undefined)

@@ -66,12 +66,12 @@ describe('another cluster’s directory stays unchanged when it is swapped in', 
     await writeSavedState(join(foreign, 'http-node1'), { core: { lineage: { log: 'other' } } })
   })
 
-  test('under a music node that gets requests', async () => {
+  test('another cluster’s data directory stays unchanged if swapped in under a music node that gets requests', async () => {
     await using cluster = await RaftCluster.start({ size: 1 })
     await assertExits(cluster.node(1).child, () => cluster.node(1).add(`${Math.random()}`))
   })
 
-  test('under an idle music node whose snapshot is due', async () => {
+  test('another cluster’s data directory stays unchanged if swapped in under an idle music node whose snapshot is due', async () => {
     await using cluster = await RaftCluster.start({
       size: 1,
       env: { SNAPSHOT_INTERVAL_MS: '15000' },
@@ -80,19 +80,19 @@ describe('another cluster’s directory stays unchanged when it is swapped in', 
     await assertExits(cluster.node(1).child, async () => undefined)
   })
 
-  test('under a participant that gets a picture', async () => {
+  test('another cluster’s data directory stays unchanged if swapped in under a participant that gets a picture', async () => {
     await using cluster = await PictureCluster.start({ participants: 1 })
     await assertExits(cluster.participant('grpc-node1'), () => cluster.upload('a', 'bytes'))
   })
 
-  test('under a participant that removes a picture', async () => {
+  test('another cluster’s data directory stays unchanged if swapped in under a participant that removes a picture', async () => {
     await using cluster = await PictureCluster.start({ participants: 1 })
     await cluster.upload('a', 'bytes')
     await assertExits(cluster.participant('grpc-node1'), () => cluster.deleteEverywhere('a'))
   })
 
   for (const node of ['http-node1', 'grpc-node1']) {
-    test(`under ${node}, whose log grows`, async () => {
+    test(`another cluster’s data directory stays unchanged if swapped in under ${node}, whose log grows`, async () => {
       await using cluster = await PictureCluster.start({ participants: 1 })
       const names = Array.from({ length: 40 }, (_, at) => `${at}`.padEnd(255, 'x'))
       for (const name of names) await cluster.upload(name, 'bytes')
@@ -102,7 +102,7 @@ describe('another cluster’s directory stays unchanged when it is swapped in', 
   }
 
   // A process would end at the new segment that comes before these.
-  test('under a log that writes a checkpoint and deletes its old segments', async () => {
+  test('another cluster’s data directory stays unchanged if swapped in under a log that writes a checkpoint and deletes its old segments', async () => {
     await using data = await openDataDirectory(join(temporaryFolder('own-'), 'data'), 'the test')
     const options = { fileSystem: data.fileSystem, segmentBytes: 1024 }
     const { wal } = await WriteAheadLog.open<string, object>(data.path, options)
@@ -113,7 +113,7 @@ describe('another cluster’s directory stays unchanged when it is swapped in', 
     })
   })
 
-  test('under each kind of process that shuts down', async () => {
+  test('another cluster’s data directory stays unchanged if swapped in under each kind of process that shuts down', async () => {
     await using pictures = await PictureCluster.start({ participants: 1 })
     await pictures.upload('a', 'bytes')
     await using music = await RaftCluster.start({ size: 1 })
@@ -123,7 +123,7 @@ describe('another cluster’s directory stays unchanged when it is swapped in', 
     }
   })
 
-  test('under a node of the library, which stops', async (context) => {
+  test('a library node stops, and writes nothing, if another cluster’s data directory is swapped in', async (context) => {
     const machine = await exampleMachine()
     const other = await Cluster.start(context, machine, 1)
     await other.close()

@@ -54,7 +54,7 @@ test('the log and /readyz name the peers whose names do not resolve', { skip }, 
   assert.equal(first.child.lines.filter((line) => line.includes('does not resolve')).length, 2)
 })
 
-test('a leader dies and its name is not answered any more: the next one takes writes', {
+test('a new leader accepts writes although DNS lookups of the dead leader get no answer', {
   skip,
 }, async () => {
   await using names = await NameServer.start()
@@ -69,7 +69,7 @@ test('a leader dies and its name is not answered any more: the next one takes wr
   await client.add('after', SOON_MS)
 })
 
-test('a coordinator starts while the names of two participants are not answered: it finds the third', {
+test('a coordinator connects to the third participant although DNS lookups of the other two get no answer', {
   skip,
 }, async () => {
   await using names = await NameServer.start()
@@ -92,7 +92,7 @@ test('a coordinator starts while the names of two participants are not answered:
   await eventually('the third takes a picture', isStored, SOON_MS)
 })
 
-test('a coordinator starts before the names of the participants exist: it finds them when they start', {
+test('a coordinator that starts before its participants’ DNS names exist connects once they start', {
   skip,
 }, async () => {
   await using names = await NameServer.start()

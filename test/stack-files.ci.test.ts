@@ -75,7 +75,7 @@ for (const half of ['2pc', 'raft']) {
   })
 }
 
-test('any one machine may fail: a majority of the music nodes stands on the others', async () => {
+test('the stack file places the music nodes so that a majority survives the loss of any one machine', async () => {
   const nodes = [...(await nodesOf('operating/docker-stack.raft.yml')).values()]
   const machines = nodes.map(({ deploy }) => String(deploy?.placement.constraints))
   for (const machine of new Set(machines)) {

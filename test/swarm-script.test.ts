@@ -15,7 +15,7 @@ const DOCKER = `case "$1 $2" in
   'inspect --type') echo 'complete 0' ;;
 esac`
 
-test('swarm.sh ends although the logs of a job do not', { skip: needsLinux }, (t) => {
+test('swarm.sh exits even if a job’s log stream never ends', { skip: needsLinux }, (t) => {
   const bin = temporaryFolder('swarm-')
   t.after(() => removeFolder(bin))
   const timeout = execFileSync('sh', ['-c', 'command -v timeout'], { encoding: 'utf8' }).trim()

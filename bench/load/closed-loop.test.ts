@@ -65,7 +65,7 @@ test('a closed loop keeps as many calls under way as asked, never more', async (
   assert.equal(counts.failed, 0)
 })
 
-test('calls that end during the warm-up do not count, and neither does their time', async () => {
+test('closedLoop: calls that end during the warm-up do not count, and neither does their time', async () => {
   // 90 ms each while cold, 10 ms after.
   const { counts } = await run(1, { warmMs: 185, ms: 100 }, (time) =>
     time.sleep(time.now() < 180 ? 90 : 10),
@@ -76,7 +76,7 @@ test('calls that end during the warm-up do not count, and neither does their tim
   assert(Math.abs(counts.latencies.maxValue - 10_000) < 10)
 })
 
-test('a call that reaches beyond the end counts with its share, and with its whole latency', async () => {
+test('closedLoop: a call that outlasts the measurement counts pro rata for throughput, and fully for latency', async () => {
   const { counts } = await run(1, { warmMs: 0, ms: 100 }, (time) =>
     time.sleep(time.now() === 90 ? 500 : 10),
   )
@@ -85,7 +85,7 @@ test('a call that reaches beyond the end counts with its share, and with its who
   assert(Math.abs(counts.latencies.maxValue - 500_000) < 500)
 })
 
-test('answers that come in bursts give the true throughput, also in a short measurement', async () => {
+test('closedLoop: answers that come in bursts give the true throughput, also in a short measurement', async () => {
   // 100 responses every 30 ms: 3,333 a second.
   for (const warmMs of [5, 15, 29]) {
     const { counts } = await run(100, { warmMs, ms: 100 }, (time) => time.sleep(30))
@@ -94,7 +94,7 @@ test('answers that come in bursts give the true throughput, also in a short meas
   }
 })
 
-test('the total number of calls is limited, however many callers there are', async () => {
+test('closedLoop: the total number of calls is limited, however many callers there are', async () => {
   for (const slots of [1, 3, 50]) {
     const { counts, calls } = await run(slots, { calls: 20 }, (time) => time.sleep(10))
     assert.equal(calls, 20)
@@ -102,7 +102,7 @@ test('the total number of calls is limited, however many callers there are', asy
   }
 })
 
-test('failures are counted, have no latency, and do not come in a storm', async () => {
+test('closedLoop: failed calls are counted, excluded from latency, and not retried in a tight loop', async () => {
   const { counts, calls, ms } = await run(1, { warmMs: 0, ms: 1000 }, async (time, _, nth) => {
     await time.sleep(1)
     if (nth % 2 === 0) throw new Error(`number ${nth} fails`)

@@ -13,7 +13,9 @@ import { preflight } from './preflight.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
-test('reserved ports are refused with a ports.json that avoids them', async ({ mock }) => {
+test('npm start: reserved ports are reported with a suggested ports.json that avoids them', async ({
+  mock,
+}) => {
   mock.method(
     Server.prototype,
     'listen',
@@ -32,7 +34,7 @@ test('reserved ports are refused with a ports.json that avoids them', async ({ m
   assert.equal(await preflight([], {}, data), '127.0.0.1')
 })
 
-test('ports.json may have the encodings that PowerShell writes', async () => {
+test('npm start: ports.json may have the encodings that PowerShell writes', async () => {
   const data = temporaryFolder('encodings-')
   for (const encoding of ['utf8', 'utf16le'] as const) {
     await writeFile(join(data, 'ports.json'), '\ufeff{"5001": 6001}\r\n', encoding)
@@ -40,7 +42,9 @@ test('ports.json may have the encodings that PowerShell writes', async () => {
   }
 })
 
-test('ports.json counts when start must build first', { skip: needsShell }, async (context) => {
+test('npm start: ports.json is honored also in a checkout that must be built first', {
+  skip: needsShell,
+}, async (context) => {
   const clone = temporaryFolder('unbuilt-')
   for (const name of ['cli', 'common', 'scripts', 'package.json', 'tsconfig.json']) {
     await cp(join(ROOT, name), join(clone, name), { recursive: true })

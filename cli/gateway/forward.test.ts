@@ -59,7 +59,7 @@ class ReadyPool extends Pool {
   override hasBetter = () => false
 }
 
-test('a write without an id is retried on another node only if it provably had no effect, and no unproven outcome is reported', async (context) => {
+test('gateway: a write without an id is retried on another node only if it provably had no effect, and no unproven outcome is reported', async (context) => {
   const got: { behaviour: Behaviour; headers: IncomingHttpHeaders }[] = []
   const ports = new Map<Behaviour, number>([['closed', await freePort()]])
   const all = Object.keys(BEHAVIOURS) as Behaviour[]
@@ -99,7 +99,7 @@ test('a write without an id is retried on another node only if it provably had n
   }
 })
 
-test('a request with an id fails over from a hanging node to a ready one', async (context) => {
+test('gateway: a request with an id fails over from a hanging node to a ready one', async (context) => {
   let hangs = false
   const first = await serve(context, (url, _headers, response) => {
     hangs ||= url === '/change'
@@ -116,7 +116,7 @@ test('a request with an id fails over from a hanging node to a ready one', async
   assert.deepEqual([hangs, String(body)], [true, 'second'])
 })
 
-test('the shared stream passes over a node that has too many viewers, and is read once for all', async (context) => {
+test('gateway: the shared event stream skips a node with too many viewers, and uses one connection for all viewers', async (context) => {
   const head = { node: '2', start: 'a', sequence: 0, time: 0 }
   let streams = 0
   const full = await serve(context, (_url, _headers, response) => {
@@ -139,7 +139,7 @@ test('the shared stream passes over a node that has too many viewers, and is rea
   assert.deepEqual([new Set(feeds).size, streams], [1, 1])
 })
 
-test('the idle timeout ends a download when the node is silent, and not while the reader is slow', async (context) => {
+test('gateway: the idle timeout ends a download when the node is silent, and not while the reader is slow', async (context) => {
   const bytes = 32 * 1024 * 1024
   const port = await serve(context, (_url, _headers, response) =>
     response.write(Buffer.alloc(bytes)),

@@ -10,7 +10,7 @@ import {
   SPARE_CONNECTIONS,
 } from './guest-limits.ts'
 
-test('each guest has its own quota, which starts full and refills in an hour', () => {
+test('GuestLimits: each guest has its own quota, which starts full and refills in an hour', () => {
   let now = 0
   const allowance = new Allowance(1000, () => now)
   assert.equal(allowance.take('a', 1001), false)
@@ -24,7 +24,7 @@ test('each guest has its own quota, which starts full and refills in an hour', (
   assert.deepEqual([allowance.take('a', 1001), allowance.take('a', 1000)], [false, true])
 })
 
-test('one guest can take the spare connections, and every other guest still has its own', () => {
+test('GuestLimits: a guest that takes all spare connections leaves the other guests their reserved ones', () => {
   const limits = new GuestLimits(async () => 0)
   const open = (remoteAddress: string, count: number) =>
     Array.from({ length: count }, () => {
@@ -40,7 +40,7 @@ test('one guest can take the spare connections, and every other guest still has 
   assert.equal(open('b', 100).length, 100)
 })
 
-test('uploads may fill the disk up to the reserve, counting three copies and those under way', async () => {
+test('GuestLimits: uploads may fill the disk up to the reserve, counting three copies and those under way', async () => {
   const limits = new GuestLimits(async () => RESERVE_BYTES + 300)
   const upload = (bytes: number) => limits.withDiskSpace(bytes, async () => 'stored')
   await limits.withDiskSpace(60, async () => {

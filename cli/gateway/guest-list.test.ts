@@ -5,7 +5,7 @@ import { GUEST_LIST, lookUp } from './guest-list.ts'
 const find = (method: string, path: string, query = '', headers = {}) =>
   lookUp('pictures', { method, path, query: new URLSearchParams(query), headers })
 
-test('no guest route forwards a token, a node selector or an unlisted parameter', () => {
+test('gateway: no guest route forwards a token, a node selector or an unlisted parameter', () => {
   const query = new URLSearchParams('node=grpc-node1&requests=true')
   const headers = { authorization: 'secret', 'x-admin-token': 'secret', cookie: 'secret' }
   for (const half of ['music', 'pictures'] as const) {
@@ -17,7 +17,7 @@ test('no guest route forwards a token, a node selector or an unlisted parameter'
   }
 })
 
-test('a guest route matches only its exact path, with a name as one segment', () => {
+test('gateway: a guest route matches only its exact path, and a name parameter only one path segment', () => {
   for (const path of [
     '/list/',
     '/LIST',
@@ -40,7 +40,7 @@ test('a guest route matches only its exact path, with a name as one segment', ()
   )
 })
 
-test('an upload always has If-None-Match: *', () => {
+test('gateway: a guest’s upload is always forwarded with If-None-Match: *', () => {
   const { passed } =
     find('POST', '/upload', '', { 'if-none-match': '"a"', 'if-match': '*' }) ?? assert.fail()
   assert.deepEqual(passed.headers, { 'if-none-match': '*' })

@@ -12,7 +12,7 @@ const VIRTUAL = [
   { campus: at('172.17.0.1', '00:00:00:00:00:00') },
 ]
 
-test('the room takes a private or campus address of a physical network, without a warning', () => {
+test('room mode listens on a private or campus address of a physical interface without a warning', () => {
   for (const virtual of VIRTUAL) {
     for (const wifi of ['10.1.2.3', '100.64.3.4']) {
       const interfaces = {
@@ -29,7 +29,7 @@ test('the room takes a private or campus address of a physical network, without 
   }
 })
 
-test('a virtual address is taken only with a warning, which names the physical one', () => {
+test('room mode warns if it uses a virtual interface’s address, and names the physical one', () => {
   for (const virtual of VIRTUAL) {
     const interfaces = { lo, ...virtual, wlan0: at('203.0.113.7') }
     assert.equal(roomAddresses('127.0.0.1', interfaces)[0], '172.17.0.1')
@@ -37,7 +37,7 @@ test('a virtual address is taken only with a warning, which names the physical o
   }
 })
 
-test('a public address or one of lo is taken only from HOST, and with a warning', () => {
+test('room mode uses a public address or one of the loopback interface only if HOST names it, and warns', () => {
   const interfaces = { lo, eth1: at('172.32.0.1'), eth2: at('2001:db8::1') }
   assert.throws(() => roomAddresses('127.0.0.1', interfaces), /has none.*HOST=172\.32\.0\.1/)
   for (const [host, warning] of [

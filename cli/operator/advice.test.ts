@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { needsLinux } from '../../test/needs.ts'
 import { asAdvice, linesOf } from './advice.ts'
 
-test('printed commands are chained, so that a pasted block stops at its first failure', {
+test('operator advice: printed commands are chained, so that a pasted block stops at its first failure', {
   skip: needsLinux,
 }, () => {
   const block = linesOf(asAdvice(['echo first', 'false', 'echo third']))
@@ -12,7 +12,7 @@ test('printed commands are chained, so that a pasted block stops at its first fa
   assert.equal(spawnSync('sh', { input, encoding: 'utf8' }).stdout, 'first\n')
 })
 
-test('alternative advice is printed apart from the main steps', () => {
+test('alternative operator advice is printed apart from the main steps', () => {
   const alternative = { when: 'To begin anew', next: asAdvice(['start']) }
   assert.deepEqual(linesOf(asAdvice(['restore', 'start']), [alternative]), [
     '    $ restore && start',

@@ -27,13 +27,13 @@ for (const engine of ['compose', 'swarm']) {
     }
   })
 
-  test(`${engine}: a restore begins with the node of this container, and reaches all`, () => {
+  test(`${engine}: the restore commands cover all nodes, starting with the one in this container`, () => {
     const commands = clusterOf(engine).commands({ do: 'restore' })
     assert.deepEqual(commands.join().match(/node\d/g), ['node2', 'node3', 'node1'])
   })
 }
 
-test('in a swarm, new certificates alone do not help, so the advice is the manual', () => {
+test('in Docker Swarm, the advice for renewing certificates points to the manual instead of a command', () => {
   assert.deepEqual(adviceFor(clusterOf('swarm'), [{ do: 'certificates' }]), [
     { text: 'Renew the certificates as docs/MACHINES.md says.' },
   ])

@@ -43,7 +43,7 @@ async function started(context: TestContext, second: Record<string, string> = {}
   return { runner, control, order, state }
 }
 
-test('log lines are whole and name their node; SIGTERM and SIGINT stop all nodes with exit 0', {
+test('npm start: log lines are whole and name their node; SIGTERM and SIGINT stop all nodes with exit 0', {
   skip: isWindows && 'Windows has no signals',
 }, async (context) => {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
@@ -54,7 +54,7 @@ test('log lines are whole and name their node; SIGTERM and SIGINT stop all nodes
   }
 })
 
-test('a program that npm runs is stopped with npm, though its shell passes no signal on', {
+test('a program run by npm stops when npm does, although npm’s shell forwards no signal', {
   skip: isWindows && 'Windows has no signals',
 }, async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'npm-start-'))
@@ -75,7 +75,7 @@ test('a program that npm runs is stopped with npm, though its shell passes no si
   assert.equal((await lines.next()).value, 'stops')
 })
 
-test('a node that dies stays dead, is reported in one line, and the other goes on', async (context) => {
+test('npm start: a crashed node is reported in one line and not restarted, and the other node keeps running', async (context) => {
   const { runner, control } = await started(context, { EXIT_WITH: '74' })
   await runner.line(
     /^--> second is dead: exit code 74\. To start it: npm(\.cmd)? run nodes -- start second$/,
@@ -87,7 +87,7 @@ test('a node that dies stays dead, is reported in one line, and the other goes o
   assert.deepEqual(await runner.exit, { code: 0, signal: null })
 })
 
-test('a node is killed, started and stopped on request', async (context) => {
+test('npm start: a node is killed, started and stopped on request', async (context) => {
   const { runner, order, state } = await started(context)
   assert.equal(state(await order('kill')), 'dead')
   await runner.line(/^--> second is dead: SIGKILL/)
@@ -101,7 +101,7 @@ test('a node is killed, started and stopped on request', async (context) => {
   assert.ok(runner.lines.includes('second | second stops'))
 })
 
-test('a node is paused and resumed on request, and stops also while it is paused', {
+test('npm start: a node is paused and resumed on request, and stops also while it is paused', {
   skip: isWindows && 'Windows cannot pause a process',
 }, async (context) => {
   const { runner, order, state } = await started(context)
@@ -134,7 +134,7 @@ test('a node’s page can ask npm start to restart a dead node', async (context)
   await assert.rejects(commands(secret).run('second', 'start', ''), { code: 'NODE_NOT_MOVED' })
 })
 
-test('the control endpoint requires the secret, and can stop all nodes', async (context) => {
+test('npm start: the control endpoint requires the secret, and can stop all nodes', async (context) => {
   const { runner, control } = await started(context)
   const { mode } = await stat(join(control.dataFolder, 'control-test'))
   if (!isWindows) assert.equal(mode & 0o777, 0o600)
@@ -150,7 +150,7 @@ test('the control endpoint requires the secret, and can stop all nodes', async (
   assert.equal(await askControl(control, 'GET', '/nodes'), null)
 })
 
-test('a port with a server is refused; one that a connection holds is waited for', async (context) => {
+test('npm start fails on a port that has a listener, but waits for one that only a connection occupies', async (context) => {
   const server = createServer((socket) => socket.on('error', () => undefined))
   context.after(() => server.close())
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -189,13 +189,13 @@ async function program(words: readonly string[], env: NodeJS.ProcessEnv = {}) {
   })
 }
 
-test('an unknown cluster name is rejected with the list of valid ones', async () => {
+test('npm start: an unknown cluster name is rejected with the list of valid ones', async () => {
   const { code, text } = await program(['start', 'nonsense'])
   assert.equal(code, 2)
   assert.match(text, /there is no nonsense\nusage: npm(\.cmd)? start -- \[raft \| 2pc\]/)
 })
 
-test('a HOST that this machine does not have is named with its variable', async () => {
+test('npm start: a HOST that is no address of this machine is rejected with the variable’s name', async () => {
   const HOST = 'x86_64-conda-linux-gnu.invalid'
   const { code, text } = await program(['start'], { HOST })
   assert.equal(code, 1)
@@ -203,7 +203,7 @@ test('a HOST that this machine does not have is named with its variable', async 
   assert.equal(text.trim().split('\n').length, 1)
 })
 
-test('nodes find each other where HOST has them listen', () => {
+test('npm start: nodes connect to each other at the address given in HOST', () => {
   const { raft, '2pc': pictures } = clusters('/data', null, '::1')
   assert.match(raft?.members[0]?.env['PEERS'] ?? '', /^1=\[::1\]:15151,2=\[::1\]:15152,/)
   assert.match(raft?.members[0]?.env['PAGES'] ?? '', /^1=http:\/\/localhost:18081\//)
@@ -243,7 +243,7 @@ test('reset deletes what the nodes wrote, and nothing else', async (context) => 
   assert.match(text, /Not deleted: grpc-node2\./)
 })
 
-test('reset deletes nothing in a dry run, also if npm takes the option, and claims no more than it did', async () => {
+test('reset --dry-run deletes nothing, even if npm swallows the option, and reset reports only what it deleted', async () => {
   const data = temporaryFolder('reset-')
   for (const node of ['raft-node1', 'grpc-node1']) {
     await (await openDataDirectory(join(data, node), node)).close()
@@ -262,7 +262,7 @@ test('reset deletes nothing in a dry run, also if npm takes the option, and clai
   assert.match(await reset(['--data', join(data, 'none')]), /^Nothing was deleted.* does not exist/)
 })
 
-test('reset leaves the lock of another program, lost+found, and the data of a node that runs', async () => {
+test('reset does not delete another program’s lock file, lost+found, or a running node’s data', async () => {
   const data = temporaryFolder('reset-')
   const others = ['raft-node1', 'raft-node1/LOG', 'raft-node2', 'raft-node2/lost+found']
   for (const folder of [...others, 'raft-node2/data-1']) await mkdir(join(data, folder))
@@ -277,7 +277,7 @@ test('reset leaves the lock of another program, lost+found, and the data of a no
   assert.deepEqual(await readdir(running.path), ['lost+found'])
 })
 
-test('--data is relative to the working directory, and must not be empty or an unexpanded "~"', async () => {
+test('npm start: --data is relative to the working directory, and must not be empty or an unexpanded "~"', async () => {
   const INIT_CWD = temporaryFolder('stands-')
   const { text } = await program(['nodes', 'kill', '2', '--data', '.'], { INIT_CWD })
   assert.match(text, /^raft-node2 was not started by npm(\.cmd)? start -- --data /)
@@ -285,7 +285,7 @@ test('--data is relative to the working directory, and must not be empty or an u
   for (const odd of ['--data=', '--data=~/x']) assert.equal((await program(['nodes', odd])).code, 2)
 })
 
-test('the data directory is in the checkout, in a per-user location, or at --data', () => {
+test('npm start: the data directory is in the checkout, in a per-user location, or at --data', () => {
   const installed = directories(undefined, null, { XDG_DATA_HOME: '/home/me/data' })
   assert.equal(installed.data, join('/home/me/data', 'votelab'))
   assert.equal(installed.certificates, join(installed.data, 'certificates'))
@@ -321,7 +321,7 @@ test('a suggested command includes the data directory and the package that npx i
   }
 })
 
-test('no two processes share a port, a name or a data directory', () => {
+test('npm start: no two processes share a port, a name or a data directory', () => {
   const all = Object.values(clusters('/data'))
   const members = all.flatMap((cluster) => cluster.members)
   const ports = [

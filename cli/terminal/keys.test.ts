@@ -19,17 +19,17 @@ function counted({ mock }: TestContext, chunks: readonly string[], apartMs: numb
   return keys
 }
 
-test('digits that are typed quickly all count', (context) => {
+test('keyListener: digits that are typed quickly all count', (context) => {
   assert.deepEqual(counted(context, ['1', '2', '\x1b[5~', '2'], 30), ['1', '2', '2'])
 })
 
-test('digits in an escape sequence or in pasted text do not count, whole or split', (context) => {
+test('keyListener: digits in an escape sequence or in pasted text do not count, whole or split', (context) => {
   for (const text of ['\x1b[5~', '\x1b[6~', '\x1b[1;2A', '\x1b[15~', '\x1b3', '5001', '2\r']) {
     assert.deepEqual(counted(context, [text], 20), [])
     assert.deepEqual(counted(context, [...text], 20), [])
   }
 })
 
-test('Ctrl-C counts alone and amid other input', (context) => {
+test('keyListener: Ctrl-C counts alone and amid other input', (context) => {
   assert.deepEqual(counted(context, ['\x03', '1\x1b[\x035~'], 100), ['Ctrl-C', 'Ctrl-C'])
 })

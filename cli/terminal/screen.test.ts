@@ -13,7 +13,7 @@ function open(isTTY: boolean, columns: number, rows: number) {
   return { written, sink, screen: new Screen(output, sink, {}) }
 }
 
-test('output to a pipe has only the log lines, and no footer', () => {
+test('terminal: output to a pipe has only the log lines, and no footer', () => {
   const { written, screen } = open(false, 80, 24)
   screen.pin(FOOTER)
   screen.line('one')
@@ -39,7 +39,7 @@ test('in a terminal of any size the footer fits, the cursor returns to its top, 
   }
 })
 
-test('lines are dropped only while the buffer is full, and then counted', () => {
+test('terminal: lines are dropped only while the buffer is full, and then counted', () => {
   const { written, sink, screen } = open(false, 80, 24)
   for (const [line, buffered] of [MAX_BUFFERED - 1, MAX_BUFFERED, MAX_BUFFERED, 0, 0].entries()) {
     sink.writableLength = buffered

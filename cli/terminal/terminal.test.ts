@@ -36,7 +36,7 @@ async function started(context: TestContext, second: Record<string, string> = {}
   return { terminal, control, states }
 }
 
-test('keys of the terminal kill a node, start it again and stop all; Shift-Up does nothing', {
+test('npm start: key presses kill a node, restart it and stop all nodes; Shift-Up is ignored', {
   skip,
 }, async (context) => {
   const { terminal, states } = await started(context)
@@ -60,7 +60,7 @@ test('keys of the terminal kill a node, start it again and stop all; Shift-Up do
   assert.deepEqual(await ended, [0, null])
 })
 
-test('start serves on, and can be stopped, while the terminal holds its output', {
+test('npm start keeps serving, and can be stopped, while terminal output is blocked', {
   skip,
 }, async (context) => {
   const { terminal, control, states } = await started(context, { FLOOD: 'true' })

@@ -7,7 +7,7 @@ import { needsShell } from '../../test/needs.ts'
 import { makeCertificates } from './certificate-authority.ts'
 import { readTlsSetup } from './tls-setup.ts'
 
-test('containers can read the certificates, whatever the umask was; only the owner finds them', {
+test('makeCertificates writes container-readable files into an owner-only folder, whatever the umask', {
   skip: needsShell,
 }, async (t) => {
   const before = process.umask(0o077)
@@ -22,7 +22,7 @@ test('containers can read the certificates, whatever the umask was; only the own
   }
 })
 
-test('start can check whether the certificates cover the address in HOST', async () => {
+test('npm start can check whether the certificates cover the address in HOST', async () => {
   const folder = temporaryFolder('certificates-')
   await makeCertificates(folder, ['127.0.0.7'])
   const fits = ['0.0.0.0', '127.0.0.7', '127.0.1.1'].map((host) =>

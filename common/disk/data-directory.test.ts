@@ -12,7 +12,7 @@ import { openDataDirectory } from './data-directory.ts'
 const root = await mkdtemp(join(tmpdir(), 'data-directory-'))
 after(() => rm(root, { recursive: true }))
 
-test('creates the directory with its parents, and can be opened again after close', async () => {
+test('openDataDirectory creates missing parent directories, and can reopen a directory after close', async () => {
   const path = join(root, 'a', 'b', 'c')
   for (let i = 0; i < 2; i++) {
     const directory = await openDataDirectory(path, 'node-1')
@@ -22,7 +22,7 @@ test('creates the directory with its parents, and can be opened again after clos
   }
 })
 
-test('the first start ends also where mkdir spells the path in another way, as on Windows', async (t) => {
+test('openDataDirectory terminates even if mkdir returns the path spelled differently, as on Windows', async (t) => {
   const real = promises.mkdir
   t.mock.method(promises, 'mkdir', async (...args: Parameters<typeof real>) => {
     const first = await real(...args)
@@ -36,7 +36,7 @@ test('the first start ends also where mkdir spells the path in another way, as o
   await (await openDataDirectory(join(root, 'windows', 'data'), 'node-1')).close()
 })
 
-test('the same process cannot open it twice', async () => {
+test('openDataDirectory fails if the same process already has the directory open', async () => {
   const path = join(root, 'twice')
   await using _first = await openDataDirectory(path, 'node-1')
   await assert.rejects(openDataDirectory(path, 'node-2'), (error: Error & { code?: string }) => {
@@ -46,7 +46,7 @@ test('the same process cannot open it twice', async () => {
   })
 })
 
-test('a second process is refused until the first is dead, however it died', async () => {
+test('openDataDirectory: a second process is refused until the first is dead, however it died', async () => {
   const path = join(root, 'other')
   const module = new URL('./data-directory.js', import.meta.url).href
   const source = `
@@ -68,13 +68,13 @@ test('a second process is refused until the first is dead, however it died', asy
   assert.equal(mine.path, path)
 })
 
-test('a path that cannot be a directory is a wrong configuration', async () => {
+test('openDataDirectory: a path that cannot be a directory is a configuration error', async () => {
   const file = join(root, 'file')
   await writeFile(file, '')
   await assert.rejects(openDataDirectory(file, 'me'), { name: 'ConfigError' })
 })
 
-test('data of the first format are refused by name, and nothing is touched', async () => {
+test('openDataDirectory: data in the first on-disk format are rejected as such and left untouched', async () => {
   const path = join(root, 'first-format')
   await mkdir(path)
   await writeFile(join(path, 'identity.json'), '{\n  "nodeId": 1,\n  "lostDisk": false\n}')
@@ -83,7 +83,7 @@ test('data of the first format are refused by name, and nothing is touched', asy
   assert.deepEqual(await readdir(path), ['identity.json'])
 })
 
-test('a file system without locks or directory fsync is a configuration error', async () => {
+test('openDataDirectory: a file system without locks or directory fsync is a configuration error', async () => {
   const fails = (code: string) => () => {
     throw Object.assign(new Error(`${code}: fsync`), { code })
   }
@@ -102,7 +102,7 @@ test('a file system without locks or directory fsync is a configuration error', 
   })
 })
 
-test('a path with quotes, "~" or a space at its end is refused, unless a node has its data there', async () => {
+test('openDataDirectory: a path with quotes, "~" or a space at its end is refused, unless a node has its data there', async () => {
   const odd = { '"quoted"': /the quotes/, "'x'": /the quotes/, 'space ': /a space/ }
   for (const [name, message] of Object.entries(odd)) {
     // As `--env-file` passes it: the path is then relative, and begins with a quote.

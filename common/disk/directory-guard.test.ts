@@ -49,20 +49,20 @@ for (const inner of ['.', 'data-1']) {
   }
 
   describe(`a locked directory with ${inner}/identity.json`, { skip: needsShell }, () => {
-    test('another disk at its path is fatal and stays unchanged, also if that is locked', async (context) => {
+    test('DirectoryGuard: another disk at the data path, locked or not, is a fatal error and is not written to', async (context) => {
       const [data, other] = [await newDisk(context), await newDisk(context)]
       await rename(data.path, `${data.path}-away`)
       await rename(other.path, data.path)
       await assertRefused(data, StorageFailure)
     })
 
-    test('another identity that is copied over its own is fatal', async (context) => {
+    test('DirectoryGuard: overwriting the identity file with another disk’s is a fatal error', async (context) => {
       const data = await newDisk(context)
       await writeIdentity(join(data.path, inner), newIdentity())
       await assertRefused(data, StorageFailure)
     })
 
-    test('a copy at its path stays unchanged, and writes succeed when the original is back', async (context) => {
+    test('DirectoryGuard: writes fail while a copy replaces the data directory, and succeed when the original is back', async (context) => {
       const data = await newDisk(context)
       await rename(data.path, `${data.path}-away`)
       await cp(`${data.path}-away`, data.path, { recursive: true })
@@ -74,14 +74,14 @@ for (const inner of ['.', 'data-1']) {
       await write(data)
     })
 
-    test('if it is deleted, a write fails with the system error, and the guard does not stop the node', async (context) => {
+    test('DirectoryGuard: if the data directory is deleted, writes fail with the system error and the node is not stopped', async (context) => {
       const data = await newDisk(context)
       data.guard.onForeignDisk(() => assert.fail('fatal'))
       await rm(data.path, { recursive: true })
       await assert.rejects(write(data), /ENOENT/)
     })
 
-    test('writes succeed with a damaged disk id, and without the lock file', async (context) => {
+    test('DirectoryGuard: writes succeed with a damaged disk id, and without the lock file', async (context) => {
       const data = await newDisk(context)
       const path = join(data.path, inner, 'identity.json')
       await writeFile(path, (await readFile(path, 'utf8')).replace('"disk": "', '$&x'))
@@ -90,21 +90,21 @@ for (const inner of ['.', 'data-1']) {
       await write(data)
     })
 
-    test('writes succeed when it is moved and a link takes its place', async (context) => {
+    test('DirectoryGuard: writes succeed after the data directory is moved and replaced by a link to it', async (context) => {
       const data = await newDisk(context)
       await rename(data.path, `${data.path}-away`)
       await symlink(`${data.path}-away`, data.path)
       await write(data)
     })
 
-    test('it is recognized by its lock if the inode numbers have changed', async (context) => {
+    test('DirectoryGuard: the data directory is recognized by its lock if its inode numbers have changed', async (context) => {
       const { path } = await newDisk(context)
       const file = await stat(import.meta.filename, { bigint: true })
       const signature = await readFile(join(path, 'LOCK'), 'utf8')
       await (await DirectoryGuard.open(path, { file, signature })).check(join(path, 'new'))
     })
 
-    test('no write succeeds after the lock is released', async (context) => {
+    test('DirectoryGuard: no write succeeds after the lock is released', async (context) => {
       const data = await newDisk(context)
       await data.close()
       await assert.rejects(write(data), /no longer locked/)

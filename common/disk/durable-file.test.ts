@@ -60,7 +60,7 @@ test('a power cut while a file is replaced in parts leaves the old or the new on
   assert.equal(steps, 9, 'two writes more than of a file in one')
 })
 
-test('what replaceFile has done survives a power cut', async () => {
+test('a completed replaceFile survives a power cut', async () => {
   const disk = await withOld()
   await replaceFile(PATH, fresh, disk)
   const found = Buffer.from((await readIfExists(PATH, disk.crash())) ?? [])
@@ -76,7 +76,7 @@ test('what readIfExists returned after a kill survives a power cut', async () =>
   assert.deepEqual(await readIfExists(PATH, killed.crash()), fresh)
 })
 
-test('a failure before the rename leaves the old file alone and no other', async () => {
+test('replaceFile: a failure before the rename keeps the old file and leaves no temporary file', async () => {
   for (const fault of ['EIO', 'ENOSPC'] as const) {
     for (let index = 1; index <= 4; index++) {
       const disk = await withOld()
@@ -88,7 +88,7 @@ test('a failure before the rename leaves the old file alone and no other', async
   }
 })
 
-test('a short write to the temporary file is continued', async () => {
+test('replaceFile: a short write to the temporary file is continued', async () => {
   const disk = await withOld()
   disk.fault = ({ name, index }) => (name === 'write' && index < 4 ? 'short' : undefined)
   await replaceFile(PATH, fresh, disk)

@@ -39,7 +39,7 @@ for (const [platform, expected, directories] of [
   ['darwin', 2, 1],
   ['win32', 2, 0],
 ] as const) {
-  test(`on ${platform} a forced write is ${expected === 0 ? 'one' : 'followed by an fsync'}`, {
+  test(`on ${platform} a forced write is ${expected === 0 ? 'one synchronous write' : 'followed by an fsync'}`, {
     skip: process.platform === 'win32' && directories > 0 && 'Windows cannot fsync a directory',
   }, async () => {
     const folder = await mkdtemp(join(tmpdir(), 'file-system-'))

@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { needsLinux } from '../../test/needs.ts'
 import { freeSpace } from './free-space.ts'
 
-test('free space is counted in blocks, also where a transfer is 256 of them', {
+test('freeSpace uses the file system’s block size, even if its I/O size is 256 times larger', {
   skip: needsLinux,
 }, async () => {
   const { type, bsize } = await statfs(tmpdir())

@@ -16,14 +16,14 @@ test('an identity file round-trips, and every new disk gets a unique id', async 
   assert.notEqual(newIdentity().disk, newIdentity().disk)
 })
 
-test('an identity file of commit d9225b2 is read with hasBegun set', async () => {
+test('an identity file written by release d9225b2 is read as that of a disk already in use (hasBegun)', async () => {
   const disk = new MemoryDisk()
   disk.put(PATH, Buffer.from('{"name":"node1"}'))
   const expected = { format: 2, cluster: '', disk: '', hasBegun: true, name: 'node1' }
   assert.deepEqual(await readIdentity('data', own, disk), expected)
 })
 
-test('an identity of a newer build is refused as such, whatever else it holds', async () => {
+test('an identity file from a newer build is rejected as too new, whatever else it holds', async () => {
   const disk = new MemoryDisk()
   disk.put(PATH, Buffer.from('{"format":3,"owner":{"node":1}}'))
   await assert.rejects(readIdentity('data', own, disk), {
@@ -32,7 +32,7 @@ test('an identity of a newer build is refused as such, whatever else it holds', 
   })
 })
 
-test('an identity with a changed byte, or of another program, is damaged', async () => {
+test('an identity file with a changed byte, or from another program, is reported as damaged', async () => {
   const disk = new MemoryDisk()
   await writeIdentity('data', identity, disk)
   const bytes = disk.bytes(PATH)

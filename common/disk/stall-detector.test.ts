@@ -27,7 +27,7 @@ function setUp() {
   return { disk, changes, pass, hasTimer: () => timer !== null }
 }
 
-test('a disk is stalled after 10 s without progress, and no longer when the work ends', async () => {
+test('StallDetector: a disk is stalled after 10 s without progress, and no longer when the work ends', async () => {
   const { disk, changes, pass, hasTimer } = setUp()
   let finish = () => {}
   const work = disk.watch('log', new Promise<void>((resolve) => (finish = resolve)))
@@ -46,7 +46,7 @@ test('a disk is stalled after 10 s without progress, and no longer when the work
   assert.equal(hasTimer(), false)
 })
 
-test('work that waits behind other work of its kind is no stall', async () => {
+test('StallDetector: a pending fsync is not a stall while other fsyncs keep completing', async () => {
   const { disk, changes, pass } = setUp()
   void disk.watch('sync', never())
   for (let round = 0; round < 5; round += 1) {
@@ -56,7 +56,7 @@ test('work that waits behind other work of its kind is no stall', async () => {
   assert.deepEqual(changes, [])
 })
 
-test('reads that a cache answers do not hide forced writes that hang', async () => {
+test('StallDetector: a hung forced write is detected even while cached reads succeed', async () => {
   const { disk, pass } = setUp()
   void disk.watch('sync', never())
   for (let ms = 0; ms <= STALL_MS; ms += 500) {

@@ -41,7 +41,7 @@ function cluster() {
   return { ...own, all, listening, members, say }
 }
 
-test('other nodes are only listened to while there are viewers', () => {
+test('ClusterFeed subscribes to other nodes only while it has viewers', () => {
   const { all, listening, clock, log } = cluster()
   assert.equal(listening.size, 0)
   const attached = all.feed.attach(new TestSink())
@@ -52,7 +52,7 @@ test('other nodes are only listened to while there are viewers', () => {
   assert.deepEqual([log.active, clock.waiting], [false, 0])
 })
 
-test('one stream has the events of all nodes, and says which of them cannot be reached since when', () => {
+test('ClusterFeed merges the events of all nodes, and reports which nodes are unreachable and since when', () => {
   const { all, listening, clock, happen, say } = cluster()
   const sink = new TestSink()
   all.feed.attach(sink)
@@ -88,7 +88,7 @@ test('one stream has the events of all nodes, and says which of them cannot be r
   )
 })
 
-test('a later viewer gets the last state of all nodes, their rare events, and which of them cannot be reached', () => {
+test('ClusterFeed: a late viewer gets each node’s latest state, retained events and reachability', () => {
   const { all, listening, clock, say } = cluster()
   all.feed.attach(new TestSink())
   const heard = [
@@ -116,7 +116,7 @@ test('a later viewer gets the last state of all nodes, their rare events, and wh
   assert.deepEqual([late.events[6]?.['peer'], late.events[6]?.['reachable']], ['c', false])
 })
 
-test('events from a peer’s address are not relayed unless they come from that peer', () => {
+test('ClusterFeed: events from a peer’s address are dropped if another node sent them', () => {
   const { all, listening, clock, say } = cluster()
   const sink = new TestSink()
   all.feed.attach(sink)
@@ -136,7 +136,7 @@ test('events from a peer’s address are not relayed unless they come from that 
   assert.ok(sink.events.every(({ reachable }) => reachable !== true))
 })
 
-test('it listens to new members, and no longer to removed ones', () => {
+test('ClusterFeed listens to new members, and no longer to removed ones', () => {
   const { all, listening, clock, members, say } = cluster()
   const sink = new TestSink()
   all.feed.attach(sink)

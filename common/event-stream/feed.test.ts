@@ -14,7 +14,7 @@ import { TestSink, testLog } from './test/world.ts'
 /** Longer than new events wait for others. */
 const FLUSH_MS = 30
 
-test('without viewers no event is kept or counted, except the rare ones', () => {
+test('event feed: without viewers, only rare events such as elections are kept and counted', () => {
   const { log, clock, made, happen } = testLog()
   happen(100)
   assert.equal(log.active, false)
@@ -33,7 +33,7 @@ test('without viewers no event is kept or counted, except the rare ones', () => 
   assert.equal(snapshot?.sequence, 1)
 })
 
-test('all viewers get all events, numbered from 1 without a gap, and soon afterwards the new state', () => {
+test('event feed: all viewers get all events, numbered from 1 without a gap, and soon afterwards the new state', () => {
   const { log, clock, happen } = testLog({ capacity: 100 })
   const sinks = [new TestSink(), new TestSink()]
   for (const sink of sinks) log.feed.attach(sink)
@@ -55,7 +55,7 @@ test('all viewers get all events, numbered from 1 without a gap, and soon afterw
   assert.deepEqual(later, ['status', 'status', 'status'], 'and one in every quiet second')
 })
 
-test('a viewer that lost its connection goes on after the last id, and is told how many events are missing', () => {
+test('event feed: a viewer that lost its connection goes on after the last id, and is told how many events are missing', () => {
   const { log, clock, happen } = testLog({ capacity: 8 })
   const first = new TestSink()
   const attached = log.feed.attach(first)
@@ -83,7 +83,7 @@ test('a viewer that lost its connection goes on after the last id, and is told h
   )
 })
 
-test('the number of missed events is unknown when resuming across a restart or a time without viewers', () => {
+test('event feed: the number of missed events is unknown when resuming across a restart or a time without viewers', () => {
   const { log, clock, happen } = testLog()
   const first = new TestSink()
   const attached = log.feed.attach(first)
@@ -115,7 +115,7 @@ test('the number of missed events is unknown when resuming across a restart or a
   }
 })
 
-test('a viewer that does not read holds little memory, and is told later how many events were dropped', () => {
+test('event feed: a viewer that does not read holds little memory, and is told later how many events were dropped', () => {
   const { log, clock, happen } = testLog({ capacity: 64 })
   const dead = new TestSink(1)
   const attached = log.feed.attach(dead)
@@ -139,7 +139,7 @@ test('a viewer that does not read holds little memory, and is told later how man
   assert.equal(rest.at(-1)?.sequence, log.sequence)
 })
 
-test('a viewer that reads nothing for a minute is disconnected; the others get keepalives', () => {
+test('event feed: a viewer that reads nothing for a minute is disconnected; the others get keepalives', () => {
   const { log, clock } = testLog()
   const dead = new TestSink(1)
   log.feed.attach(dead)
@@ -151,7 +151,7 @@ test('a viewer that reads nothing for a minute is disconnected; the others get k
   assert.deepEqual([dead.ended, alive.ended, log.feed.viewers], [true, false, 1])
 })
 
-test('a stream that cannot be closed still counts towards the viewer limit', () => {
+test('event feed: a stream that cannot be closed still counts towards the viewer limit', () => {
   const { log, clock } = testLog()
   log.feed.attach({ write: () => false, heartbeat: () => assert.fail(), end: () => assert.fail() })
   log.feed.attach(new TestSink())
@@ -159,7 +159,7 @@ test('a stream that cannot be closed still counts towards the viewer limit', () 
   assert.equal(log.feed.viewers, 2)
 })
 
-test('the number of viewers is limited, and relays have a limit of their own', () => {
+test('event feed: the number of viewers is limited, and relays have a limit of their own', () => {
   const { log } = testLog()
   const attached = Array.from({ length: MAX_VIEWERS }, () => log.feed.attach(new TestSink()))
   assert.throws(() => log.feed.attach(new TestSink()), { code: 'TOO_MANY_VIEWERS' })
@@ -169,7 +169,7 @@ test('the number of viewers is limited, and relays have a limit of their own', (
   assert.throws(() => log.feed.attach(new TestSink()), { code: 'TOO_MANY_VIEWERS' })
 })
 
-test('viewers that never read cannot keep a new viewer out', () => {
+test('event feed: viewers that never read cannot keep a new viewer out', () => {
   const { log, clock, happen } = testLog()
   const silent = Array.from({ length: MAX_VIEWERS }, () => new TestSink())
   for (const sink of silent) log.feed.attach(sink)
@@ -191,7 +191,7 @@ test('viewers that never read cannot keep a new viewer out', () => {
   assert.deepEqual(back.kinds.slice(-1), ['thing'])
 })
 
-test('closing ends every stream and leaves no timer', () => {
+test('event feed: closing ends every stream and leaves no timer', () => {
   const { log, clock } = testLog()
   const sink = new TestSink()
   log.feed.attach(sink)
@@ -200,7 +200,7 @@ test('closing ends every stream and leaves no timer', () => {
   assert.throws(() => log.feed.attach(new TestSink()), { code: 'STOPPING' })
 })
 
-test('text from users can neither break a line nor become HTML', () => {
+test('event feed: text from users can neither break a line nor become HTML', () => {
   const { log, clock } = testLog({ capacity: 1000 })
   const sink = new TestSink()
   log.feed.attach(sink)
@@ -245,7 +245,7 @@ test('a ring buffer keeps the most recent items', () => {
   )
 })
 
-test('gRPC callers, pages and peer nodes have separate viewer limits', () => {
+test('event feed: gRPC callers, pages and peer nodes have separate viewer limits', () => {
   const { log } = testLog()
   for (const kind of ['program', 'relay', 'person'] as const) {
     for (let i = 0; i < MAX_VIEWERS; i += 1) log.feed.attach(new TestSink(), { kind })

@@ -5,7 +5,7 @@ import { withTap } from './rpc-tap.ts'
 
 const seen: RpcInfo = { rpc: 'AddTrack', node: '1', peer: '2', request: undefined }
 
-test('RPCs are given to the tap while it is active, and their log lines do not change', () => {
+test('withTap reports RPCs to an observer only while it is active, and leaves their log lines unchanged', () => {
   const shown: string[] = []
   const tap = {
     active: false,

@@ -46,7 +46,7 @@ async function statusOf(port: number, headers: Record<string, string>, method = 
   return response.statusCode
 }
 
-test('a page that never reads holds little memory, and delays no other', async (t) => {
+test('serveEvents: a page that never reads holds little memory, and delays no other', async (t) => {
   const { log, responses, port, url } = await serving(t)
   const dead = connect(port, '127.0.0.1')
   dead.pause()
@@ -73,7 +73,7 @@ test('a page that never reads holds little memory, and delays no other', async (
   await eventually('both are gone', () => log.feed.viewers === 0)
 })
 
-test('a browser that lost the connection goes on with Last-Event-ID', async (t) => {
+test('serveEvents: a browser that lost the connection goes on with Last-Event-ID', async (t) => {
   const { log, url } = await serving(t)
   const first = await EventSourceClient.open(url)
   log.emit({ kind: 'thing', text: 'one' })
@@ -88,7 +88,7 @@ test('a browser that lost the connection goes on with Last-Event-ID', async (t) 
   second.close()
 })
 
-test('a viewer that closes its connection is forgotten at once', async (t) => {
+test('serveEvents: a viewer that closes its connection is forgotten at once', async (t) => {
   const { log, port } = await serving(t)
   const leaving = connect({ host: '127.0.0.1', port, allowHalfOpen: true })
   leaving.resume()
@@ -99,7 +99,7 @@ test('a viewer that closes its connection is forgotten at once', async (t) => {
   leaving.destroy()
 })
 
-test('only pages of this server get events', async (t) => {
+test('serveEvents: cross-origin pages get no events', async (t) => {
   const { port } = await serving(t)
   const host = `localhost:${port}`
   for (const headers of [

@@ -52,7 +52,7 @@ function watching() {
   return { client, clock, streams, told, way, pass, last: () => streams.at(-1) }
 }
 
-test('a process that has died is tried again, with growing pauses, until it answers', async () => {
+test('WatchClient reconnects to a dead process with growing backoff until it answers', async () => {
   const { client, streams, told, way, pass, last } = watching()
   await pass(100)
   last()?.emit('data', { events: ['a'] })
@@ -73,7 +73,7 @@ test('a process that has died is tried again, with growing pauses, until it answ
   client.close()
 })
 
-test('a silent process counts as lost', async () => {
+test('WatchClient reports the connection as lost when the watched process goes silent', async () => {
   const { client, streams, told, pass, last } = watching()
   await pass(100)
   for (let second = 0; second < 20; second += 1) {
@@ -91,7 +91,7 @@ test('a silent process counts as lost', async () => {
   client.close()
 })
 
-test('the stream ends if another process answers', async () => {
+test('WatchClient: the stream ends if a process other than the expected one answers', async () => {
   const { client, told, way, pass, last } = watching()
   await pass(100)
   way.isRight = false
@@ -101,7 +101,7 @@ test('the stream ends if another process answers', async () => {
   assert.ok(told.closed)
 })
 
-test('after close it makes no more calls, and has no timer left', async () => {
+test('WatchClient: after close it makes no more calls, and has no timer left', async () => {
   const { client, clock, streams, told, pass, last } = watching()
   await pass(100)
   client.close()

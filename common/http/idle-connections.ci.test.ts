@@ -27,7 +27,7 @@ async function serve(t: TestContext, maxConnections: number) {
 }
 
 describe('idle connections', { concurrency: true }, () => {
-  test('a used connection outlives a proxy’s keep-alive time of one minute', async (t) => {
+  test('HTTP server: a used connection outlives a proxy’s keep-alive time of one minute', async (t) => {
     const { socket, ask } = await (await serve(t, 8))()
     await ask()
     await sleep(PROXY_IDLE_MS + 1000)
@@ -35,7 +35,7 @@ describe('idle connections', { concurrency: true }, () => {
     assert.match(await ask(), /200 OK/)
   })
 
-  test('an unused connection is closed soon, but not before the announced keep-alive timeout', async (t) => {
+  test('HTTP server: an unused connection is closed soon, but not before the announced keep-alive timeout', async (t) => {
     const open = await serve(t, 8)
     const announced = /keep-alive: timeout=(\d+)/i.exec(await (await open()).ask())?.[1]
     const began = performance.now()
@@ -48,7 +48,7 @@ describe('idle connections', { concurrency: true }, () => {
     )
   })
 
-  test('they are closed early once half of the connection limit is used, so that new clients get in', async (t) => {
+  test('HTTP server: idle connections are closed early at half of the connection limit, to admit new clients', async (t) => {
     const open = await serve(t, 4)
     const connections = []
     for (let count = 0; count < 4; count += 1) {

@@ -36,14 +36,14 @@ test('a misspelled query parameter is rejected and named', () => {
   }
 })
 
-test('the known parameter and those that programs add are let through', () => {
+test('refuseMisspelled accepts the correct query parameter and unrelated ones such as utm_source', () => {
   refuseMisspelled(
     ['node', 't', '_', '', 'no', 'cache', 'nocache', 'utm_source', 'from', 'id'],
     'node',
   )
 })
 
-test('real words that look like the known parameter are let through, however they are written', () => {
+test('refuseMisspelled accepts real words that resemble the expected query parameter', () => {
   const words = `note mode code none nose nope Mode NOTE code[] code2 anode inode inode_count nodejs NodeJS node.js
     nodejs_version node-js-version NODE_ENV node_version nodelay noDelay no_delete nodebug no-default casino_deal`
   for (const name of words.split(/\s+/)) {

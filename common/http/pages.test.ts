@@ -28,7 +28,7 @@ function served(t: TestContext, folder: string, connect: string[] = []): Promise
   })
 }
 
-test('the content security policy allows nothing from other servers', async (t) => {
+test('the pages’ content security policy allows nothing from other servers', async (t) => {
   const port = await served(t, await built(t))
   const response = await fetch(`http://127.0.0.1:${port}/`)
   assert.equal(response.status, 200)
@@ -72,7 +72,7 @@ test('the content security policy allows the configured origins, which cannot in
   )
 })
 
-test('browsers keep files with a hash in their name, and ask for the page again', async (t) => {
+test('page server: files with a hash in their name are cacheable, and the HTML page is revalidated', async (t) => {
   const port = await served(t, await built(t))
   const get = (path: string, headers = {}) => fetch(`http://127.0.0.1:${port}${path}`, { headers })
   const asset = await get('/assets/index-abc123.js')
@@ -94,7 +94,7 @@ test('browsers keep files with a hash in their name, and ask for the page again'
   assert.equal((await ask('range: bytes=0-3')).status, 200)
 })
 
-test('HEAD returns the headers alone, and other methods are refused', async (t) => {
+test('page server: HEAD returns the headers alone, and other methods are refused', async (t) => {
   const port = await served(t, await built(t))
   const head = await fetch(`http://127.0.0.1:${port}/`, { method: 'HEAD' })
   assert.deepEqual([head.status, await head.text()], [200, ''])
@@ -103,7 +103,7 @@ test('HEAD returns the headers alone, and other methods are refused', async (t) 
   assert.equal(post.status, 404)
 })
 
-test('the policy of the lab allows the scripts and styles in its page, and no others', async (t) => {
+test('the lab’s content security policy allows only the scripts and styles in its own page', async (t) => {
   const folder = await built(t)
   await mkdir(join(folder, 'lab'))
   const page = '<style>a{}</style><script type="module">let a = 1\n</script><noscript>x</noscript>'
@@ -120,7 +120,7 @@ test('the policy of the lab allows the scripts and styles in its page, and no ot
   }
 })
 
-test('no path leads to a file outside the page', async (t) => {
+test('page server: path traversal cannot reach a file outside the page’s folder', async (t) => {
   const port = await served(t, await built(t))
   const climbing = [
     ...['/../secret.txt', '/assets/../../secret.txt', '/%2e%2e/secret.txt', '/%2E%2e%2fsecret.txt'],
@@ -149,7 +149,7 @@ test('no path leads to a file outside the page', async (t) => {
   }
 })
 
-test('without a built page the answer says so, and a page that is built later is served', async (t) => {
+test('page server: without a built page the answer says so, and a page that is built later is served', async (t) => {
   const folder = await built(t)
   const port = await served(t, folder)
   const get = async (path: string) => {

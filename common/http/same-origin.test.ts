@@ -33,7 +33,7 @@ test('requests with a publicly registrable Host are rejected (DNS rebinding)', (
   }
 })
 
-test('pages of other websites cannot change anything', () => {
+test('cross-origin requests that would change state are rejected', () => {
   const foreign: readonly IncomingHttpHeaders[] = [
     { host: 'localhost:18080', origin: 'http://localhost:18081' },
     { host: 'localhost:18080', origin: 'http://localhost' },

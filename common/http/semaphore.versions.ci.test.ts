@@ -45,7 +45,7 @@ test('the idle timeout ends a download whose client does not read, but not one t
   assert.deepEqual(finished, [true, false])
 })
 
-test('clients that do not read their answers keep nobody out, however many there are', async (t) => {
+test('TransferSemaphore: any number of clients that do not read their responses cannot block other clients', async (t) => {
   let arrived = 0
   const app = express()
   app.use((_request, _response, next) => {
@@ -91,7 +91,7 @@ function steadyReader(t: TestContext, port: number, rate: number): void {
   t.after(() => socket.destroy())
 }
 
-test('while others wait, steady readers of 17 KiB a second and more go on, and slower ones are evicted', {
+test('TransferSemaphore: while others wait, steady readers of 17 KiB a second and more go on, and slower ones are evicted', {
   skip: process.platform !== 'linux' && 'only Linux lists what a client has yet to receive',
 }, async (t) => {
   const rates = [17, 28, 100, 4]
@@ -146,7 +146,7 @@ async function gated(t: TestContext, options: Partial<TransferSemaphoreOptions> 
   return { port, post, open, arrived, admitted, refused }
 }
 
-test('a burst of requests waits, and is admitted in the order of arrival', async (t) => {
+test('TransferSemaphore: a burst of requests waits, and is admitted in the order of arrival', async (t) => {
   const { post, open, arrived, admitted } = await gated(t, { waitsForClient: () => false })
   const statuses = Promise.all(Array.from({ length: 200 }, () => post(10)))
   await eventually('all have arrived', () => arrived.length === 200)
@@ -156,7 +156,7 @@ test('a burst of requests waits, and is admitted in the order of arrival', async
   assert(admitted.every((request, index) => request === arrived[index]))
 })
 
-test('an upload is not evicted because the server is slow to read it', async (t) => {
+test('TransferSemaphore: an upload is not evicted because the server is slow to read it', async (t) => {
   const { post, open, arrived } = await gated(t)
   const first = post(LARGE.length)
   await eventually('its body is arriving', () => (arrived[0]?.readableLength ?? 0) > 0)
@@ -166,7 +166,7 @@ test('an upload is not evicted because the server is slow to read it', async (t)
   assert.deepEqual(await Promise.all([first, second]), [200, 200])
 })
 
-test('a request leaves the queue when its client goes, or the server stops', async (t) => {
+test('TransferSemaphore: a request leaves the queue when its client goes, or the server stops', async (t) => {
   const stop = new AbortController()
   const { port, arrived, admitted, refused } = await gated(t, { stopping: stop.signal })
   stalled(t, port)

@@ -36,7 +36,7 @@ async function serving(t: TestContext, handler: RequestListener) {
   return { server, close, open, ask }
 }
 
-test('a client with an open connection is told that it closes, and the server does not wait for another request', async (t) => {
+test('HTTP server: shutdown tells a keep-alive client that its connection closes, and awaits no further request', async (t) => {
   const waiting: ServerResponse[] = []
   const { close, ask } = await serving(t, (_request, response) => {
     waiting.push(response)
@@ -52,7 +52,7 @@ test('a client with an open connection is told that it closes, and the server do
   assert.match(half.heard(), /whole/)
 })
 
-test('a request that has half arrived is still answered, as the last one on its connection', async (t) => {
+test('HTTP server: a request half received at shutdown is answered, as the last one on its connection', async (t) => {
   const { server, close, open } = await serving(t, (_request, response) => {
     response.end('done')
   })
@@ -67,7 +67,7 @@ test('a request that has half arrived is still answered, as the last one on its 
   assert.match(heard(), /connection: close.*done/is)
 })
 
-test('a request that is on its way when the server begins to close is answered', async (t) => {
+test('HTTP server: a request that is on its way when the server begins to close is answered', async (t) => {
   const { close, ask } = await serving(t, (_request, response) => {
     response.end('done')
   })
@@ -80,7 +80,7 @@ test('a request that is on its way when the server begins to close is answered',
   assert.match(heard(), /done.*connection: close.*done/is)
 })
 
-test('a connection that does not end in time is closed', async (t) => {
+test('HTTP server: shutdown closes a connection that does not end in time', async (t) => {
   const { close, ask } = await serving(t, () => undefined)
   const { socket } = await ask()
   await Promise.all([once(socket, 'close'), close(10)])

@@ -60,7 +60,7 @@ test('a backup is read even if npm’s banner precedes it', async () => {
   }
 })
 
-test('the backups of empty clusters are told apart', async () => {
+test('openBackup distinguishes an empty picture backup from an empty music backup', async () => {
   const kindsOf = async (bytes: number) =>
     (await openBackup(Readable.from([Buffer.alloc(bytes)]))).kinds
   assert.deepEqual(await kindsOf(1024), ['pictures'])

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { containerCommands } from './container-commands.ts'
 
-test('in a swarm, the repair commands stop the service, run repair --yes as a job, and start it again', () => {
+test('in Docker Swarm, the repair commands stop the service, run repair --yes as a job, and restart the service', () => {
   const swarm = containerCommands({ STARTED_BY: 'swarm' }) ?? assert.fail()
   assert.deepEqual(swarm.repair('grpc-node3', 'repair grpc-node3'), [
     'operating/swarm.sh stop pictures_grpc-node3',
@@ -14,7 +14,7 @@ test('in a swarm, the repair commands stop the service, run repair --yes as a jo
   ])
 })
 
-test('a swarm is recognized also with the settings of earlier releases', () => {
+test('Docker Swarm is detected from the settings of earlier releases too', () => {
   const engineOf = (environment: NodeJS.ProcessEnv) => containerCommands(environment)?.engine
   assert.equal(engineOf({ STARTED_BY: 'swarm-update' }), 'swarm')
   assert.equal(engineOf({ STARTED_BY: 'compose', TLS_CERT: '/run/secrets/node.pem' }), 'swarm')

@@ -35,7 +35,7 @@ test('a repair loses data only if the replacement is behind, empty, or another c
   }
 })
 
-test('consent covers the loss that was shown, and no larger one', async () => {
+test('repair guard: the operator’s consent covers the data loss that was shown, and no larger one', async () => {
   let disk = at('a', 1, 5)
   const guarded = await guard('n', async () => disk, at('a', 1, 4), false)
   assert.equal(guarded.comparison, 'On the disk of n now: a 1/5. Afterwards: a 1/4.')
@@ -44,7 +44,7 @@ test('consent covers the loss that was shown, and no larger one', async () => {
   await assert.rejects(guarded.check(), /has changed since the plan was shown.*a 1\/6/)
 })
 
-test('further writes of a node to its own disk do not count as data loss', async () => {
+test('repair guard: further writes of a node to its own disk do not count as data loss', async () => {
   const guarded = await guard('n', async () => at('a', 1, 5), at('a', 1, 4), true)
   assert.deepEqual(guarded.losses, [])
   await guarded.check()

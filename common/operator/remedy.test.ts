@@ -9,7 +9,7 @@ import {
 } from '../disk/storage-errors.ts'
 import { withRemedy } from './remedy.ts'
 
-test('a fatal message about a disk ends with the command for the way the node was started', () => {
+test('a fatal disk error suggests a command that matches how the node was started', () => {
   const errors = [
     new CorruptLog('1.log', 7, 'a checksum is wrong'),
     new OlderCopy(),

@@ -23,12 +23,16 @@ function setsFlags(code: string): boolean {
   return JSON.parse(stdout)
 }
 
-test('a busy node sets valid V8 compiler flags at its hundredth RPC', { skip }, () => {
+test('a node tunes V8’s compiler with valid flags once it has served a hundred RPCs', {
+  skip,
+}, () => {
   assert.equal(setsFlags('compileEarlyOnceBusy(); calls(99, 10)'), false)
   assert.equal(setsFlags('compileEarlyOnceBusy(); calls(100, 10)'), true)
 })
 
-test('a day of heartbeats sets no V8 flags, but later load does', { skip }, () => {
+test('a day of heartbeats does not trigger the V8 compiler tuning, but later load does', {
+  skip,
+}, () => {
   const idle = 'compileEarlyOnceBusy(); calls(4 * 86_400, 250)'
   assert.equal(setsFlags(idle), false)
   assert.equal(setsFlags(`${idle}; calls(200, 10)`), true)

@@ -11,7 +11,7 @@ import {
 } from './config.ts'
 import { ConfigError } from './config-error.ts'
 
-test('a variable that is not set, or empty, has its default', () => {
+test('configuration: a variable that is not set, or empty, has its default', () => {
   const shape = { N: integer(1, 9, 5), WHO: nodeName('me'), W: oneOf(['a', 'b'], 'b') }
   assert.deepEqual(readConfig({}, shape), { N: 5, WHO: 'me', W: 'b' })
   assert.deepEqual(readConfig({ N: '', WHO: '', W: '' }, shape), { N: 5, WHO: 'me', W: 'b' })
@@ -22,7 +22,7 @@ test('a variable that is not set, or empty, has its default', () => {
   })
 })
 
-test('all problems are reported at once, each with the variable, its value and what is allowed', () => {
+test('configuration: all problems are reported at once, each with the variable, its value and what is allowed', () => {
   const shape = { N: integer(1, 9), W: oneOf(['a', 'b'], 'b'), WHO: nodeName() }
   assert.throws(() => readConfig({ N: '10', W: 'c' }, shape), {
     name: 'ConfigError',
@@ -34,7 +34,7 @@ test('all problems are reported at once, each with the variable, its value and w
   })
 })
 
-test('a whole number is digits alone, within bounds', () => {
+test('configuration: an integer setting accepts only digits, within its bounds', () => {
   const read = (N: string) => readConfig({ N }, { N: integer(0, 100) }).N
   assert.deepEqual(['0', '007', '100'].map(read), [0, 7, 100])
   for (const bad of ['101', '-1', '+1', '1.0', '1e1', '0x1', ' 1', '1 ', 'NaN', '9'.repeat(16)]) {
@@ -42,7 +42,7 @@ test('a whole number is digits alone, within bounds', () => {
   }
 })
 
-test('an address needs a name and a port, IPv6 needs brackets, and no name may be there twice', () => {
+test('configuration: an address needs a name and a port, IPv6 needs brackets, and no name may be there twice', () => {
   const read = (LIST: string) => readConfig({ LIST }, { LIST: namedAddresses() }).LIST
   assert.deepEqual(read('a=host:1, b=[::1]:65535'), [
     { name: 'a', address: 'host:1' },
@@ -61,7 +61,7 @@ test('an address needs a name and a port, IPv6 needs brackets, and no name may b
   for (const list of bad) assert.throws(() => read(list), ConfigError, list)
 })
 
-test('a list may have a trailing comma, and keywords are case-insensitive', () => {
+test('configuration: a list may have a trailing comma, and keywords are case-insensitive', () => {
   const shape = { LIST: namedAddresses(), PAGES: namedUrls(), W: oneOf(['info', 'true'], 'true') }
   const read = readConfig({ LIST: 'a=h:1, ', PAGES: '1=http://h/,', W: 'INFO' }, shape)
   assert.deepEqual(read, {
@@ -71,12 +71,12 @@ test('a list may have a trailing comma, and keywords are case-insensitive', () =
   })
 })
 
-test('the error for an invalid list shows an example of that kind of list', () => {
+test('configuration: the error for an invalid list shows an example of that kind of list', () => {
   const shape = { PEERS: namedAddresses('1=host:50050,2=host:50050') }
   assert.throws(() => readConfig({ PEERS: 'a' }, shape), /a list like 1=host:50050,2=host:50050,/)
 })
 
-test('the address of a page must be http or https, and no name may be there twice', () => {
+test('configuration: the address of a page must be http or https, and no name may be there twice', () => {
   const read = (LIST: string) => readConfig({ LIST }, { LIST: namedUrls() }).LIST
   assert.deepEqual(read(''), [])
   assert.deepEqual(read('1=http://localhost:18081/, 2=https://h'), [

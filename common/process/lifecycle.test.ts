@@ -51,7 +51,7 @@ test('a failed disk or a damaged log ends the process with 74 and one sentence',
   assert.deepEqual(later, { code: 74, lines: ['FATAL fsync failed'] })
 })
 
-test('other errors have their own exit codes: configuration 2, start 1, defect 70', async () => {
+test('a process exits with 2 on a configuration error, 1 on a failed start, and 70 on a bug', async () => {
   assert.equal((await failing(new ConfigError(['PORT is "x"']))).code, 2)
   assert.equal((await failing(new Error('the port is in use'))).code, 1)
   assert.equal((await failing(new assert.AssertionError({ message: 'broken' }))).code, 70)
@@ -85,7 +85,7 @@ for (const [event, why] of [
   })
 }
 
-test('the process exits within ten seconds, also if its close hangs', async (t) => {
+test('a stopping process exits within ten seconds, even if its shutdown hangs', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] })
   const { code } = await run(async (_fatal, process) => {
     process.emit('SIGTERM')
@@ -99,7 +99,7 @@ test('the process exits within ten seconds, also if its close hangs', async (t) 
   assert.equal(code, 0)
 })
 
-test('a process that listens for other machines without protection says so', async () => {
+test('a process warns if it listens unprotected on a non-loopback address', async () => {
   const stopping = async (_fatal: FatalHandler, process: EventEmitter) => {
     process.emit('SIGTERM')
     return idle

@@ -13,7 +13,7 @@ function logging(format: LogFormat, level = 'info') {
   return { lines, ...createLogger({ node: 'n1', level, format, destination }) }
 }
 
-test('pretty: time, level and message on one line of plain text', () => {
+test('the pretty log format has time, level and message on one line of plain text', () => {
   const { log, lines } = logging('pretty')
   log.info({ peer: 'n2' }, 'hello')
   log.error({ err: new Error('broken') }, 'it failed')
@@ -22,7 +22,7 @@ test('pretty: time, level and message on one line of plain text', () => {
   assert.equal(lines.length, 2)
 })
 
-test('json: the same message, with its fields and the node', () => {
+test('the JSON log format has the message, its fields and the node', () => {
   const { log, lines } = logging('json')
   log.info({ peer: 'n2', rpc: 'X' }, 'hello')
   const { level, node, peer, rpc, msg } = JSON.parse(lines[0] ?? '') as Record<string, unknown>
@@ -37,7 +37,7 @@ test('messages below the log level are not written', () => {
   assert.equal(lines.length, 1)
 })
 
-test('a message from outside can never make a second log line', () => {
+test('logger: untrusted text cannot inject a second log line', () => {
   fc.assert(
     fc.property(
       fc.string({ unit: 'binary' }),
@@ -53,7 +53,7 @@ test('a message from outside can never make a second log line', () => {
   )
 })
 
-test('characters that reverse or hide text are escaped in messages, fields and errors', () => {
+test('logger: characters that reverse or hide text are escaped in messages, fields and errors', () => {
   const bidi = '\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069'
   const hidden =
     '\u00ad\u034f\u180e\u200b\u200c\u200d\u2060\u3164\ufe0f\ufeff\ufff9\u{e0041}\x7f\x9b'
@@ -72,7 +72,7 @@ test('characters that reverse or hide text are escaped in messages, fields and e
   }
 })
 
-test('names in any script, and emoji, are logged as they are', () => {
+test('logger: names in any script, and emoji, are logged as they are', () => {
   const name = 'Cafe\u0301 日本 שלום مرحبا \u2764\ufe0f \u{1f469}\u{1f3fd}\u200d\u{1f4bb}.png'
   for (const format of ['pretty', 'json'] as const) {
     const { log, lines } = logging(format)

@@ -37,7 +37,7 @@ const recordsArbitrary = fc.array(
 )
 const positionArbitrary = fc.nat({ max: 40 }).map((n) => 32 * n)
 
-test('a frame round-trips through encoding and decoding', () => {
+test('RecordLog: a frame round-trips through encoding and decoding', () => {
   fc.assert(
     fc.property(recordsArbitrary, positionArbitrary, fc.nat(), (records, position, first) => {
       const segment = place(records, position, first)
@@ -53,12 +53,12 @@ test('a frame round-trips through encoding and decoding', () => {
   )
 })
 
-test('the largest sequence number of 48 bits fits', () => {
+test('RecordLog: a frame can hold the largest 48-bit sequence number', () => {
   const last = 2 ** 48 - 1
   assert.equal(readHeader(place([Buffer.from('x')], 64, last), key, 64)?.first, last)
 })
 
-test('no sector that a frame covers is zero or nearly so, whatever its records are', () => {
+test('RecordLog: an encoded frame has no sector of all or nearly all zeros, whatever its records are', () => {
   fc.assert(
     fc.property(recordsArbitrary, positionArbitrary, (records, position) => {
       const segment = place(records, position)
@@ -73,14 +73,14 @@ test('no sector that a frame covers is zero or nearly so, whatever its records a
   )
 })
 
-test('a frame is only valid at the place and in the segment where it was written', () => {
+test('RecordLog: a frame is only valid at the place and in the segment where it was written', () => {
   const segment = place([Buffer.from('hello')], 96)
   assert(readHeader(segment, key, 96))
   assert.equal(readHeader(segment, other, 96), null)
   assert.equal(readHeader(segment.subarray(32), key, 64), null)
 })
 
-test('every changed byte of a header is noticed', () => {
+test('RecordLog: every changed byte of a header is noticed', () => {
   const segment = place([Buffer.from('hello')], 32)
   for (let at = 32; at < 64; at++) {
     for (const change of [0x01, 0x80, 0xff]) {

@@ -73,7 +73,7 @@ async function check(disk: MemoryDisk, expected: Progress, message: string): Pro
   assert.equal(again.log.nextSequence - 1, after.acknowledged, message)
 }
 
-test('power cut at every operation of opening, rotating, dropping, closing', async () => {
+test('RecordLog: confirmed records survive a power cut at any step of opening, rotating, dropping or closing', async () => {
   const operations = await countOperations()
   assert(operations > 80)
   for (let index = 1; index <= operations; index++) {
@@ -94,7 +94,7 @@ test('power cut at every operation of opening, rotating, dropping, closing', asy
   }
 })
 
-test('killed in the middle of a write, then a power cut: what the second start read survives', async () => {
+test('RecordLog: records recovered after a kill in mid-write survive a later power cut', async () => {
   const operations = await countOperations()
   for (let index = 1; index <= operations; index++) {
     const progress = await interrupted(index, 'crash')
@@ -105,7 +105,7 @@ test('killed in the middle of a write, then a power cut: what the second start r
   }
 })
 
-test('power cuts during recovery itself', async () => {
+test('RecordLog: confirmed records survive a second power cut during recovery', async () => {
   const operations = await countOperations()
   for (let index = 1; index <= operations; index += 3) {
     const progress = await interrupted(index, 'crash')
@@ -119,7 +119,7 @@ test('power cuts during recovery itself', async () => {
 })
 
 for (const fault of ['EIO', 'short'] as const) {
-  test(`one ${fault} at every operation: that call and all later ones fail`, async () => {
+  test(`RecordLog: after one ${fault} fault at any disk operation, that call and all later ones fail`, async () => {
     const operations = await countOperations()
     for (let index = 1; index <= operations; index++) {
       const progress = await interrupted(index, fault)
@@ -141,7 +141,7 @@ async function staysAfterPowerCut(disk: MemoryDisk, message: string): Promise<vo
 
 for (const evicts of [false, true]) {
   const cache = evicts ? 'the cache has lost' : 'the cache still holds'
-  test(`a failed write, whose bytes ${cache}, then a restart and a power cut: nothing is missing`, async () => {
+  test(`RecordLog: no record is lost after a failed write, whose bytes ${cache}, followed by a restart and a power cut`, async () => {
     const operations = await countOperations()
     let readOnly = 0
     for (let index = 1; index <= operations; index++) {
@@ -157,7 +157,7 @@ for (const evicts of [false, true]) {
   })
 }
 
-test('recovery after a failed write tolerates further I/O failures', async () => {
+test('RecordLog: recovery after a failed write tolerates further I/O failures', async () => {
   const operations = await countOperations()
   for (let index = 1; index <= operations; index += 3) {
     for (let step = 1; step < 12; step++) {
@@ -175,7 +175,7 @@ test('recovery after a failed write tolerates further I/O failures', async () =>
 
 const isAppend = ({ name, path }: Operation): boolean => name === 'write' && path.endsWith('.log')
 
-test('after one EIO while a batch is written, the log writes nothing any more', async () => {
+test('RecordLog: after one EIO while a batch is written, the log writes nothing any more', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   await log.append([record(1, 20)])
@@ -196,7 +196,7 @@ test('after one EIO while a batch is written, the log writes nothing any more', 
   assert.deepEqual(records, new Map([[1, record(1, 20)]]))
 })
 
-test('the rest of a short write is written too', async () => {
+test('RecordLog: the rest of a short write is written too', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   let faults = 0
@@ -217,7 +217,7 @@ function fullForAppends(): (operation: Operation) => Fault {
   }
 }
 
-test('on a full file system that copies on write, the spare segment makes room; after that appends are refused', async () => {
+test('RecordLog: on a full copy-on-write file system, the spare segment is freed for space, and later appends are refused', async () => {
   for (let seed = 0; seed < 40; seed++) {
     const disk = new MemoryDisk()
     const { log } = await openLog(disk)
@@ -240,7 +240,7 @@ test('on a full file system that copies on write, the spare segment makes room; 
   }
 })
 
-test('after a failure in the background, the log writes nothing any more', async () => {
+test('RecordLog: after a failure in the background, the log writes nothing any more', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   await log.tryReserve()
@@ -251,7 +251,7 @@ test('after a failure in the background, the log writes nothing any more', async
   await assert.rejects(log.tryReserve(), { code: 'STORAGE_FAILURE' })
 })
 
-test('on a full disk an append is refused before it writes anything, and works again when there is space', async () => {
+test('RecordLog: on a full disk an append is refused before it writes anything, and works again when there is space', async () => {
   const disk = new MemoryDisk()
   disk.limit = 2048 * 2 + 100
   const { log } = await openLog(disk)
@@ -284,7 +284,7 @@ test('on a full disk an append is refused before it writes anything, and works a
   assert.deepEqual([...records.values()], written)
 })
 
-test('space freed by dropping segments is enough to go on', async () => {
+test('RecordLog: on a full disk, dropping old segments lets appends resume', async () => {
   const disk = new MemoryDisk()
   disk.limit = 2048 * 3
   const { log } = await openLog(disk)
@@ -296,7 +296,7 @@ test('space freed by dropping segments is enough to go on', async () => {
   assert.equal(log.nextSequence, 41)
 })
 
-test('a full disk refuses a new log and leaves nothing behind', async () => {
+test('RecordLog: creating a log on a full disk fails and leaves no files', async () => {
   const disk = new MemoryDisk()
   disk.limit = 1000
   await assert.rejects(openLog(disk), DiskFull)

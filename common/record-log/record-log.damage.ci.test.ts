@@ -43,7 +43,7 @@ for (const [state, how] of [
   ['crashed', 'zeroed'],
   ['closed', 'truncated'],
 ] as const) {
-  test(`${state} log ${how} at every byte`, async () => {
+  test(`RecordLog: a ${state} log ${how} at every byte in turn recovers the complete batches before that byte`, async () => {
     const { disk: sound, placed } = await written(mixed, { closed: state === 'closed' })
     const original = Buffer.from(sound.bytes(FIRST))
     for (let cut = 64; cut <= SEGMENT_BYTES; cut++) {
@@ -67,7 +67,7 @@ for (const [state, how] of [
   })
 }
 
-test('a log cut inside the segment header is refused, not taken for an empty one', async () => {
+test('RecordLog: a log cut inside the segment header is refused, not taken for an empty one', async () => {
   const { disk: sound } = await written(mixed)
   for (let cut = 0; cut < 64; cut++) {
     const disk = sound.clone()
@@ -112,25 +112,25 @@ async function flipEverywhere(
   return refused
 }
 
-test('with any byte changed, the log of a crashed process is read correctly or refused', async () => {
+test('RecordLog: with any byte changed, the log of a crashed process is read correctly or refused', async () => {
   const { disk, records } = await written(mixed)
   const refused = await flipEverywhere(disk, FIRST, records)
   assert(refused > 1800) // nearly all of the 1400 bytes in use, times the patterns
 })
 
-test('every byte of a closed log flipped', async () => {
+test('RecordLog: with a bit flipped in any byte, a closed log is read correctly or refused', async () => {
   const { disk, records } = await written(mixed, { closed: true })
   await flipEverywhere(disk, FIRST, records, oneBit)
 })
 
-test('every byte of a full segment and of the last one flipped', async () => {
+test('RecordLog: with a bit flipped in any byte of a full or the last segment, the log is read correctly or refused', async () => {
   const batches = Array.from({ length: 10 }, (_, i) => [record(i + 1, 450)])
   const { disk, records } = await written(batches)
   assert.equal(disk.paths.filter((path) => path.endsWith('.log')).length, 4)
   for (const number of [2, 4]) await flipEverywhere(disk, segmentPath(number), records, oneBit)
 })
 
-test('a segment that is not the last, cut at every byte: intact or refused', async () => {
+test('RecordLog: if an earlier segment is truncated at any byte, the log is read intact or refused', async () => {
   const batches = Array.from({ length: 6 }, (_, i) => [record(i + 1, 450)])
   const { disk: sound, records } = await written(batches)
   for (let cut = 0; cut < SEGMENT_BYTES; cut++) {
@@ -143,7 +143,7 @@ test('a segment that is not the last, cut at every byte: intact or refused', asy
   }
 })
 
-test('a missing segment in the middle, or at the end, is corruption', async () => {
+test('RecordLog: a missing segment in the middle, or at the end, is corruption', async () => {
   const batches = Array.from({ length: 10 }, (_, i) => [record(i + 1, 450)])
   const { disk: sound } = await written(batches)
   for (const number of [2, 3, 4]) {
@@ -153,7 +153,7 @@ test('a missing segment in the middle, or at the end, is corruption', async () =
   }
 })
 
-test('a seal that vanished, when the next segment is in use, is corruption', async () => {
+test('RecordLog: a missing end-of-segment seal is reported as corruption if the next segment is in use', async () => {
   const batches = Array.from({ length: 4 }, (_, i) => [record(i + 1, 450)]) // three to a segment
   const { disk } = await written(batches)
   const bytes = disk.bytes(FIRST)
@@ -162,7 +162,7 @@ test('a seal that vanished, when the next segment is in use, is corruption', asy
   await assert.rejects(openLog(disk), CorruptLog)
 })
 
-test('after every clean close, even a lost sector of the last batch is noticed', async () => {
+test('RecordLog: after every clean close, even a lost sector of the last batch is noticed', async () => {
   const disk = new MemoryDisk()
   for (let run = 1; run <= 3; run++) {
     const { log } = await openLog(disk, { segmentBytes: 8192 })
@@ -176,7 +176,7 @@ test('after every clean close, even a lost sector of the last batch is noticed',
   }
 })
 
-test('a lost trailer is written again, durably', async () => {
+test('RecordLog: recovery durably rewrites a lost frame trailer', async () => {
   const { disk, records } = await written([[record(1, 4)]])
   const original = Buffer.from(disk.bytes(FIRST))
   disk.bytes(FIRST).fill(0, 64 + 32 + 8, 64 + 32 + 12)
@@ -185,7 +185,7 @@ test('a lost trailer is written again, durably', async () => {
   assert.deepEqual(disk.crash().bytes(FIRST), original)
 })
 
-test('segments exchanged, or of another log, are corruption', async () => {
+test('RecordLog: swapped segments, and segments of another log, are reported as corruption', async () => {
   const batches = Array.from({ length: 10 }, (_, i) => [record(i + 1, 450)])
   const { disk } = await written(batches)
   const { disk: other } = await written(batches)
@@ -198,7 +198,7 @@ test('segments exchanged, or of another log, are corruption', async () => {
   await assert.rejects(openLog(mixedUp), CorruptLog)
 })
 
-test('whichever sectors of the last batch are lost, it counts as half-written, not as damage', async () => {
+test('RecordLog: whichever sectors of the last batch are lost, it counts as half-written, not as damage', async () => {
   for (const [earlier, filler] of [
     [30, 0],
     [400, 7],
@@ -229,7 +229,7 @@ test('whichever sectors of the last batch are lost, it counts as half-written, n
   }
 })
 
-test('a crash while a half-written batch is removed does no harm', async () => {
+test('RecordLog: a crash while a half-written batch is removed does no harm', async () => {
   for (let seed = 0; seed < 40; seed++) {
     const disk = new MemoryDisk()
     const { log } = await openLog(disk, { segmentBytes: 8192 })
@@ -248,7 +248,7 @@ test('a crash while a half-written batch is removed does no harm', async () => {
   }
 })
 
-test('a record that contains valid frames is still read as a record', async () => {
+test('RecordLog: a record that contains valid frames is still read as a record', async () => {
   const key = segmentKey(Buffer.alloc(16, 0x5a))
   const frames = Array.from({ length: 20 }, (_, i) => {
     const target = Buffer.alloc(64)

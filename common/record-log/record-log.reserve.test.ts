@@ -17,7 +17,7 @@ const slowRename: FileSystem = {
   },
 }
 
-test('a new spare segment never overwrites the one that is being installed', async () => {
+test('RecordLog: a new spare segment never overwrites the one that is being installed', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'record-log-'))
   try {
     const open = (seen: string[]) =>
@@ -47,7 +47,7 @@ test('a new spare segment never overwrites the one that is being installed', asy
   }
 })
 
-test('where overwriting needs space, as on Btrfs and ZFS, a full disk never ends the log', async () => {
+test('RecordLog: a full disk is never fatal, even where overwriting needs space, as on Btrfs and ZFS', async () => {
   // The disk is full for a while, from every step on.
   for (let from = 1; from < 90; from += 1) {
     const disk = new MemoryDisk()

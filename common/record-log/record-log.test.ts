@@ -10,7 +10,7 @@ import { SEGMENT_HEADER_BYTES } from './segment.ts'
 import { MemoryDisk } from './test/memory-disk.ts'
 import { openLog, record, SEGMENT_BYTES, segmentPath } from './test/open-log.ts'
 
-test('random batches come back the same, over many segments and restarts', async () => {
+test('RecordLog: random batches come back the same, over many segments and restarts', async () => {
   const batches = fc.array(
     fc.array(fc.uint8Array({ maxLength: 300 }), { minLength: 1, maxLength: 5 }),
     { maxLength: 12 },
@@ -37,7 +37,7 @@ test('random batches come back the same, over many segments and restarts', async
   )
 })
 
-test('a new log can begin with any number, and no number is used twice', async () => {
+test('RecordLog: a new log can start at any sequence number, and never reuses one', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk, { firstSequence: 1000 })
   assert.deepEqual([log.firstSequence, log.nextSequence], [1000, 1000])
@@ -47,7 +47,7 @@ test('a new log can begin with any number, and no number is used twice', async (
   assert.deepEqual([again.firstSequence, again.nextSequence], [1000, 1002])
 })
 
-test('dropBefore deletes whole segments, oldest first, never the one in use', async () => {
+test('RecordLog: dropBefore deletes whole segments, oldest first, never the one in use', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   for (let i = 1; i <= 10; i++) await log.append([record(i, 450)]) // three to a segment
@@ -65,7 +65,7 @@ test('dropBefore deletes whole segments, oldest first, never the one in use', as
   assert.deepEqual([...records.keys()], [10, 11])
 })
 
-test('an empty last segment preserves the sequence number when all earlier segments are dropped', async () => {
+test('RecordLog: an empty last segment preserves the sequence number when all earlier segments are dropped', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   for (let i = 1; i <= 3; i++) await log.append([record(i, 450)])
@@ -81,7 +81,7 @@ test('an empty last segment preserves the sequence number when all earlier segme
   assert.deepEqual((await openLog(after.crash())).log.nextSequence, 4)
 })
 
-test('batches up to exactly the limit fit; one byte more is refused and changes nothing', async () => {
+test('RecordLog: batches up to exactly the limit fit; one byte more is refused and changes nothing', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   const largest = log.maxBatchBytes - 4
@@ -98,7 +98,7 @@ test('batches up to exactly the limit fit; one byte more is refused and changes 
   )
 })
 
-test('records of every size near the segment boundary survive reopening', async () => {
+test('RecordLog: records of every size near the segment boundary survive reopening', async () => {
   for (let first = 1500; first <= SEGMENT_BYTES - 64 - 128 - 40; first += 3) {
     const disk = new MemoryDisk()
     const { log } = await openLog(disk)
@@ -113,7 +113,7 @@ test('records of every size near the segment boundary survive reopening', async 
   }
 })
 
-test('opening and closing without writing does not fill the log', async () => {
+test('RecordLog: opening and closing without writing does not fill the log', async () => {
   const disk = new MemoryDisk()
   const sizes = new Set<number>()
   for (let i = 0; i < 100; i++) {
@@ -125,7 +125,7 @@ test('opening and closing without writing does not fill the log', async () => {
   assert.equal(sizes.size, 1)
 })
 
-test('opening, writing and closing many times crosses segments', async () => {
+test('RecordLog: records survive many open-write-close cycles across segment boundaries', async () => {
   const disk = new MemoryDisk()
   for (let i = 1; i <= 60; i++) {
     const { log, records } = await openLog(disk)
@@ -136,7 +136,7 @@ test('opening, writing and closing many times crosses segments', async () => {
   assert(disk.paths.length > 3)
 })
 
-test('the size of segments may be changed between starts', async () => {
+test('RecordLog: the size of segments may be changed between starts', async () => {
   const disk = new MemoryDisk()
   for (const [i, segmentBytes] of [2048, 8192, 1024, 4000].entries()) {
     const { log } = await openLog(disk, { segmentBytes })
@@ -150,7 +150,7 @@ test('the size of segments may be changed between starts', async () => {
   )
 })
 
-test('one batch is one forced write', async () => {
+test('RecordLog: appending a batch costs one forced write', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk, { segmentBytes: 1 << 16 })
   await log.tryReserve()
@@ -159,7 +159,7 @@ test('one batch is one forced write', async () => {
   assert.deepEqual([log.forcedWrites, disk.operations - before], [1, 1])
 })
 
-test('a second append while one is in flight, or after close, is a bug of the caller', async () => {
+test('RecordLog: append fails as a caller error during another append, or after close', async () => {
   const { log } = await openLog(new MemoryDisk())
   const first = log.append([record(1, 10)])
   await assert.rejects(log.append([record(2, 10)]), { code: 'ERR_ASSERTION' })
@@ -169,7 +169,7 @@ test('a second append while one is in flight, or after close, is a bug of the ca
   await assert.rejects(log.append([record(2, 10)]), { code: 'ERR_ASSERTION' })
 })
 
-test('records survive three starts on the real file system', async () => {
+test('RecordLog: records survive three starts on the real file system', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'record-log-'))
   try {
     for (let run = 0; run < 3; run++) {
@@ -189,7 +189,7 @@ test('records survive three starts on the real file system', async () => {
   }
 })
 
-test('ten thousand records replay', async () => {
+test('RecordLog: ten thousand records are replayed on reopening', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk, { segmentBytes: 1 << 18 })
   for (let i = 0; i < 100; i++) {

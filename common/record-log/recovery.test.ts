@@ -65,7 +65,7 @@ const text = (value: string): Buffer => Buffer.from(value)
 const long = (letter: string): Buffer => Buffer.alloc(2500, letter)
 
 describe('recovery rules', () => {
-  test('rule 1: zeros after the last frame are a clean end', () => {
+  test('log recovery rule 1: zeros after the last frame are a clean end', () => {
     const log = new Builder()
     const { end } = log.add([text('one'), text('two')])
     const { records, ...scan } = log.scan()
@@ -80,7 +80,7 @@ describe('recovery rules', () => {
   })
 
   for (const kind of ['batch', 'close', 'seal'] as const) {
-    test(`rule 2: damage with a later valid ${kind} frame is corruption`, () => {
+    test(`log recovery rule 2: damage followed by a valid ${kind} frame is corruption`, () => {
       const log = new Builder()
       log.add([text('one')])
       const { start } = log.add([text('two')])
@@ -90,7 +90,7 @@ describe('recovery rules', () => {
     })
   }
 
-  test('rule 2: the later frame need not be whole', () => {
+  test('log recovery rule 2: damage followed by a later frame is corruption even if that frame is incomplete', () => {
     const log = new Builder()
     const { start } = log.add([text('one')])
     const later = log.add([long('b')])
@@ -99,7 +99,7 @@ describe('recovery rules', () => {
     log.assertCorrupt(start, /one was written after it/)
   })
 
-  test('rule 3: only the trailer is missing: the batch counts and the trailer is named', () => {
+  test('log recovery rule 3: a batch that lacks only its trailer is kept, and the missing trailer is reported', () => {
     const log = new Builder()
     const { start } = log.add([text('four')]) // body of 8 bytes
     log.bytes.fill(0, start + 40, start + 44)
@@ -109,7 +109,7 @@ describe('recovery rules', () => {
     assert.equal(scan.ending, 'clean')
   })
 
-  test('rule 4a: body cut off, zeros to the end: torn', () => {
+  test('log recovery rule 4a: a truncated frame body followed only by zeros is a torn write', () => {
     const log = new Builder()
     log.add([text('one')])
     const { start, end } = log.add([text('two-two-two')])
@@ -118,7 +118,7 @@ describe('recovery rules', () => {
     assert.deepEqual([scan.records, scan.ending, scan.end], [['1:one'], 'torn', start])
   })
 
-  test('rule 4b: a sector in the middle never reached the disk: torn', () => {
+  test('log recovery rule 4b: a frame with an unwritten middle sector is a torn write', () => {
     const log = new Builder()
     log.add([text('one')])
     const { start } = log.add([long('b')])
@@ -127,7 +127,7 @@ describe('recovery rules', () => {
     assert.deepEqual([scan.records, scan.ending, scan.end], [['1:one'], 'torn', start])
   })
 
-  test('rule 4b: the last sector, which holds only the trailer, may be the missing one', () => {
+  test('log recovery rule 4b: a damaged frame is a torn write even if only its trailer’s sector is unwritten', () => {
     const log = new Builder()
     const { start } = log.add([Buffer.alloc(1536 - 64 - 32 - 4, 'a')]) // trailer starts a sector
     log.bytes.fill(0, 700, 701) // and rot, so that rule 3 does not apply
@@ -135,42 +135,42 @@ describe('recovery rules', () => {
     assert.deepEqual([log.scan().ending, log.scan().end], ['torn', start])
   })
 
-  test('rule 4c: every sector was written and the checksum is wrong: corruption', () => {
+  test('log recovery rule 4c: a fully written frame with a wrong checksum is corruption', () => {
     const log = new Builder()
     const { start } = log.add([long('b')])
     log.bytes.writeUInt8(log.bytes.readUInt8(1000) ^ 1, 1000)
     log.assertCorrupt(start, /checksum/)
   })
 
-  test('rule 4c: a record of zeros is not mistaken for a lost sector', () => {
+  test('log recovery rule 4c: a record of zeros is not mistaken for a lost sector', () => {
     const log = new Builder()
     const { start } = log.add([Buffer.alloc(3000)])
     log.bytes.writeUInt8(log.bytes.readUInt8(1000) ^ 1, 1000)
     log.assertCorrupt(start, /checksum/)
   })
 
-  test('rule 5a: the sector with the header never reached the disk: torn', () => {
+  test('log recovery rule 5a: a frame whose header sector was never written is a torn write', () => {
     const log = new Builder()
     const { start } = log.add([long('b')])
     log.bytes.fill(0, start, 512)
     assert.deepEqual([log.scan().ending, log.scan().end], ['torn', start])
   })
 
-  test('rule 5b: cut off inside the header: torn', () => {
+  test('log recovery rule 5b: a frame truncated inside its header is a torn write', () => {
     const log = new Builder()
     const { start } = log.add([long('b')])
     log.bytes.fill(0, start + 9)
     assert.deepEqual([log.scan().ending, log.scan().end], ['torn', start])
   })
 
-  test('rule 5c: a wrong header with its body behind it: corruption', () => {
+  test('log recovery rule 5c: an invalid frame header followed by its body is corruption', () => {
     const log = new Builder()
     const { start } = log.add([text('one')])
     log.bytes.writeUInt8(log.bytes.readUInt8(start + 1) ^ 4, start + 1)
     log.assertCorrupt(start, /header of a batch/)
   })
 
-  test('recovery skips a close marker, and ends the segment at a seal', () => {
+  test('log recovery skips a close marker, and stops reading a segment at its seal', () => {
     const log = new Builder()
     log.add([text('one')])
     log.add([], 'close')
@@ -181,7 +181,7 @@ describe('recovery rules', () => {
     assert.deepEqual([log.scan().ending, log.scan().records], ['sealed', ['1:one', '2:two']])
   })
 
-  test('a valid frame with the wrong sequence number is corruption', () => {
+  test('RecordLog: a valid frame with the wrong sequence number is corruption', () => {
     const log = new Builder()
     log.add([text('one')])
     const { start } = log.add([text('two')], 'batch', 3)

@@ -6,7 +6,7 @@ import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
 import { type FileSystem, nodeFileSystem } from '../disk/file-system.ts'
 import { preallocate, WRITE_STEP_BYTES as STEP } from './segment.ts'
 
-test('the zeros of a segment are fsynced after each step, and at its end', async (t) => {
+test('RecordLog: preallocating a segment fsyncs after each chunk of zeros, and at the end', async (t) => {
   const folder = temporaryFolder('segment-')
   t.after(() => removeFolder(folder))
   for (const expected of [[512], [STEP - 512], [STEP], [STEP, 2 * STEP, 2 * STEP + 512]]) {

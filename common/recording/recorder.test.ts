@@ -35,7 +35,7 @@ async function read(file: AsyncIterable<Uint8Array>): Promise<Recording> {
   return readRecording(new Blob([gzipSync(await buffer(file))]).stream())
 }
 
-test('a recording keeps what fits into its largest size, counted in bytes, and says that it is full', async (t) => {
+test('Recorder: a recording stops at its byte limit, and is marked as full', async (t) => {
   const recorder = await begun(t, 2000)
   for (let i = 0; i < 10; i += 1) recorder.held(() => ({ text: '♪'.repeat(100) }))
   await recorder.close()
@@ -44,20 +44,20 @@ test('a recording keeps what fits into its largest size, counted in bytes, and s
   assert.ok(part?.isFull === true && part.held.length >= 5)
 })
 
-test('a node that had no space to start recording is listed as missing', async (t) => {
+test('Recorder: a node that had no space to start recording is listed as missing', async (t) => {
   const recorder = await begun(t, 30)
   await recorder.close()
   assert.deepEqual((await read(fileOf(recorder))).missing, ['1'])
 })
 
-test('a recording ends when the disk has little space left', async (t) => {
+test('Recorder: a recording ends when the disk has little space left', async (t) => {
   const recorder = await begun(t, 2000, 1)
   await eventually('it ends', async () => (await read(fileOf(recorder))).parts[0]?.isFull === true)
   recorder.held(() => assert.fail('nothing more is written'))
   await recorder.close()
 })
 
-test('titles and names are replaced even if they look like words of the protocol', async (t) => {
+test('Recorder: song titles and names are pseudonymized even if they look like protocol keywords', async (t) => {
   const recorder = await begun(t, 2000)
   recorder.held(() => ({ text: 'HELP', filename: 'HELP', key: 'MINE', reason: 'DISK_FULL' }))
   recorder.held(() => ({ command: 'ADD', text: '{"voters":"Ann"}' }))
@@ -70,7 +70,7 @@ test('titles and names are replaced even if they look like words of the protocol
   ])
 })
 
-test('a small file that unpacks to one endless line is refused as too large', async () => {
+test('a compressed recording that unpacks to one endless line is rejected as too large', async () => {
   const file = new Blob([gzipSync(Buffer.alloc(65 * 2 ** 20, 'a'), { level: 1 })]).stream()
   await assert.rejects(readRecording(file), /too large/)
 })

@@ -103,7 +103,7 @@ function begin(session: ClientHttp2Session, bytes: number, { path } = definition
   return call
 }
 
-test('many large messages on one connection all arrive, a few at a time', async (t) => {
+test('gRPC admission control: many large messages on one connection all arrive, a few at a time', async (t) => {
   const { client, take } = await start(t, {})
   const sizes = await Promise.all(Array.from({ length: 40 }, () => take(LARGE)))
   assert.deepEqual(new Set(sizes), new Set([LARGE]))
@@ -120,7 +120,7 @@ test('many large messages on one connection all arrive, a few at a time', async 
   assert.equal(Number(total), 10 * LARGE)
 })
 
-test('a request that does not arrive in time ends', async (t) => {
+test('gRPC admission control: a request whose message does not arrive in time is aborted', async (t) => {
   const { session, take } = await start(t, { receiveTimeoutMs: 300 })
   const calls = [begin(session, 0), begin(session, 1000), begin(session, 200_000)]
   await eventually('all have ended', () => calls.every(({ code }) => code !== null))
@@ -128,7 +128,7 @@ test('a request that does not arrive in time ends', async (t) => {
   assert.equal(await take(10), 10)
 })
 
-test('a chunk of a stream may take longer than a large message, but not for ever', async (t) => {
+test('gRPC admission control: a stream chunk has a longer deadline than a large message, but a finite one', async (t) => {
   const { session } = await start(t, { receiveTimeoutMs: 300, chunkTimeoutMs: 4000 })
   const chunk = begin(session, 1000, definition.TakeAll)
   const others = [begin(session, 1000), begin(session, 500_000, definition.TakeAll)]
@@ -137,7 +137,7 @@ test('a chunk of a stream may take longer than a large message, but not for ever
   await eventually('the chunk has ended', () => chunk.code === 'REQUEST_TIMEOUT')
 })
 
-test('over the byte budget for incomplete requests, the oldest are aborted and new ones are served', async (t) => {
+test('gRPC admission control: over the byte budget for incomplete requests, the oldest are aborted and new ones are served', async (t) => {
   const { session, take } = await start(t, { bytes: 1024 * 1024, idleTimeoutMs: 60_000 })
   const calls = Array.from({ length: 100 }, () => begin(session, 50_000))
   const ended = () => calls.filter(({ code }) => code === 'OVERLOADED').length
@@ -146,7 +146,7 @@ test('over the byte budget for incomplete requests, the oldest are aborted and n
   assert.equal(await take(10), 10)
 })
 
-test('stalled large messages lose their permits to other requests', async (t) => {
+test('gRPC admission control: stalled large messages lose their permits to other requests', async (t) => {
   const { session, take, streams } = await start(t, { large: 4, idleTimeoutMs: 200 })
   const calls = Array.from({ length: 4 }, () => begin(session, 200_000))
   await eventually(
@@ -171,7 +171,7 @@ function whole(session: ClientHttp2Session, path: string, message: Buffer, encod
 const SOON = { timeout: 30_000 }
 
 test(
-  'a request that sends a whole message but never ends loses its permit, compressed or not',
+  'gRPC admission control: a request that sends a whole message but never ends loses its permit, compressed or not',
   SOON,
   async (t) => {
     const { session } = await start(t, { large: 1, idleTimeoutMs: 200 })
@@ -187,44 +187,68 @@ test(
   },
 )
 
-test('a queued request uses the byte budget until it is rejected', SOON, async (t) => {
-  // Each has shown less than 70 KB when it is told to wait, and then takes in at least 64 KB more.
-  const { session, streams } = await start(t, { large: 0, bytes: 20 * 90_000, idleTimeoutMs: 500 })
-  const calls = Array.from({ length: 20 }, () => begin(session, 300_000))
-  await eventually('the oldest is refused', () => calls[0]?.code === 'OVERLOADED', 10_000)
-  await eventually('its stream is gone', () => streams[0]?.destroyed === true, 10_000)
-})
+test(
+  'gRPC admission control: a queued request uses the byte budget until it is rejected',
+  SOON,
+  async (t) => {
+    // Each has shown less than 70 KB when it is told to wait, and then takes in at least 64 KB more.
+    const { session, streams } = await start(t, {
+      large: 0,
+      bytes: 20 * 90_000,
+      idleTimeoutMs: 500,
+    })
+    const calls = Array.from({ length: 20 }, () => begin(session, 300_000))
+    await eventually('the oldest is refused', () => calls[0]?.code === 'OVERLOADED', 10_000)
+    await eventually('its stream is gone', () => streams[0]?.destroyed === true, 10_000)
+  },
+)
 
-test('a whole message whose request was refused takes no effect afterwards', SOON, async (t) => {
-  const { session, take, taken } = await start(t, { receiveTimeoutMs: 200 })
-  const stream = whole(session, definition.Take.path, Buffer.alloc(7)).resume()
-  assert.equal((await once(stream, 'response'))[0]['x-error-code'], 'REQUEST_TIMEOUT')
-  await take(10)
-  assert.deepEqual(taken, [10])
-})
+test(
+  'gRPC admission control: a whole message whose request was refused takes no effect afterwards',
+  SOON,
+  async (t) => {
+    const { session, take, taken } = await start(t, { receiveTimeoutMs: 200 })
+    const stream = whole(session, definition.Take.path, Buffer.alloc(7)).resume()
+    assert.equal((await once(stream, 'response'))[0]['x-error-code'], 'REQUEST_TIMEOUT')
+    await take(10)
+    assert.deepEqual(taken, [10])
+  },
+)
 
-test('compressed calls all arrive, however many come at once', SOON, async (t) => {
-  const { session } = await start(t, {})
-  const answers = Array.from({ length: 30 }, async () => {
-    const stream = whole(session, definition.Take.path, gzipSync('abc'), 'gzip').end()
-    return String((await once(stream, 'data'))[0].subarray(5))
-  })
-  assert.deepEqual(new Set(await Promise.all(answers)), new Set(['3']))
-})
+test(
+  'gRPC admission control: compressed calls all arrive, however many come at once',
+  SOON,
+  async (t) => {
+    const { session } = await start(t, {})
+    const answers = Array.from({ length: 30 }, async () => {
+      const stream = whole(session, definition.Take.path, gzipSync('abc'), 'gzip').end()
+      return String((await once(stream, 'data'))[0].subarray(5))
+    })
+    assert.deepEqual(new Set(await Promise.all(answers)), new Set(['3']))
+  },
+)
 
-test('a call whose response is not read is aborted and releases its permit', SOON, async (t) => {
-  const { session, take } = await start(t, { large: 1, writeTimeoutMs: 200 })
-  await once(whole(session, definition.Echo.path, Buffer.alloc(500_000)).end(), 'response')
-  assert.equal(await take(200_000), 200_000)
-})
+test(
+  'gRPC admission control: a call whose response is not read is aborted and releases its permit',
+  SOON,
+  async (t) => {
+    const { session, take } = await start(t, { large: 1, writeTimeoutMs: 200 })
+    await once(whole(session, definition.Echo.path, Buffer.alloc(500_000)).end(), 'response')
+    assert.equal(await take(200_000), 200_000)
+  },
+)
 
-test('the chunks of an upload do not wait for a permit', SOON, async (t) => {
-  const { session } = await start(t, { large: 0 })
-  const stream = whole(session, definition.TakeAll.path, Buffer.alloc(65_536)).end()
-  assert.equal(String((await once(stream, 'data'))[0].subarray(5)), '65536')
-})
+test(
+  'gRPC admission control: the chunks of an upload do not wait for a permit',
+  SOON,
+  async (t) => {
+    const { session } = await start(t, { large: 0 })
+    const stream = whole(session, definition.TakeAll.path, Buffer.alloc(65_536)).end()
+    assert.equal(String((await once(stream, 'data'))[0].subarray(5)), '65536')
+  },
+)
 
-test('workers that share a channel take turns', async (t) => {
+test('gRPC admission control: concurrent callers on one channel each get a fair share of the calls', async (t) => {
   const { take } = await start(t, {})
   let all = 0
   const counts = await Promise.all(
@@ -240,7 +264,7 @@ test('workers that share a channel take turns', async (t) => {
   assert(Math.min(...counts) >= 5, `calls of each worker: ${counts}`)
 })
 
-test('a new large message passes hundreds that have stalled', async (t) => {
+test('gRPC admission control: a new large message is admitted ahead of hundreds of stalled ones', async (t) => {
   const { session, take, streams } = await start(t, { large: 2, idleTimeoutMs: 1000 })
   const calls = Array.from({ length: 200 }, () => begin(session, 40_000))
   const ended = () => calls.filter(({ code }) => code !== null).length
@@ -251,7 +275,7 @@ test('a new large message passes hundreds that have stalled', async (t) => {
   assert(waiting() > before / 2)
 })
 
-test('1,500 refused calls all get their status, and their connection lives on', async (t) => {
+test('gRPC admission control: 1,500 refused calls all get their status, and their connection lives on', async (t) => {
   const { session } = await start(t, { bytes: 20_000, large: 0, idleTimeoutMs: 100 })
   for (let round = 0; round < 30; round += 1) {
     const codes = Array.from({ length: 50 }, async () => {

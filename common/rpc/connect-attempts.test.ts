@@ -17,7 +17,7 @@ const service = loadService<DecisionServiceDefinition>(
 const { log } = createLogger({ node: 'a', level: 'silent', format: 'json' })
 const common = { log, node: 'a', formatter: defaultFormatter }
 
-test('closing a client ends its connection to a server that has not answered yet', async (context) => {
+test('gRPC: closing a client ends its connection to a server that has not answered yet', async (context) => {
   const mute = createServer().listen(0, '127.0.0.1')
   context.after(() => mute.close())
   await once(mute, 'listening')
@@ -31,7 +31,7 @@ test('closing a client ends its connection to a server that has not answered yet
   await eventually('the connection has ended', () => socket.closed, 20_000)
 })
 
-test('closing a server ends the connection of a client that does not react', async (context) => {
+test('gRPC: closing a server ends the connection of a client that does not react', async (context) => {
   const server = await startServer({ ...common, host: '127.0.0.1', port: 0, services: [] })
   const socket = connect({ host: '127.0.0.1', port: server.port, allowHalfOpen: true })
   context.after(() => socket.destroy())

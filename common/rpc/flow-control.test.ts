@@ -20,7 +20,7 @@ function windowsAt(intervalMs: number): number[] {
   return windows
 }
 
-test('the window grows to at most what arrives in a second, and to at most 6 MiB', () => {
+test('the HTTP/2 flow-control window grows to at most one second of traffic, capped at 6 MiB', () => {
   assert.deepEqual(windowsAt(501), [])
   assert.deepEqual(windowsAt(500), [96])
   assert.deepEqual(windowsAt(100), [96, 192, 384])

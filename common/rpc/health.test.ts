@@ -5,7 +5,7 @@ import { service as health } from 'grpc-health-check'
 import { addHealth } from './health.ts'
 import { loadService } from './proto.ts'
 
-test('a watcher of a service gets each change of the status once', async (t) => {
+test('gRPC health Watch reports each change of a service’s status once', async (t) => {
   const server = new grpc.Server()
   const setServing = addHealth(server, [loadService('picture.proto', 'PictureService').definition])
   const port = await new Promise((resolve, reject) => {

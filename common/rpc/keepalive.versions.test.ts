@@ -58,14 +58,14 @@ describe('keepalive', { concurrency: true }, () => {
   // A ping waits for three seconds, and HTTP/2 itself acknowledges nothing before 32 kB have arrived.
   const BYTES = 48_000
 
-  test('a request on a link of 128 kbit/s keeps its connection', async (context) => {
+  test('keepalive: a request on a link of 128 kbit/s keeps its connection', async (context) => {
     const { client, relay } = await link(context)
     relay.throttle(128_000)
     await client.unary('DecisionRequest', { log: 'x'.repeat(BYTES) }, options)
     assert.equal(relay.carried, 1)
   })
 
-  test('a response on a link of 128 kbit/s keeps its connection', async (context) => {
+  test('keepalive: a response on a link of 128 kbit/s keeps its connection', async (context) => {
     const { client, relay } = await link(context)
     relay.throttle(128_000)
     const reply = await client.unary('DecisionRequest', { number: BYTES }, options)
@@ -92,7 +92,7 @@ describe('keepalive', { concurrency: true }, () => {
   })
 
   for (const direction of ['there', 'back'] as const) {
-    test(`both ends notice a link that is cut in the direction "${direction}"`, async (context) => {
+    test(`keepalive: both ends notice a link that is cut in the direction "${direction}"`, async (context) => {
       const { client, relay, calls } = await link(context)
       const waiting = client.unary('DecisionRequest', { run: 'never' }, options)
       await eventually('the call has arrived', () => calls.open === 1)
@@ -102,7 +102,7 @@ describe('keepalive', { concurrency: true }, () => {
     })
   }
 
-  test('a link that dies in the middle of a transfer is noticed', async (context) => {
+  test('keepalive: a link that dies in the middle of a transfer is noticed', async (context) => {
     const { client, relay } = await link(context)
     relay.throttle(128_000)
     const sending = client.unary('DecisionRequest', { log: 'x'.repeat(1_000_000) }, options)

@@ -87,7 +87,7 @@ async function fileOf(symbol: string, version = 'v1'): Promise<IFileDescriptorPr
 }
 
 for (const version of ['v1', 'v1alpha']) {
-  test(`${version}: every service is listed and found under its full name`, async () => {
+  test(`gRPC reflection ${version} lists every service and finds it by its full name`, async () => {
     const { listServicesResponse } = await ask({ listServices: '*' }, version)
     assert.deepEqual(listServicesResponse?.service.map(({ name }) => name).sort(), ALL.toSorted())
     for (const symbol of [...ALL, 'PictureService.List', 'ListResponse', 'Operation']) {
@@ -101,7 +101,7 @@ for (const version of ['v1', 'v1alpha']) {
   })
 }
 
-test('the entry of a map has the name that protoc gives it', async () => {
+test('gRPC reflection: the entry of a map has the name that protoc gives it', async () => {
   const maps = [
     ['ListResponse', 'PicturesEntry', '.PictureMetadata'],
     ['grpc.health.v1.HealthListResponse', 'StatusesEntry', '.grpc.health.v1.HealthCheckResponse'],
@@ -115,7 +115,7 @@ test('the entry of a map has the name that protoc gives it', async () => {
   }
 })
 
-test('fields have the name of their .proto file, a JSON name and an absolute type', async () => {
+test('gRPC reflection: fields have the name of their .proto file, a JSON name and an absolute type', async () => {
   for (const service of ALL) {
     const { messageType = [] } = await fileOf(service)
     for (const { name = '', jsonName, typeName } of messageType.flatMap((m) => m.field ?? [])) {
@@ -129,7 +129,7 @@ test('fields have the name of their .proto file, a JSON name and an absolute typ
   }
 })
 
-test('a client that does not read its answers is not served further until it does', async () => {
+test('gRPC reflection: a client that does not read its answers is not served further until it does', async () => {
   const requests = 2000
   const before = taken
   const call = open('v1')

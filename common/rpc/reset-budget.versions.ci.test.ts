@@ -73,7 +73,7 @@ async function start(t: TestContext) {
   return { client, seen, assertEchoes }
 }
 
-test('thousands of calls that are cancelled at once do not end another call', async (t) => {
+test('gRPC: thousands of calls that are cancelled at once do not end another call', async (t) => {
   const { client, seen, assertEchoes } = await start(t)
   const begin = () => {
     const stop = new AbortController()
@@ -93,7 +93,7 @@ test('thousands of calls that are cancelled at once do not end another call', as
   await assertEchoes()
 })
 
-test('a connection is replaced after many timed-out calls, but not after many answered ones', async (t) => {
+test('gRPC: a connection is replaced after many timed-out calls, but not after many answered ones', async (t) => {
   const { client, seen, assertEchoes } = await start(t)
   // 950 calls are too few to make the server end the connection itself.
   const many = async (call: () => Promise<unknown>) => {

@@ -35,7 +35,7 @@ const refused = (code: string) => (error: unknown) =>
   error instanceof CodedError && error.code === code
 
 describe('the memory budget for unread responses', () => {
-  test('a connection over its budget waits without blocking other connections', async () => {
+  test('ResponseBudget: a connection over its budget waits without blocking other connections', async () => {
     const lists = new ResponseBudget(BOUNDS)
     const slow = [new Call('slow'), new Call('slow'), new Call('slow')] as const
     for (const call of slow.slice(0, 2)) assert.equal(await lists.respond(call, 10, make), 'a list')
@@ -47,7 +47,7 @@ describe('the memory budget for unread responses', () => {
     assert.equal(lists.unreadBytes, 30)
   })
 
-  test('a request that waits too long is rejected with a message, and leaks no budget', async () => {
+  test('ResponseBudget: a request that waits too long is rejected with a message, and leaks no budget', async () => {
     const lists = new ResponseBudget({ ...BOUNDS, waitMs: 20 })
     const calls = Array.from({ length: 3 }, () => new Call('slow'))
     const ends = await Promise.allSettled(calls.map((call) => lists.respond(call, 10, make)))
@@ -61,7 +61,7 @@ describe('the memory budget for unread responses', () => {
     assert.equal(await lists.respond(new Call('slow'), 20, make), 'a list')
   })
 
-  test('requests beyond the queue limit are rejected at once', async () => {
+  test('ResponseBudget: requests beyond the queue limit are rejected at once', async () => {
     const lists = new ResponseBudget(BOUNDS)
     const calls = Array.from({ length: 6 }, () => new Call('slow'))
     const asked = calls.map((call) => lists.respond(call, 10, make))
@@ -74,7 +74,7 @@ describe('the memory budget for unread responses', () => {
     await settled
   })
 
-  test('a request that is cancelled while queued frees its slot', async () => {
+  test('ResponseBudget: a request that is cancelled while queued frees its slot', async () => {
     const lists = new ResponseBudget(BOUNDS)
     const calls = Array.from({ length: 4 }, () => new Call('slow'))
     const made: number[] = []
@@ -90,7 +90,7 @@ describe('the memory budget for unread responses', () => {
     assert.equal(lists.unreadBytes, 0)
   })
 
-  test('responses to simultaneous requests are built over several event-loop turns', async () => {
+  test('ResponseBudget: responses to simultaneous requests are built over several event-loop turns', async () => {
     const lists = new ResponseBudget({ ...BOUNDS, buildingBytes: 10, totalBytes: 1000 })
     let made = 0
     const asked = Array.from({ length: 3 }, (_, i) =>
@@ -108,7 +108,7 @@ describe('the memory budget for unread responses', () => {
     assert(seen.includes(1) && seen.includes(2), `made by turn: ${seen}`)
   })
 
-  test('a response larger than the budget is built if it is the only one; a failed one holds no budget', async () => {
+  test('ResponseBudget: a response larger than the budget is built if it is the only one; a failed one holds no budget', async () => {
     const lists = new ResponseBudget(BOUNDS)
     const call = new Call('big')
     assert.equal(await lists.respond(call, 5000, make), 'a list')
@@ -121,7 +121,7 @@ describe('the memory budget for unread responses', () => {
   })
 })
 
-test('small answers do not keep a large one waiting for ever', async () => {
+test('ResponseBudget: small answers do not keep a large one waiting for ever', async () => {
   const lists = new ResponseBudget({ ...BOUNDS, connectionBytes: 30 })
   let last = new Call('small')
   await lists.respond(last, 10, make)

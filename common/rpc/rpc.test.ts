@@ -82,7 +82,7 @@ test('both client and server log an RPC and its rejection', async () => {
   )
 })
 
-test('a coded error arrives with its status and code, a defect as INTERNAL without its text', async () => {
+test('gRPC: a CodedError reaches the client with its status and code, any other error as INTERNAL without its text', async () => {
   act = () => Promise.reject(new CodedError('NOT_STAGED'))
   await assert.rejects(ask(), (error: grpc.ServiceError) => {
     assert.equal(hasStatus(error, grpc.status.FAILED_PRECONDITION), true)
@@ -108,14 +108,14 @@ test('gRPC does not repeat a refused call by itself', async () => {
   assert.equal(peerChannelOptions['grpc.enable_retries'], 0)
 })
 
-test('a call ends at its deadline, or when it is given up', async () => {
+test('gRPC: a call ends at its deadline, or when it is cancelled', async () => {
   act = () => new Promise(() => undefined)
   await assert.rejects(ask(50), { code: grpc.status.DEADLINE_EXCEEDED })
   await assert.rejects(ask(5000, AbortSignal.timeout(50)), { code: grpc.status.CANCELLED })
   await assert.rejects(ask(5000, AbortSignal.abort()), { code: grpc.status.CANCELLED })
 })
 
-test('processes call each other directly, whatever proxy their environment names', async (t) => {
+test('gRPC: processes call each other directly, whatever proxy their environment names', async (t) => {
   act = () => Promise.resolve()
   const variables = ['http_proxy', 'https_proxy', 'grpc_proxy']
   const nobody = `http://127.0.0.1:${await freePort()}`
@@ -148,7 +148,7 @@ test('a node’s RPCs do not reach the nodes that it is partitioned from', async
   assert.equal(calls, 1)
 })
 
-test('a call that has just begun goes on when its client connects again', async () => {
+test('gRPC: a call in flight survives a reconnect of its client', async () => {
   act = () => Promise.resolve()
   assert.equal(await client.ready(5000), true)
   const begun = ask()
@@ -156,7 +156,7 @@ test('a call that has just begun goes on when its client connects again', async 
   assert.equal((await begun).decision, 'COMMIT')
 })
 
-test('reconnecting never waits longer than a second, and can be waited for', async () => {
+test('gRPC: the reconnect backoff is at most one second, and a caller can await the connection', async () => {
   assert.equal(peerChannelOptions['grpc.max_reconnect_backoff_ms'], 1000)
   act = () => Promise.resolve()
   const port = await freePort()
@@ -181,7 +181,7 @@ test('reconnecting never waits longer than a second, and can be waited for', asy
   await late.close(100)
 })
 
-test('a node that has moved is found at its new address after some seconds', async () => {
+test('gRPC: a node that has moved is found at its new address after some seconds', async () => {
   act = () => Promise.resolve()
   const port = await freePort()
   const clients = [open(port), open(port)]
@@ -204,7 +204,7 @@ test('a node that has moved is found at its new address after some seconds', asy
   }
 })
 
-test('a method without a handler is found at start, a port in use is named', async () => {
+test('gRPC: server startup fails on a method without a handler, and names a port that is in use', async () => {
   assert.throws(() => bindService(service, { unary: {} }), /DecisionRequest has no handler/)
   const again = startServer({
     host: '127.0.0.1',
@@ -217,7 +217,7 @@ test('a method without a handler is found at start, a port in use is named', asy
   await assert.rejects(again, new RegExp(`cannot listen on 127.0.0.1:${server.port}: .*in use`))
 })
 
-test('pings on an idle connection are never too many: no GOAWAY, the next call needs no new one', async () => {
+test('gRPC: keepalive pings on an idle connection cause no GOAWAY and no reconnect', async () => {
   await using relay = await Relay.start(await freePort(), server.port)
   const identity = { log, node: 'n2', peer: 'n1', formatter: defaultFormatter }
   // A hundred times as often as the shipped interval: seconds stand for minutes of silence.

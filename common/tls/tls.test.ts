@@ -103,7 +103,7 @@ async function intrude(pem: string | null, reason: string): Promise<void> {
   await eventually(line, () => lines.includes(line), 10_000)
 }
 
-test('only clients with a certificate from the CA are accepted; rejections are logged with the reason', async () => {
+test('TLS: only clients with a certificate from the CA are accepted; rejections are logged with the reason', async () => {
   assert.equal(await ask('n1'), 'n1')
   await intrude(null, 'it shows no certificate')
   const names = ['n2']
@@ -126,12 +126,12 @@ test('the health check of a container asks over TLS', async () => {
   assert.equal(stdout, 'SERVING\n')
 })
 
-test('the server’s certificate must be that of the expected node', async () => {
+test('TLS: the server’s certificate must be that of the expected node', async () => {
   await assert.rejects(ask('n3'), /n3: it shows the certificate of another node/)
   assert.ok(lines.includes('WARN  no connection to n3: it shows the certificate of another node'))
 })
 
-test('valid new certificates are reloaded without a restart, invalid ones are not; near expiry is reported', async () => {
+test('TLS: valid new certificates are reloaded without a restart, invalid ones are not; near expiry is reported', async () => {
   const own = ownCertificates()
   assert.ok(own)
   const said = (pattern: RegExp) => lines.some((line) => pattern.test(line))
@@ -147,7 +147,7 @@ test('valid new certificates are reloaded without a restart, invalid ones are no
   assert.equal(await ask('new.office'), 'n1')
 })
 
-test('files that are missing, or do not fit together, are named at the start', async () => {
+test('TLS: missing or mismatched certificate files are reported at startup', async () => {
   const files = { TLS_CERT: file('own.pem'), TLS_KEY: file('ca-key.pem'), TLS_CA: file('ca.pem') }
   assert.throws(() => configureTls({ TLS_CERT: files.TLS_CERT }), {
     name: 'ConfigError',

@@ -7,7 +7,7 @@ const participant = 'picture-2pc/participant/driver.ts'
 function seenBy2pc(checker: RegExp) {
   return killedBy(
     'picture-2pc/test/simulation/simulation.slow.test.ts',
-    'clusters by seed',
+    'seeded simulations',
     checker,
   )
 }
@@ -22,7 +22,7 @@ export const drivers: readonly Mutation[] = [
     edits: [edit(router, 'isUnknown ? write.isIdempotent :', 'isUnknown ? true :')],
     killer: killedBy(
       'music-raft/test/simulation/lost-response.slow.test.ts',
-      'any other write is not retried',
+      'after a lost response, a non-idempotent write is not retried',
       /votes: 2/,
     ),
   },

@@ -29,7 +29,7 @@ export const halfFailuresRaft: readonly Mutation[] = [
     edits: [
       edit(handOver, '!isMajority(facts.raft, heard.length + 1)', 'heard.length < active.length'),
     ],
-    killer: killedBy(POLICY, 'stays while a majority reaches it'),
+    killer: killedBy(POLICY, 'a leader keeps leading while a majority can reach it'),
     also: seenBySimulation(/Needless election/),
   },
   {
@@ -37,7 +37,10 @@ export const halfFailuresRaft: readonly Mutation[] = [
     story: 'The links of the leader are too slow for the writes. It commits too late, and stays.',
     rule: 'A leader that cannot commit in time hands over.',
     edits: [edit(handOver, 'facts.uncommittedTicks >= facts.backoffTicks', 'false')],
-    killer: killedBy(POLICY, 'hands over at the deadline'),
+    killer: killedBy(
+      POLICY,
+      'a leader whose entries reach no follower gives up leadership at the deadline',
+    ),
   },
   {
     id: 'L12-slow-leader-elected-again',

@@ -60,5 +60,9 @@ export function killedBy(file: string, title: string, sees = /ERR_ASSERTION/): K
 
 /** The simulation of Raft clusters must find it. `checker` matches the message of one of its checkers. */
 export function seenBy(checker: RegExp): Killer {
-  return killedBy('music-raft/test/simulation/simulation.slow.test.ts', 'clusters by seed', checker)
+  return killedBy(
+    'music-raft/test/simulation/simulation.slow.test.ts',
+    'seeded simulations',
+    checker,
+  )
 }

@@ -52,7 +52,10 @@ export const ownBugs: readonly Mutation[] = [
         "if (mode.kind === 'probe' && mode.probeSent)",
       ),
     ],
-    killer: killedBy(`${tests}/flow-control.test.ts`, 'a lost probe is repeated however often'),
+    killer: killedBy(
+      `${tests}/flow-control.test.ts`,
+      'log replication: a lost probe is resent even if frequent reads keep resetting the heartbeat timer',
+    ),
   },
   {
     id: 'L5-late-refusal-ignored',
@@ -168,7 +171,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/protocol/coordinator.test.ts',
-      'a commit whose end may not be on the disk',
+      'coordinator: a commit is not announced as finished until its end record is durable',
     ),
   },
   {
@@ -185,7 +188,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       handshakeSafety,
-      'a restarted coordinator sends a commit before its handshake',
+      'a restarted coordinator resends a commit before its handshake',
       /agreement/,
     ),
   },
@@ -227,7 +230,7 @@ export const ownBugs: readonly Mutation[] = [
     edits: [edit('picture-2pc/protocol/handshake.ts', '[formerly, committed]', '[committed]')],
     killer: killedBy(
       handshakeSafety,
-      'a coordinator on an empty disk does not make participants forget the coordinator copy that they accepted',
+      'a coordinator on an empty disk does not make participants forget which copy of the old disk they accepted',
       /agreement/,
     ),
   },
@@ -239,6 +242,9 @@ export const ownBugs: readonly Mutation[] = [
     edits: [
       edit('picture-2pc/protocol/fencing.ts', 'isOutdated(input, participant.committed)', 'false'),
     ],
-    killer: killedBy('picture-2pc/protocol/fencing.test.ts', 'while Hello is in flight'),
+    killer: killedBy(
+      'picture-2pc/protocol/fencing.test.ts',
+      'a yes vote still leads to a commit during the handshake with its voter',
+    ),
   },
 ]

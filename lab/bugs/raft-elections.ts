@@ -97,7 +97,11 @@ export const raftElections: readonly Mutation[] = [
         'a.currentTerm === b.currentTerm &&',
       ),
     ],
-    killer: killedBy(stories, 'a vote given in a term', /voted for/),
+    killer: killedBy(
+      stories,
+      'a vote survives a crash even if its term had been persisted before the vote',
+      /voted for/,
+    ),
   },
   {
     id: 'R6-vote-seen-is-vote-given',
@@ -120,7 +124,10 @@ export const raftElections: readonly Mutation[] = [
         "return 'granted';",
       ),
     ],
-    killer: killedBy(paper, 'TestVoter: no vote for a log behind its own'),
+    killer: killedBy(
+      paper,
+      'TestVoter: a server denies its vote to a candidate with a less up-to-date log (§5.4.1)',
+    ),
     also: seenBy(/Leader Completeness/),
   },
   {
@@ -177,7 +184,10 @@ export const raftElections: readonly Mutation[] = [
         'if (state.recovering !== 0) return false;',
       ),
     ],
-    killer: killedBy(`${tests}/transfer.test.ts`, 'a server about to stop begins no election'),
+    killer: killedBy(
+      `${tests}/transfer.test.ts`,
+      'a server that is shutting down does not campaign',
+    ),
   },
   {
     id: 'R20-transfer-needs-pre-vote',
@@ -203,7 +213,10 @@ export const raftElections: readonly Mutation[] = [
         'state.leaderContactTick = state.tick;',
       ),
     ],
-    killer: killedBy(stories, 'a leader that is heard in time'),
+    killer: killedBy(
+      stories,
+      'a follower that hears its leader in time grants no vote to another candidate',
+    ),
   },
   {
     id: 'L4-vote-while-leader-lives',

@@ -39,7 +39,7 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
         'if (from > 0) return;',
       ),
     ],
-    killer: killedBy(regressions, 'a configuration is in force from the log'),
+    killer: killedBy(regressions, 'a configuration takes effect when it is appended'),
   },
   {
     id: 'R4-snapshot-keeps-config',
@@ -83,7 +83,10 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
         'confirmedSequence(state, leader) === 0',
       ),
     ],
-    killer: killedBy(stories, 'an answer from before a partition'),
+    killer: killedBy(
+      stories,
+      'a heartbeat response from before a partition does not confirm a deposed leader’s read',
+    ),
   },
   {
     id: 'R12-deposed-leader-answers',

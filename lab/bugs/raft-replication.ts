@@ -100,7 +100,10 @@ export const raftReplication: readonly Mutation[] = [
     story: 'A follower drops committed entries because a leader tells it to.',
     rule: 'A committed entry is never removed. A server that is asked to do it stops.',
     edits: [edit('music-raft/raft/log-writes.ts', 'assertMayTruncate(state, from);', '')],
-    killer: killedBy(regressions, 'a leader that would overwrite what is committed'),
+    killer: killedBy(
+      regressions,
+      'a follower stops with an error if a leader would overwrite its committed entries',
+    ),
   },
   {
     id: 'R9-confirmed-before-save',
@@ -115,7 +118,7 @@ export const raftReplication: readonly Mutation[] = [
     ],
     killer: killedBy(
       `${tests}/async-storage.test.ts`,
-      'async_storage_writes: a follower confirms what is saved',
+      'async_storage_writes: a follower acknowledges only entries that it has persisted',
     ),
   },
   {
@@ -161,7 +164,7 @@ export const raftReplication: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/health/hand-over.test.ts',
-      'one write to its disk is overdue',
+      'a leader transfers leadership when a write to its disk is overdue',
     ),
   },
   {

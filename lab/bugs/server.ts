@@ -77,7 +77,10 @@ export const server: readonly Mutation[] = [
       'After a pause all missed ticks come at once, and the node starts an election though a heartbeat is waiting.',
     rule: 'Ticks that were missed in a pause are left out.',
     edits: [edit(loop, 'i < maxTicks && this.#ticksDue >= 1;', 'this.#ticksDue >= 1;')],
-    killer: killedBy('music-raft/shell/loop-pause.test.ts', 'a follower that was paused'),
+    killer: killedBy(
+      'music-raft/shell/loop-pause.test.ts',
+      'a follower that resumes from a pause handles the queued heartbeat first',
+    ),
   },
   {
     id: 'L7-bad-timeouts-accepted',
@@ -126,7 +129,7 @@ export const server: readonly Mutation[] = [
     story: 'A node restored from a snapshot has forgotten which requests it has answered.',
     rule: 'The sessions are part of the state machine and of its snapshot.',
     edits: [edit(`${queue}/queue.ts`, 'new Sessions(sessions)', 'new Sessions()')],
-    killer: killedBy(session, 'answers are remembered across snapshot and restart'),
+    killer: killedBy(session, 'client sessions: cached responses survive a snapshot and a restart'),
   },
   {
     id: 'R17-random-in-apply',

@@ -20,7 +20,11 @@ export const storage: readonly Mutation[] = [
         "return await fs.open(path, 'unforced');",
       ),
     ],
-    killer: killedBy(crash, 'power cut at every operation', /CorruptLog|ERR_ASSERTION/),
+    killer: killedBy(
+      crash,
+      'RecordLog: confirmed records survive a power cut at any step of opening',
+      /CorruptLog|ERR_ASSERTION/,
+    ),
   },
   {
     id: 'S1-file-not-forced',
@@ -40,7 +44,10 @@ export const storage: readonly Mutation[] = [
     story: 'The folder is not fsynced after a rename, and the old vote is back after a power cut.',
     rule: 'After a rename the directory is fsynced.',
     edits: [edit(durableFile, 'await fs.sync(directory).catch(', 'await Promise.resolve().catch(')],
-    killer: killedBy('common/disk/durable-file.test.ts', 'what replaceFile has done'),
+    killer: killedBy(
+      'common/disk/durable-file.test.ts',
+      'a completed replaceFile survives a power cut',
+    ),
   },
   {
     id: 'S2-checksum-not-checked',
@@ -66,7 +73,11 @@ export const storage: readonly Mutation[] = [
         '',
       ),
     ],
-    killer: killedBy(crash, 'power cut at every operation', /CorruptLog/),
+    killer: killedBy(
+      crash,
+      'RecordLog: confirmed records survive a power cut at any step of opening',
+      /CorruptLog/,
+    ),
   },
   {
     id: 'S4-torn-tail-left',
@@ -92,7 +103,7 @@ export const storage: readonly Mutation[] = [
       edit(replay, "if (ending !== 'sealed' && !(isLast && isEmpty)) {", 'if (false) {'),
       edit(replay, 'if (header.firstSequence !== nextSequence) {', 'if (false) {'),
     ],
-    killer: killedBy(damage, 'a segment that is not the last, cut at every byte'),
+    killer: killedBy(damage, 'RecordLog: if an earlier segment is truncated at any byte'),
   },
   {
     id: 'S5-rot-taken-for-torn',
@@ -144,6 +155,9 @@ export const storage: readonly Mutation[] = [
     story: 'Two processes write to the same data directory.',
     rule: 'The directory is locked while the process runs.',
     edits: [edit('common/disk/data-directory.ts', 'if (!tryLock(file.fd)) {', 'if (false) {')],
-    killer: killedBy('common/disk/data-directory.test.ts', 'the same process cannot open it twice'),
+    killer: killedBy(
+      'common/disk/data-directory.test.ts',
+      'openDataDirectory fails if the same process already has the directory open',
+    ),
   },
 ]

@@ -5,7 +5,7 @@ const guard = 'picture-2pc/protocol/fencing.ts'
 const participant = 'picture-2pc/protocol/participant.ts'
 const handshake = 'picture-2pc/protocol/handshake.ts'
 const simulation = 'picture-2pc/test/simulation/simulation.slow.test.ts'
-const seeds = 'clusters by seed'
+const seeds = 'seeded simulations'
 const participantTest = 'picture-2pc/protocol/participant.test.ts'
 const coordinatorTest = 'picture-2pc/protocol/coordinator.test.ts'
 
@@ -37,7 +37,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     edits: [edit('picture-2pc/protocol/pictures.ts', '!ifMatch.includes(picture.sha256)', 'false')],
     killer: killedBy(
       'picture-2pc/test/simulation/if-match.slow.test.ts',
-      'clients use If-Match',
+      'in simulated clusters, a change with If-Match never commits on a different version of the picture',
       /If-Match was not met/,
     ),
   },
@@ -242,7 +242,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/protocol/termination.test.ts',
-      'it answers "unknown" if an earlier incarnation may have voted',
+      'a participant answers a peer "unknown" if it may have voted before a restart',
     ),
   },
   {
@@ -336,7 +336,10 @@ export const twoPhaseCommit: readonly Mutation[] = [
         'return null;',
       ),
     ],
-    killer: killedBy(participantTest, 'the opposite decision is refused'),
+    killer: killedBy(
+      participantTest,
+      'participant: a decision that contradicts the earlier one is rejected',
+    ),
   },
   {
     id: 'P12-old-coordinator-not-fenced',
@@ -351,7 +354,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       participantTest,
-      'a VoteRequest from a coordinator incarnation that was not accepted is refused',
+      'participant: a VoteRequest from an unaccepted coordinator incarnation is refused',
     ),
   },
   {

@@ -41,7 +41,7 @@ function textOf<T extends Types>({ world: { recording } }: Run<T>): string {
   return JSON.stringify({ flights, told, broken, moments: [...moments] })
 }
 
-test('the bundled cores and the compiled ones do the same after the same clicks', () => {
+test('lab: the bundled and the compiled protocol cores behave identically for the same clicks', () => {
   const built = {
     raft: raftCourse(RaftNode, {}),
     commit: commitCourse({ Coordinator, Participant }, { Coordinator: {}, Participant: {} }),
@@ -58,7 +58,7 @@ test('the bundled cores and the compiled ones do the same after the same clicks'
   }
 })
 
-test('with its rule disabled, the clicks of a lesson violate an invariant', () => {
+test('lab: a lesson’s clicks violate an invariant if its safety rule is disabled', () => {
   for (const lesson of raftLessons) {
     if (lesson.without === undefined) continue
     const run = played(bundled.raft, lesson, lesson.without.bug)
@@ -73,7 +73,7 @@ test('with its rule disabled, the clicks of a lesson violate an invariant', () =
   }
 })
 
-test('without a rule, the captions say what happened, and not what the rule would have ensured', () => {
+test('lab: with a safety rule disabled, captions describe what happened, not what the rule would have ensured', () => {
   const told = <T extends Types, L extends Lesson<T>>(
     course: Course<T, L>,
     lessons: readonly L[],
@@ -110,18 +110,18 @@ function clicks<T extends Types, L extends Lesson<T>>(
   return found
 }
 
-test('free play: random clicks violate no invariant while all rules are enabled', () => {
+test('lab free play: random clicks violate no invariant while all safety rules are enabled', () => {
   assert.equal(clicks(bundled.raft, freePlay.raft, null, 60), null)
   assert.equal(clicks(bundled.commit, freePlay.commit, null, 60), null)
 })
 
 for (const { bug } of freePlay.raft.rules ?? []) {
-  test(`free play: the search shows what ${bug} breaks`, () => {
+  test(`lab free play: the counterexample search finds the invariant that ${bug} violates`, () => {
     assert.notEqual(clicks(bundled.raft, freePlay.raft, bug), null)
   })
 }
 for (const { bug } of freePlay.commit.rules ?? []) {
-  test(`free play: the search shows what ${bug} breaks`, () => {
+  test(`lab free play: the counterexample search finds the invariant that ${bug} violates`, () => {
     assert.notEqual(clicks(bundled.commit, freePlay.commit, bug), null)
   })
 }

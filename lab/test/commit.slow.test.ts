@@ -33,7 +33,7 @@ const deleteAll = (at: number, filename = 'sun'): CommitAction => ({
   request: { kind: 'deleteAll', filename },
 })
 
-test('a picture that all participants can delete is deleted on all of them', () => {
+test('lab: a picture that all participants can delete is deleted on all of them', () => {
   const world = run(1, 5_000, [deleteAll(1_000)])
   for (const { pictures, locked } of participants(world)) {
     assert.deepEqual(pictures, ['sea', 'hill'])
@@ -42,14 +42,14 @@ test('a picture that all participants can delete is deleted on all of them', () 
   assert.deepEqual(world.recording.violations, [])
 })
 
-test('if one participant votes no, nobody deletes the picture', () => {
+test('lab: if one participant votes no, nobody deletes the picture', () => {
   const fill = { at: 500, kind: 'ask', node: 'n2', request: { kind: 'fill' } } as const
   const world = run(1, 6_000, [fill, deleteAll(1_000)])
   for (const { pictures } of participants(world)) assert.deepEqual(pictures, PICTURES)
   assert.deepEqual(world.recording.violations, [])
 })
 
-test('participants in doubt wait for the coordinator, however long it is away, and then agree', () => {
+test('lab: participants in doubt wait for the coordinator, however long it is away, and then agree', () => {
   const crashed = [deleteAll(1_000), { at: 1_300, kind: 'crash', node: COORDINATOR } as const]
   const waiting = run(1, 60_000, crashed)
   for (const { inDoubtSince, locked } of participants(waiting)) {
@@ -64,7 +64,7 @@ test('participants in doubt wait for the coordinator, however long it is away, a
   assert.deepEqual(back.recording.violations, [])
 })
 
-test('random crashes and partitions violate no invariant, and no participant stays in doubt', () => {
+test('lab: random crashes and partitions violate no invariant, and no participant stays in doubt', () => {
   const nodes = [COORDINATOR, 'n1', 'n2', 'n3']
   for (let seed = 1; seed <= 200; seed += 1) {
     const actions: CommitAction[] = []

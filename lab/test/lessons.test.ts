@@ -26,13 +26,13 @@ import { played } from './follow.ts'
 const cores = { RaftNode, Coordinator, Participant }
 
 function testLesson<T extends Types, L extends Lesson<T>>(course: Course<T, L>, lesson: L): void {
-  test(`${lesson.id}: the prescribed clicks reach the goal and violate no invariant`, () => {
+  test(`lesson ${lesson.id}: the prescribed clicks reach the goal and violate no invariant`, () => {
     const run = played(course, lesson)
     assert.equal(run.done.length, lesson.steps.length)
     assert.deepEqual(run.world.recording.violations, [])
   })
 
-  test(`${lesson.id}: no step goes on asking for a click that was made`, () => {
+  test(`lesson ${lesson.id}: no step keeps prompting for a click that was already made`, () => {
     const { actions } = played(course, lesson)
     const run = new Run<T>({ lesson, bug: null, actions: [] }, course.protocol(lesson, null))
     for (const [place, action] of actions.entries()) {
@@ -48,7 +48,7 @@ function testLesson<T extends Types, L extends Lesson<T>>(course: Course<T, L>, 
 
   // Left alone, the timers of this lesson split the vote too.
   if (lesson.id === 'split-vote') return
-  test(`${lesson.id}: without one of the clicks the goal is not reached`, () => {
+  test(`lesson ${lesson.id}: the goal is not reached if a prescribed click is omitted`, () => {
     const isDone = (clicks: number) =>
       played(course, lesson, null, clicks).done.length === lesson.steps.length
     const needed = [0, 1, 2, 3, 4, 5, 6].find(isDone)
@@ -64,13 +64,13 @@ for (const lesson of replicatedLessons) {
   const course = replicatedCourse(cores)
   testLesson(course, lesson)
 
-  test(`${lesson.id}: with its rule disabled, the clicks violate an invariant`, () => {
+  test(`lesson ${lesson.id}: with its safety rule disabled, the clicks violate an invariant`, () => {
     const run = played(course, lesson, lesson.without?.bug)
     assert.equal(run.done.length, lesson.without?.steps.length)
   })
 }
 
-test('every file with a lesson is offered, and the page about the lab names each lesson', () => {
+test('every lesson file is offered in the lab and named in its documentation', () => {
   const root = join(import.meta.dirname, '../../..')
   const files = readdirSync(join(root, 'lab/lessons')).map((name) => name.replace('.ts', ''))
   const lessons = [...raftLessons, ...commitLessons, ...replicatedLessons]
@@ -83,7 +83,7 @@ test('every file with a lesson is offered, and the page about the lab names each
   }
 })
 
-test('after a no vote every participant keeps the picture, including the one that voted no', () => {
+test('lab: after a no vote every participant keeps the picture, including the one that voted no', () => {
   const course = commitCourse(cores, { Coordinator: {}, Participant: {} })
   const [oneNo] = commitLessons
   assert(oneNo !== undefined)
@@ -92,7 +92,7 @@ test('after a no vote every participant keeps the picture, including the one tha
   assert.deepEqual(held, [3, 3, 3])
 })
 
-test('committed entries and decisions stay so on the disk of a node that is turned off', () => {
+test('lab: a powered-off node’s disk still shows its entries and decisions as committed', () => {
   const playlists = raftLessons.find(({ id }) => id === 'lose-no-song')
   const [log] = replicatedLessons
   assert(playlists !== undefined && log !== undefined)
@@ -107,7 +107,7 @@ test('committed entries and decisions stay so on the disk of a node that is turn
   assert.ok(dead.view.records.some(({ type }) => type === 'commit'))
 })
 
-test('three coordinators cost more messages and forced writes than one', () => {
+test('lab: three coordinators cost more messages and forced writes than one', () => {
   const request = { kind: 'deleteAll', filename: 'sun' } as const
   const setup = { pictures: ['sun'] }
   const one = new World({ seed: 1, protocol: commitCluster(cores, setup), delay: [160, 220] })
@@ -130,7 +130,7 @@ test('three coordinators cost more messages and forced writes than one', () => {
   })
 })
 
-test('the captions do not count the silence of a partitioned node as a no vote', () => {
+test('lab: the captions do not count the silence of a partitioned node as a no vote', () => {
   const course = commitCourse(cores, { Coordinator: {}, Participant: {} })
   const run = played(course, freePlay.commit)
   run.advanceTo(2_000)
@@ -142,7 +142,7 @@ test('the captions do not count the silence of a partitioned node as a no vote',
   assert.match(told.join(), /heard 2 yes, 0 no, and nothing from 1 of them/)
 })
 
-test('the costs of a delete exclude those of a second delete right after it', () => {
+test('lab: the costs of a delete exclude those of a second delete right after it', () => {
   const protocol = commitCluster(cores, { pictures: ['sun', 'sea'] })
   const world = new World({ seed: 1, protocol, delay: [160, 220] })
   for (const [at, filename] of [

@@ -54,11 +54,11 @@ function got(actions: readonly TimedAction<string>[]): readonly string[] {
 
 const send: TimedAction<string> = { at: 0, kind: 'ask', node: 'a', request: 'hello' }
 
-test('a message arrives once, after its delay', () => {
+test('lab: a message arrives once, after its delay', () => {
   assert.deepEqual(got([send]), ['hello 100'])
 })
 
-test('a message can be dropped, delayed and copied on its way, but not after it has arrived', () => {
+test('lab: a message can be dropped, delayed and copied on its way, but not after it has arrived', () => {
   assert.deepEqual(got([send, { at: 50, kind: 'drop', message: 1 }]), [])
   assert.deepEqual(got([send, { at: 50, kind: 'delay', message: 1 }]), ['hello 350'])
   assert.deepEqual(got([send, { at: 50, kind: 'copy', message: 1 }]), ['hello 100', 'hello 150'])
@@ -69,7 +69,7 @@ test('a message can be dropped, delayed and copied on its way, but not after it 
   assert.deepEqual(got([send, ...slow]), ['hello 10000'], 'it arrives all the same')
 })
 
-test('a partitioned link drops messages in flight, and later ones unless it heals before they are halfway', () => {
+test('lab: a partition drops messages in flight, and later ones unless it heals before they are halfway across', () => {
   const cut = (at: number): TimedAction<string> => ({ at, kind: 'cut', a: 'b', b: 'a' })
   const join = (at: number): TimedAction<string> => ({ at, kind: 'join', a: 'a', b: 'b' })
   assert.deepEqual(got([send, cut(60)]), [])
@@ -78,7 +78,7 @@ test('a partitioned link drops messages in flight, and later ones unless it heal
   assert.deepEqual(got([cut(0), send, join(40)]), ['hello 100'])
 })
 
-test('a node that is off receives nothing, and a frozen one receives the message when it goes on', () => {
+test('lab: a node that is off receives nothing, and a frozen one receives the message when it goes on', () => {
   assert.deepEqual(got([send, { at: 10, kind: 'crash', node: 'b' }]), [])
   const frozen: TimedAction<string>[] = [
     { at: 10, kind: 'pause', node: 'b' },

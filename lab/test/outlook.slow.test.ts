@@ -48,7 +48,7 @@ function take<T extends Types>({ actions, waitMs }: Detour<T['request']>, run: R
 const ends: string[] = []
 
 function testLesson<T extends Types, L extends Lesson<T>>(course: Course<T, L>, lesson: L): void {
-  test(`${lesson.id}: after random clicks the goal is reached, or the page says that it is unreachable`, () => {
+  test(`lab: after random clicks in ${lesson.id}, the goal is reached or reported as unreachable`, () => {
     for (const seed of SEEDS) {
       const end = wild(course, lesson, seed)
       assert.match(end, /^(reached|lost)$/, `seed ${seed}`)
@@ -63,7 +63,7 @@ for (const lesson of commitLessons) {
 }
 for (const lesson of replicatedLessons) testLesson(replicatedCourse(cores), lesson)
 
-test('some random clicks make a lesson’s goal unreachable, and others do not', () => {
+test('lab: some random clicks make a lesson’s goal unreachable, and others do not', () => {
   assert.deepEqual([...new Set(ends)].toSorted(), ['lost', 'reached'])
 })
 
@@ -81,7 +81,7 @@ function watched(lesson: RaftLesson) {
   return { run, look }
 }
 
-test('a goal counts as reachable if waking one node suffices, and the page names that node', () => {
+test('lab: a goal counts as reachable if waking one node suffices, and the page names that node', () => {
   const { run, look } = watched(loseNoSong)
   run.act({ kind: 'ask', node: 'n1', request: { kind: 'add', song: 'A' } })
   run.advanceTo(run.now + 1_000)
@@ -94,7 +94,7 @@ test('a goal counts as reachable if waking one node suffices, and the page names
   assert.ok(ended(follow(raft, run, 0)))
 })
 
-test('a spontaneous split vote reaches the lesson’s goal, which is never called unreachable', () => {
+test('lab: a spontaneous split vote reaches the lesson’s goal, which is never called unreachable', () => {
   const { run, look } = watched(splitVote)
   while (run.done.length < run.steps.length && run.now < 30_000) {
     run.advanceTo(run.now + 700)
@@ -103,7 +103,7 @@ test('a spontaneous split vote reaches the lesson’s goal, which is never calle
   assert.equal(run.done.length, run.steps.length)
 })
 
-test('an unreachable goal is reported with the click that caused it and with what the goal needs', () => {
+test('lab: an unreachable goal is reported with the click that caused it and with what the goal needs', () => {
   const { run, look } = watched(splitVote)
   run.act({ kind: 'ask', node: 'n1', request: { kind: 'timeout' } })
   run.act({ kind: 'start', node: 'n5' })

@@ -27,7 +27,7 @@ function leaders(world: World<RaftTypes>): string[] {
   })
 }
 
-test('a cluster elects one leader, which copies a song to every disk', () => {
+test('lab: a cluster elects one leader, which copies a song to every disk', () => {
   const world = run(1, 8_000)
   const [leader, ...others] = leaders(world)
   assert.ok(leader !== undefined)
@@ -47,7 +47,7 @@ test('a cluster elects one leader, which copies a song to every disk', () => {
   assert.deepEqual(world.recording.violations, [])
 })
 
-test('the same seed and actions give the same recording, in whatever steps time passes', () => {
+test('lab: the same seed and actions give the same recording, in whatever steps time passes', () => {
   const actions: RaftAction[] = [
     { at: 5_000, kind: 'crash', node: 'n1' },
     { at: 6_000, kind: 'cut', a: 'n2', b: 'n3' },
@@ -70,7 +70,7 @@ test('the same seed and actions give the same recording, in whatever steps time 
   assert.notDeepEqual(run(8, 30_000, actions).recording.flights, one.recording.flights)
 })
 
-test('crashes, partitions and one lost disk at a time violate no invariant', () => {
+test('lab: crashes, partitions and one lost disk at a time violate no invariant', () => {
   for (let seed = 1; seed <= 40; seed += 1) {
     const actions: RaftAction[] = []
     for (let turn = 0; turn < 20; turn += 1) {
@@ -90,7 +90,7 @@ test('crashes, partitions and one lost disk at a time violate no invariant', () 
   }
 })
 
-test('if three of five disks are lost, the page is told which invariant is violated', () => {
+test('lab: if three of five disks are lost, the page is told which invariant is violated', () => {
   const wipe = (node: string): RaftAction => ({ at: 8_000, kind: 'wipe', node })
   const world = run(1, 30_000, [wipe('n1'), wipe('n2'), wipe('n3')])
   assert.deepEqual(

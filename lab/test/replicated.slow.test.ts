@@ -45,7 +45,7 @@ const deleteAll = (at: number, filename = 'sun'): ReplicatedAction[] =>
 
 const lead: ReplicatedAction = { at: 0, kind: 'ask', node: 'c1', request: { kind: 'timeout' } }
 
-test('a picture is deleted everywhere, and all coordinators have the decision in their logs', () => {
+test('lab: a picture is deleted everywhere, and all coordinators have the decision in their logs', () => {
   const world = run(1, 8_000, [lead, ...deleteAll(3_000)])
   for (const { pictures } of participants(world)) assert.deepEqual(pictures, ['sea', 'hill'])
   for (const name of ['c1', 'c2', 'c3']) {
@@ -59,7 +59,7 @@ test('a picture is deleted everywhere, and all coordinators have the decision in
   assert.deepEqual(world.recording.violations, [])
 })
 
-test('if the coordinator dies after all votes, another one finishes the transaction', () => {
+test('lab: if the coordinator dies after all votes, another one finishes the transaction', () => {
   const world = run(1, 20_000, [
     lead,
     ...deleteAll(3_000),
@@ -93,7 +93,7 @@ function faultSchedule(seed: number): ReplicatedAction[] {
   return actions
 }
 
-test('random crashes and partitions violate no invariant, unless the rule is disabled', () => {
+test('lab: with replicated coordinators, random faults violate no invariant unless the safety rule is disabled', () => {
   let broken = 0
   for (let seed = 1; seed <= 25; seed += 1) {
     const world = run(seed, 60_000, faultSchedule(seed))

@@ -8,7 +8,7 @@ import { excerpt } from '../run/excerpt.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
-test('every rule names an existing function of a core, and the page contains its source', () => {
+test('every safety rule in the lab names an existing core function, whose source the page contains', () => {
   const carried = readFileSync(join(ROOT, 'lab/web/source.ts'), 'utf8')
   for (const { term, code } of [...Object.values(raftRules), ...Object.values(commitRules)]) {
     const lines = excerpt(readFileSync(join(ROOT, code.file), 'utf8'), code.name).split('\n')

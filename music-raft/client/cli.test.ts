@@ -60,7 +60,7 @@ test('the seven commands of the original client print its original output', asyn
   )
 })
 
-test('a track without a title, an artist or a duration is queued, and what is missing is said', async () => {
+test('music-queue: add queues a track without title, artist or duration, and warns of the missing options', async () => {
   const { code, stderr } = await cli('add --id 10')
   assert.equal(code, 0)
   assert.match(stderr, /^music-queue: the track is queued without --title, --artist, --duration$/m)
@@ -68,7 +68,7 @@ test('a track without a title, an artist or a duration is queued, and what is mi
   assert.doesNotMatch((await cli(ADD)).stderr, /without/)
 })
 
-test('exit 1 when nothing was done, with the reason on standard error', async () => {
+test('music-queue exits with 1 and a reason on standard error if the command had no effect', async () => {
   assert.equal((await cli(ADD)).code, 0)
   const again = await cli(ADD)
   assert.equal(again.code, 1)
@@ -82,13 +82,13 @@ test('exit 1 when nothing was done, with the reason on standard error', async ()
   assert.equal(stderr, 'music-queue: the queue is empty\n')
 })
 
-test('no leader: prints the original message on standard output, exit 1', async () => {
+test('without a leader, music-queue prints the original client’s message and exits with 1', async () => {
   cluster.behave = () => ({ answer: { message: 'No Leader Elected Yet' } })
   const { code, stdout } = await cli(`${ADD} --timeout 2s`)
   assert.deepEqual([code, stdout], [1, 'AddTrack response: message: "No Leader Elected Yet"\n'])
 })
 
-test('exit 3 when the outcome is unknown; repeating as told has one effect', async () => {
+test('music-queue exits with 3 on an unknown outcome, and the suggested retry takes effect once', async () => {
   cluster.behave = () => ({ after: status.UNAVAILABLE })
   const applied = cluster.applied
   const { code, stdout, stderr } = await cli(`${ADD} --timeout 3s`)
@@ -102,7 +102,7 @@ test('exit 3 when the outcome is unknown; repeating as told has one effect', asy
   assert.equal(cluster.applied, applied + 1)
 })
 
-test('a repetition that reaches no leader does not say that the first command had no effect', async () => {
+test('music-queue: a retry that reaches no leader does not claim that the first attempt had no effect', async () => {
   cluster.behave = () => ({ answer: { message: 'No Leader Elected Yet' } })
   const repeat = (id: string) => cli(`${ADD} --timeout 1s --client-id ${id} --request-id 1`)
   const told = await repeat(timedId(Date.now() - 1000))
@@ -114,7 +114,7 @@ test('a repetition that reaches no leader does not say that the first command ha
   assert.match(own.stderr, /says nothing about an earlier command/)
 })
 
-test('the client goes through the proxy of grpc_proxy, and through no other', async (t) => {
+test('music-queue: the client goes through the proxy of grpc_proxy, and through no other', async (t) => {
   const tunnels: string[] = []
   const proxy = createServer().on('connect', ({ url = '' }, socket) => {
     tunnels.push(url)
@@ -160,7 +160,7 @@ const wrong = [
   'play extra',
 ]
 for (const line of wrong) {
-  test(`exit 2 and a reason for: ${line}`, async () => {
+  test(`music-queue exits with 2 and a reason for the invalid arguments ${line}`, async () => {
     const { code, stdout, stderr } = await cli(line)
     assert.deepEqual([code, stdout], [2, ''])
     assert.notEqual(stderr, '')
@@ -168,7 +168,7 @@ for (const line of wrong) {
   })
 }
 
-test('--json: every command prints JSON, failures too', async () => {
+test('with --json, every music-queue command prints JSON, also on failure', async () => {
   const { stdout } = await cli(`--json ${ADD}`)
   const answer = JSON.parse(stdout)
   assert.equal(answer.ok, true)
@@ -192,7 +192,7 @@ test('--json: every command prints JSON, failures too', async () => {
   assert.match(clientId, /^[0-9a-f-]{36}$/)
 })
 
-test('no control character of a name reaches the terminal', async () => {
+test('music-queue: no control character of a name reaches the terminal', async () => {
   const name = 'a\u001b[2J\u009b\u202e\u0007b'
   await cli(`add --id ${name} --title ${name}`)
   const lines = ['load NAME', 'load a NAME', 'NAME', 'metadata --id NAMEx', 'queue --json']
@@ -215,7 +215,7 @@ test('queue --all reads every page; without --all the truncation is reported', a
   assert.equal(all.stderr, '')
 })
 
-test('status: a row for every node, also for one that does not answer', async () => {
+test('music-queue status prints a row for every node, including one that does not answer', async () => {
   const two = cluster.addresses.join(',')
   const { code, stdout } = await cli(`status --endpoints ${two},127.0.0.1:1`)
   const lines = stdout.split('\n')
@@ -226,7 +226,7 @@ test('status: a row for every node, also for one that does not answer', async ()
   assert.equal(lines[3], '   3  127.0.0.1:1      – not reachable: connect ECONNREFUSED 127.0.0.1:1')
 })
 
-test('status names a member that is not among the endpoints', async () => {
+test('music-queue status lists a member that is not among the configured endpoints', async () => {
   const member = { voter: true, lastContactMs: 5 }
   cluster.behave = ({ rpc, node }) => {
     const members = [1, 2, 6].map((id) => ({ ...member, id, address: `raft-node${id}:50050` }))
@@ -238,7 +238,7 @@ test('status names a member that is not among the endpoints', async () => {
   assert.equal(stdout.trimEnd().split('\n').length, 4)
 })
 
-test('status shows as no member a node that the leader does not list, whatever the node says', async () => {
+test('music-queue status shows a node as a non-member if the leader does not list it', async () => {
   const members = [{ id: 1, address: 'raft-node1:50050', voter: true }]
   cluster.behave = ({ node }) =>
     node === 1 ? { answer: { id: 1, role: 'leader', term: 7, members } } : 'serve'
@@ -255,7 +255,7 @@ test('status warns when two nodes hold different states at one index', async () 
   assert.match(stderr, /nodes 1 and 2 differ after entry 12/)
 })
 
-test('member add --voter asks again until the leader can make the change, with the token', async () => {
+test('member add --voter sends the admin token, and retries until the leader accepts the change', async () => {
   cluster.behave = ({ rpc }) =>
     rpc === 'Promote' && cluster.seen.filter((seen) => seen.rpc === 'Promote').length < 3
       ? { code: status.FAILED_PRECONDITION, details: 'not yet', error: 'MEMBERSHIP_REFUSED' }
@@ -288,7 +288,7 @@ test('if npm swallows an option, nothing is changed and the error shows the righ
   assert.equal(cluster.seen.length, 0)
 })
 
-test('a timeout in an .npmrc and the options of other people’s scripts stop no command', async () => {
+test('music-queue: a timeout in .npmrc, or an option of another npm script, is not mistaken for a swallowed option', async () => {
   for (const ofNpm of [
     { npm_package_name: 'votelab', npm_config_timeout: '60000' },
     { npm_package_name: 'party', npm_config_limit: '5' },
@@ -298,24 +298,24 @@ test('a timeout in an .npmrc and the options of other people’s scripts stop no
   }
 })
 
-test('under npm, a file is resolved from the user’s working directory, unless the project has it', () => {
+test('music-queue: under npm, a file is resolved from the user’s working directory, unless the project has it', () => {
   const under = { INIT_CWD: import.meta.dirname }
   assert.equal(fileOfUser('songs.csv', under), join(import.meta.dirname, 'songs.csv'))
   assert.equal(fileOfUser('package.json', under), 'package.json')
   assert.equal(fileOfUser('-', under), '-')
 })
 
-test('the help shows the interval of watch as one would write it', async () => {
+test('music-queue: watch --help shows the default interval as "1s"', async () => {
   assert.match((await cli('watch --help')).stdout, /default:\s+1s/)
 })
 
-test('retries against an unreachable cluster are logged only once per endpoint', async () => {
+test('music-queue: retries against an unreachable cluster are logged only once per endpoint', async () => {
   const { code, stderr } = await cli('add --id a --timeout 2s --endpoints 127.0.0.1:1,127.0.0.1:2')
   assert.equal(code, 1)
   assert.equal(stderr.match(/sends RPC AddTrack/g)?.length, 2)
 })
 
-test('a node can be given by its id or by its name', async () => {
+test('music-queue: a node can be given by its id or by its name', async () => {
   await cli('transfer --to raft-node2')
   await cli('transfer --to 2')
   const asked = cluster.seen.filter(({ rpc }) => rpc === 'TransferLeadership')
@@ -325,7 +325,7 @@ test('a node can be given by its id or by its name', async () => {
   )
 })
 
-test('watch prints a view when something changed, and ends with exit 0 when interrupted', async () => {
+test('music-queue: watch prints a view when something changed, and ends with exit 0 when interrupted', async () => {
   const stop = new AbortController()
   const terminal = new FakeTerminal(cluster, stop.signal)
   const ended = run(['watch', '--interval', '10ms'], terminal.environment, terminal)
@@ -342,7 +342,7 @@ test('watch prints a view when something changed, and ends with exit 0 when inte
   assert.equal(views(), 2)
 })
 
-test('watch: blocked output buffers one view and pauses polling', async () => {
+test('music-queue: while its output is blocked, watch buffers one view and pauses polling', async () => {
   const stop = new AbortController()
   let written = 0
   const terminal = new FakeTerminal(cluster, stop.signal)
@@ -361,7 +361,7 @@ test('watch: blocked output buffers one view and pauses polling', async () => {
   assert.equal(await ended, 0)
 })
 
-test('the help of every command has an example', async () => {
+test('music-queue: the help of every command has an example', async () => {
   const original = ['add', 'play', 'vote', 'remove', 'metadata', 'queue', 'history']
   const cluster = ['status', 'members', 'transfer', 'watch', 'load', 'completion', '']
   const member = ['member', 'member add', 'member promote', 'member remove']
@@ -372,7 +372,9 @@ test('the help of every command has an example', async () => {
   }
 })
 
-test('completion knows every command and option', { skip: needsShell }, async () => {
+test('music-queue: shell completion covers every command and option', {
+  skip: needsShell,
+}, async () => {
   const { stdout } = await cli('completion bash')
   for (const word of ['add', 'member', 'promote', 'transfer', '--from', '--endpoints']) {
     assert.ok(stdout.includes(word), word)
@@ -388,7 +390,7 @@ test('completion knows every command and option', { skip: needsShell }, async ()
   assert.match((await cli('completion zsh')).stdout, /^#compdef music-queue\n/)
 })
 
-test('the process sets its exit code, keeps standard output clean for scripts, and handles a closed pipe', async () => {
+test('music-queue: the process sets its exit code, keeps standard output clean for scripts, and handles a closed pipe', async () => {
   const entry = join(import.meta.dirname, 'cli.js')
   const start = (words: string) =>
     spawn(process.execPath, [entry, ...words.split(' ')], {
@@ -411,7 +413,7 @@ test('the process sets its exit code, keeps standard output clean for scripts, a
   clearInterval(changes)
 })
 
-test('output that cannot be written fails the command, and what is lost is told', {
+test('music-queue: a failed write to standard output fails the command, and the lost output is reported', {
   skip: needsLinux,
 }, async () => {
   const entry = join(import.meta.dirname, 'cli.js')

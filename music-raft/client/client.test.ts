@@ -60,7 +60,7 @@ async function failure(call: Promise<unknown>): Promise<CallFailed> {
   return assert.fail('the call succeeded')
 }
 
-test('a request is marked as a retry only after an attempt that may have taken effect', async () => {
+test('QueueClient: a request is marked as a retry only after an attempt that may have taken effect', async () => {
   const [first] = cluster.endpoints
   assert.ok(first !== undefined)
   const dead = { ...first, address: `127.0.0.1:${await freePort()}` }
@@ -72,7 +72,7 @@ test('a request is marked as a retry only after an attempt that may have taken e
   )
 })
 
-test('an attempt that was applied and not answered is repeated with the same identity', async () => {
+test('QueueClient: a write whose response was lost is retried with the same client id and request id', async () => {
   cluster.behave = ({ node }) => (node === 1 ? { after: status.UNAVAILABLE } : 'serve')
   const { answer, leader, term } = await (await open()).addTrack(track, identity)
   assert.equal(answer.message, 'Queued by Leader')
@@ -92,7 +92,7 @@ test('an attempt that was applied and not answered is repeated with the same ide
   )
 })
 
-test('an outcome that never becomes known is called unknown, not refused', async () => {
+test('QueueClient: a write that is never resolved is reported as unknown, not as rejected', async () => {
   cluster.behave = () => ({
     code: status.DEADLINE_EXCEEDED,
     details: 'x',
@@ -103,7 +103,7 @@ test('an outcome that never becomes known is called unknown, not refused', async
   assert.equal(last.code, 'OUTCOME_UNKNOWN')
 })
 
-test('one ambiguous attempt followed by definite failures leaves the outcome unknown', async () => {
+test('QueueClient: one ambiguous attempt followed by definite failures leaves the outcome unknown', async () => {
   cluster.behave = ({ node }) =>
     node === 1 && cluster.seen.length === 1
       ? { after: status.UNAVAILABLE }
@@ -112,7 +112,7 @@ test('one ambiguous attempt followed by definite failures leaves the outcome unk
   assert.equal(outcome, 'unknown')
 })
 
-test('the rejection of an invalid request is returned at once and not retried', async () => {
+test('QueueClient: the rejection of an invalid request is returned at once and not retried', async () => {
   cluster.behave = () => ({ code: status.INVALID_ARGUMENT, details: 'id must be 1–128 bytes' })
   const { outcome, message } = await failure((await open()).addTrack({ ...track, id: '' }, fresh()))
   assert.equal(outcome, 'refused')
@@ -120,7 +120,7 @@ test('the rejection of an invalid request is returned at once and not retried', 
   assert.equal(cluster.seen.length, 1)
 })
 
-test('NO_LEADER is retried until the deadline, and then reported as a rejection', async () => {
+test('QueueClient: NO_LEADER is retried until the deadline, and then reported as a rejection', async () => {
   let asked = 0
   cluster.behave = ({ rpc }) => {
     asked += 1
@@ -137,13 +137,13 @@ test('NO_LEADER is retried until the deadline, and then reported as a rejection'
   assert.equal((await failure((await open(2000)).playNext(fresh()))).outcome, 'refused')
 })
 
-test('an overloaded node is retried, and lasting overload is reported as no effect', async () => {
+test('QueueClient: an overloaded node is retried, and lasting overload is reported as no effect', async () => {
   cluster.behave = () => ({ code: status.RESOURCE_EXHAUSTED, details: 'full', error: 'OVERLOADED' })
   assert.equal((await failure((await open(1000)).addTrack(track, fresh()))).outcome, 'refused')
   assert.ok(cluster.seen.length > 3)
 })
 
-test('the leader named in the trailers is asked first from then on', async () => {
+test('QueueClient: the leader named in the trailers is asked first from then on', async () => {
   cluster.leader = 3
   const client = await open()
   const id = fresh()
@@ -156,7 +156,7 @@ test('the leader named in the trailers is asked first from then on', async () =>
   )
 })
 
-test('a leader hint is followed, but to a dead node only once per round', async () => {
+test('QueueClient: a leader hint is followed, but to a dead node only once per round', async () => {
   const gone = { id: 3, address: `127.0.0.1:${await freePort()}` }
   cluster.leader = 3
   cluster.behave = ({ node }) =>
@@ -169,14 +169,14 @@ test('a leader hint is followed, but to a dead node only once per round', async 
   )
 })
 
-test('a node that is silent uses up one attempt, not the whole time', async () => {
+test('QueueClient: an unresponsive node costs one attempt’s timeout, not the whole deadline', async () => {
   cluster.behave = ({ node }) => (node === 1 ? 'swallow' : 'serve')
   const { answer } = await (await open(8000)).addTrack(track, fresh())
   assert.equal(answer.message, 'Queued by Leader')
   assert.equal(cluster.applied, 1)
 })
 
-test('a refused connection is reported as no effect', async () => {
+test('QueueClient: a refused connection is reported as no effect', async () => {
   const endpoints = [{ id: 1, address: `127.0.0.1:${await freePort()}` }]
   const { outcome, failure: last } = await failure(
     (await open(1000, endpoints)).addTrack(track, fresh()),
@@ -184,12 +184,12 @@ test('a refused connection is reported as no effect', async () => {
   assert.deepEqual([outcome, last.unreachable], ['refused', true])
 })
 
-test('a failed read is never reported as an unknown outcome', async () => {
+test('QueueClient: a failed read is never reported as an unknown outcome', async () => {
   cluster.behave = () => 'hang'
   assert.equal((await failure((await open(1000)).getQueue())).outcome, 'refused')
 })
 
-test('an interruption while a write is under way leaves its outcome unknown', async () => {
+test('QueueClient: an interruption while a write is under way leaves its outcome unknown', async () => {
   const stop = new AbortController()
   cluster.behave = () => {
     setImmediate(() => stop.abort())
@@ -221,7 +221,7 @@ test('the client quickly fails over from a hung node, even with a short timeout'
   still.close()
 })
 
-test('a node’s own error is reported in preference to connection errors of other nodes', async () => {
+test('QueueClient: a node’s own error is reported in preference to connection errors of other nodes', async () => {
   const gone = async (id: number) => ({ id, address: `127.0.0.1:${await freePort()}` })
   const endpoints = [await gone(4), ...cluster.endpoints.slice(0, 1), await gone(5)]
   cluster.behave = () => ({

@@ -9,7 +9,7 @@ test('the default endpoints are the five published ports, as nodes 1 to 5', () =
   )
 })
 
-test('ids may be given; names, IPv4 and IPv6 are understood', () => {
+test('parseEndpoints accepts optional node ids, host names, IPv4 and IPv6', () => {
   assert.deepEqual(parseEndpoints('6=raft-node6:50051, 10.0.0.1:1,[::1]:65535,'), [
     { id: 6, address: 'raft-node6:50051' },
     { id: 2, address: '10.0.0.1:1' },
@@ -28,7 +28,7 @@ for (const text of [
   'x=host:1',
   'http://h:1',
 ]) {
-  test(`${JSON.stringify(text)} is rejected with the allowed format`, () => {
+  test(`parseEndpoints: ${JSON.stringify(text)} is rejected with the allowed format`, () => {
     assert.throws(() => parseEndpoints(text), /allowed is a list like localhost:50051/)
   })
 }

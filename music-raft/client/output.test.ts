@@ -28,13 +28,13 @@ function shell(line: string): Promise<{ code: unknown; stdout: string; stderr: s
 
 const RUN = '"$NODE" --input-type=module -e "$PROGRAM"'
 
-test('a closed output pipe is not a failure', { skip: needsShell }, async () => {
+test('music-queue: a closed output pipe is not a failure', { skip: needsShell }, async () => {
   const { code, stdout, stderr } = await shell(`${RUN} | head -2`)
   assert.deepEqual([code, stdout], [0, 'line 1\nline 2\n'])
   assert.equal(stderr, 'all printed, reader gone: 1\n')
 })
 
-test('if output cannot be written for another reason, that is a failure, with the lost text', {
+test('music-queue: an output error other than a closed pipe is a failure that includes the lost text', {
   skip: needsLinux,
 }, async () => {
   const { code, stderr } = await shell(`${RUN} >/dev/full`)

@@ -36,7 +36,7 @@ async function advice(rpc: string): Promise<string> {
   return lines.join('')
 }
 
-test('a person learns how to find out whether a command took effect', async () => {
+test('music-queue: after an unknown outcome, the error says how to find out whether the command took effect', async () => {
   assert.match(await advice('VoteTrack'), /repeat the command with --client-id \S+ --request-id 1:/)
   for (const rpc of ['AddLearner', 'Promote', 'RemoveServer', 'TransferLeadership']) {
     const text = await advice(rpc)
@@ -45,7 +45,7 @@ test('a person learns how to find out whether a command took effect', async () =
   }
 })
 
-test('a generated command id encodes its creation time; other ids do not', () => {
+test('music-queue: a generated command id encodes its creation time; other ids do not', () => {
   const now = Date.now()
   const id = timedId(now)
   assert.equal(checkClientId(id), id)

@@ -4,7 +4,7 @@ import { queueResponseText, tracksText, trackText } from './text-format.ts'
 
 const track = { id: '8', title: 'Forwarding Test', artist: 'Me', votes: 0, duration: 180 }
 
-test('an answer with its queue reads as the original printed it', () => {
+test('a queue response is printed in the text format of the original client', () => {
   const answer = { message: 'Queued by Leader', queue: [track], position: 1, total: 1, code: 'OK' }
   assert.equal(
     queueResponseText(answer),
@@ -12,7 +12,7 @@ test('an answer with its queue reads as the original printed it', () => {
   )
 })
 
-test('fields with default values are left out, numbers may be negative', () => {
+test('the client’s text format omits fields with default values, and prints negative numbers', () => {
   assert.equal(trackText({ id: '', title: '', artist: '', votes: 0, duration: 0 }), '')
   assert.equal(
     trackText({ ...track, title: '', votes: -2 }),
@@ -44,7 +44,7 @@ for (const [text, escaped] of escapes) {
   })
 }
 
-test('on a terminal, texts look as people wrote them, unless they would mislead', () => {
+test('on a terminal, the client prints text unescaped, except for misleading characters', () => {
   const shown = (title: string) =>
     trackText({ ...track, id: '', title, artist: '', duration: 0 }, true)
   assert.equal(shown('Bjørk 🎵 "é" 👩‍🚀'), `${String.raw`title: "Bjørk 🎵 \"é\" 👩‍🚀"`}\n`)

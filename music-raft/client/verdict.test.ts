@@ -36,11 +36,11 @@ const table: readonly [Verdict, status, string, string?][] = [
 ]
 
 for (const [verdict, code, details, errorCode] of table) {
-  test(`${status[code]} ${errorCode ?? ''} ${details} is ${verdict}`, () => {
+  test(`failureOf classifies ${status[code]} ${errorCode ?? ''} ${details} as ${verdict}`, () => {
     assert.equal(failureOf(failed(code, details, errorCode)).verdict, verdict)
   })
 }
 
-test('a non-gRPC error is classified as unsure', () => {
+test('failureOf classifies a non-gRPC error as an unknown outcome', () => {
   assert.equal(failureOf(new Error('something else')).verdict, 'unsure')
 })

@@ -32,7 +32,7 @@ function pages(method: keyof typeof held) {
   }
 }
 
-test('the copy of a running node is a backup with its songs, votes and history', async (t) => {
+test('writeCopy backs up a running node with its songs, votes and history', async (t) => {
   const { log } = createLogger({ node: '1', level: 'silent', format: 'json' })
   const others = Object.keys(queueService.definition).map((name) => [name, async () => ({})])
   const lists = { GetQueue: pages('GetQueue'), GetHistory: pages('GetHistory') }

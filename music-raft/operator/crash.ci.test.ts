@@ -65,7 +65,7 @@ const leftovers = {
 }
 
 for (const [what, left] of Object.entries(leftovers)) {
-  test(`after ${what} at any step, the disk has the complete old data or the complete new data`, async () => {
+  test(`forced recovery: after ${what} at any step, the disk has the complete old data or the complete new data`, async () => {
     const { whole, old, recovered } = await oldOne()
     const random = seeded(7)
     const seen = { old: 0, new: 0 }
@@ -90,7 +90,7 @@ for (const [what, left] of Object.entries(leftovers)) {
   })
 }
 
-test('a full disk changes nothing and says so', async () => {
+test('on a full disk, forced recovery fails with a reason and changes nothing', async () => {
   const { whole, old, recovered } = await oldOne()
   const size = whole.paths.reduce((sum, path) => sum + whole.bytes(path).byteLength, 0)
   const full = whole.clone()

@@ -53,7 +53,7 @@ function seeing(change: (node: NodeDescription) => Partial<NodeDescription>): Ad
   }
 }
 
-test('a sixth member that runs, and that the settings lack, is not told to start', () => {
+test('doctor does not advise starting a running sixth member that its settings do not list', () => {
   const enumeration = new Enumeration({ size: { members: 6, listed: 5 } })
   enumeration.check(some(3, { disk: 'empty', process: 'runs' }))
   assert(enumeration.taken.has('recover'))
@@ -61,7 +61,7 @@ test('a sixth member that runs, and that the settings lack, is not told to start
 
 const BLIND = seeing(() => ({ replacedBy: null }))
 
-test('if doctor does not read the disk under a running node, the repair guard still reports the data loss', () => {
+test('the repair guard reports a data loss even if doctor missed the disk mounted under a running node', () => {
   const enumeration = new Enumeration({ advisor: BLIND })
   enumeration.check(some(5, MOUNTED_LATE))
   assert(enumeration.taken.has('guard'))

@@ -79,7 +79,7 @@ test('a backup is verified to its end', async () => {
   }
 })
 
-test('a restore gives all nodes one cluster, and refuses disks with data', async () => {
+test('restore gives all nodes the same cluster id, and rejects disks that hold data', async () => {
   await maintenance.checkRestore(inventory)
   assert.deepEqual(await faults(), ['no-data'])
   assert.deepEqual(await readdir(folder), [], 'looking makes no folder')
@@ -92,7 +92,7 @@ test('a restore gives all nodes one cluster, and refuses disks with data', async
   await assert.rejects(maintenance.checkRestore(inventory), /raft-node1 holds data/)
 })
 
-test('if all disks are empty, a repair does not call the node sound', async () => {
+test('if all disks are empty, repair fails instead of reporting the node as healthy', async () => {
   await assert.rejects(plan(2), {
     message: /No readable disk holds the music/,
     next: [{ do: 'inspect', node: 'raft-node2' }],
@@ -113,7 +113,7 @@ test('a repair replaces a disk that belongs to the picture cluster, and keeps it
   assert.equal((await readAnyNode(directoryOf(2)))?.recovering, true)
 })
 
-test('a repair that was killed before it took effect is repeated', async () => {
+test('a repair that was killed before it took effect can be run again', async () => {
   await restore(1)
   await writeFile(join(directoryOf(2), 'current'), 'damaged')
   await mkdir(join(directoryOf(2), 'data-2'))
@@ -123,7 +123,7 @@ test('a repair that was killed before it took effect is repeated', async () => {
   assert((await readdir(join(directoryOf(2), 'before-repair-1/data-1'))).includes('snapshot'))
 })
 
-test('after a lost majority, the repair begins where the data are, and announces the loss', async () => {
+test('after a majority of disks is lost, repair must start at a node with data, and warns of possible loss', async () => {
   await restore(4)
   for (const id of [1, 2]) await rm(directoryOf(id), { recursive: true })
   assert.deepEqual(await faults(), ['no-majority'])

@@ -66,7 +66,7 @@ async function survivor() {
 }
 
 describe('forced recovery changes nothing without confirmation', () => {
-  test('a closed output pipe causes no error', { skip: needsShell }, async () => {
+  test('forced recovery: a closed output pipe causes no error', { skip: needsShell }, async () => {
     await oldDisk(directory, { snapshotAt: 4 })
     const tool = join(import.meta.dirname, '../server/recover.js')
     const env = { PATH: process.env['PATH'], NODE_ID: '1', PEERS, DATA_DIR: directory }
@@ -75,7 +75,7 @@ describe('forced recovery changes nothing without confirmation', () => {
     assert.equal(stderr, '')
   })
 
-  test('a dry run shows what the disk holds, and changes no byte', async () => {
+  test('forced recovery: a dry run shows what the disk holds, and changes no byte', async () => {
     const { machine } = await oldDisk(directory, { snapshotAt: 4 })
     const before = await contents()
     assert(before.size > 4)
@@ -91,7 +91,7 @@ describe('forced recovery changes nothing without confirmation', () => {
     assert.match(printed, /Nothing was changed\..*Here: term 3, index 13\./s)
   })
 
-  test('a dry run does not even truncate a torn log tail', async () => {
+  test('forced recovery: a dry run does not even truncate a torn log tail', async () => {
     const { machine } = await oldDisk(directory)
     const folder = await dataFolder(directory)
     const segment = (await readdir(folder)).find((name) => name.endsWith('.log')) ?? ''
@@ -107,7 +107,7 @@ describe('forced recovery changes nothing without confirmation', () => {
 
 describe('forced recovery makes a node the only member of a new cluster', () => {
   for (const snapshotAt of [0, 4, 13]) {
-    test(`all data are kept, with the snapshot at ${snapshotAt}`, async () => {
+    test(`forced recovery: all data are kept, with the snapshot at ${snapshotAt}`, async () => {
       const old = await oldDisk(directory, { snapshotAt })
       const before = await contents(await dataFolder(directory))
       const printed = await run(DO)
@@ -130,7 +130,7 @@ describe('forced recovery makes a node the only member of a new cluster', () => 
     })
   }
 
-  test('a request retried after the recovery still takes effect once', async () => {
+  test('forced recovery: a request retried after the recovery still takes effect once', async () => {
     await oldDisk(directory)
     await run(DO)
     const replica = new Replica()
@@ -143,7 +143,7 @@ describe('forced recovery makes a node the only member of a new cluster', () => 
     await storage.close()
   })
 
-  test('a completed recovery is not repeated', async () => {
+  test('forced recovery: a completed recovery is not repeated', async () => {
     await oldDisk(directory)
     await run(DO)
     const before = await contents()
@@ -151,7 +151,7 @@ describe('forced recovery makes a node the only member of a new cluster', () => 
     assert.deepEqual(await contents(), before)
   })
 
-  test('other files in the data directory are left alone', async () => {
+  test('forced recovery: other files in the data directory are left alone', async () => {
     await oldDisk(directory)
     await writeFile(join(directory, 'notes.txt'), 'mine')
     await run(DO)
@@ -159,7 +159,7 @@ describe('forced recovery makes a node the only member of a new cluster', () => 
   })
 })
 
-test('the node starts with the new data', async () => {
+test('a node starts from the data that forced recovery wrote', async () => {
   await oldDisk(directory)
   await run(DO)
   const [peer, PORT, HTTP_PORT] = (await freePorts(3)).map(String)
@@ -186,17 +186,17 @@ describe('forced recovery rejects an unsuitable disk and leaves it unchanged', (
     assert.deepEqual(await contents(), before)
   }
 
-  test('rejects a disk that was never bootstrapped', async () => {
+  test('forced recovery rejects a disk that was never bootstrapped', async () => {
     await refused(RecoveryRefused)
     await refused(/belongs to no cluster yet/)
   })
 
-  test('rejects a disk with an empty log', async () => {
+  test('forced recovery rejects a disk with an empty log', async () => {
     await oldDisk(directory, { entries: [] })
     await refused(/The log in .* is empty/, false)
   })
 
-  test('rejects a wiped disk that has not caught up, unless --despite-lost-disk is given', async () => {
+  test('forced recovery rejects a wiped disk that has not caught up, unless --despite-lost-disk is given', async () => {
     const { machine } = await oldDisk(directory, { recovering: 77 })
     await refused(/had lost its disk and had not caught up.*--despite-lost-disk/, false)
     assert.match(await run(LOOK), /Warning: It had lost its disk before/)
@@ -206,33 +206,33 @@ describe('forced recovery rejects an unsuitable disk and leaves it unchanged', (
     assert.equal(now.recovering, false)
   })
 
-  test('rejects the disk of another node', async () => {
+  test('forced recovery rejects the disk of another node', async () => {
     await oldDisk(directory)
     const before = await contents()
     await assert.rejects(run(DO, configOf(directory, 2)), /NODE_ID is "2": allowed is 1/)
     assert.deepEqual(await contents(), before)
   })
 
-  test('rejects a damaged disk', async () => {
+  test('forced recovery rejects a damaged disk', async () => {
     await oldDisk(directory, { snapshotAt: 4 })
     await rm(join(await dataFolder(directory), 'snapshot'))
     await refused(CorruptLog)
   })
 
-  test('rejects a disk that is in use', async () => {
+  test('forced recovery rejects a disk that is in use', async () => {
     await oldDisk(directory)
     await using _node = await openDataDirectory(directory, 'Node 1')
     await refused(DataDirectoryInUse)
   })
 
-  test('rejects a missing directory, and does not create it', async () => {
+  test('forced recovery rejects a missing directory, and does not create it', async () => {
     const nowhere = join(directory, 'nowhere')
     await assert.rejects(run(LOOK, configOf(nowhere)), ConfigError)
     await assert.rejects(run(DO, configOf(nowhere)), /DATA_DIR is ".*nowhere": allowed is/)
     assert.deepEqual(await readdir(directory), [])
   })
 
-  test('rejects a disk whose `current` file is missing or invalid', async () => {
+  test('forced recovery rejects a disk whose `current` file is missing or invalid', async () => {
     await oldDisk(directory)
     await rm(join(directory, 'current'))
     await refused(CorruptLog)

@@ -11,7 +11,7 @@ function adviceFor(freeRatio: number): string {
   return JSON.stringify([finding?.next, finding?.alternatives])
 }
 
-test('the first advice for a disk that takes no write depends on its free space', () => {
+test('doctor’s first advice for a disk that completes no write depends on its free space', () => {
   assert.match(adviceFor(0.5), /finishes no write.*quota.*Free space/)
   assert.match(adviceFor(0.02), /Free space.*If it has room.*finishes no write/)
   assert.match(adviceFor(0), /Free space/)

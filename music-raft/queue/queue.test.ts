@@ -25,7 +25,7 @@ test('queue: a new track is queued last, with no votes and the original reply me
   assert.deepEqual(replica.ids(), ['a', 'b'])
 })
 
-test('queue: an id already queued changes nothing and says so', () => {
+test('queue: adding an id that is already queued changes nothing, and the reply says so', () => {
   const replica = new Replica()
   replica.do(ADD('a'))
   const outcome = replica.do(ADD('a', { title: 'Other' }))
@@ -62,7 +62,7 @@ test('queue: a track removed and added again has lost its votes and its place', 
   assert.equal(replica.machine.track('a')?.votes, 0)
 })
 
-test('queue: play takes the head into the history, with the votes it had', () => {
+test('queue: playing moves the first track to the history, with its votes', () => {
   const replica = new Replica()
   for (const id of ['a', 'b']) replica.do(ADD(id))
   replica.do(VOTE('b'))
@@ -90,7 +90,7 @@ test('queue: unknown ids get an answer and change nothing', () => {
   assert.equal(replica.machine.size, 0)
 })
 
-test('queue: ids that are names of object properties are ordinary', () => {
+test('queue: track ids that equal JavaScript object property names work like any other id', () => {
   const replica = new Replica()
   for (const id of ['__proto__', 'constructor', 'toString']) {
     assert.equal(replica.do(VOTE(id)).code, 'NOT_QUEUED')
@@ -113,7 +113,7 @@ test('queue: votes stay within int32', () => {
   }
 })
 
-test('the queue length limit is taken from the command', () => {
+test('the queue length limit comes from the logged command, not from the replica', () => {
   const replica = new Replica()
   replica.do(ADD('a', { maxTracks: 2 }))
   replica.do(ADD('b', { maxTracks: 2 }))
@@ -138,7 +138,7 @@ test('the history keeps the newest tracks, up to the limit in the command', () =
   assert.deepEqual(replica.played(), ['49', '50', '51'])
 })
 
-test('queue: several tracks at once are added in their order, and each is answered for itself', () => {
+test('queue: a batch of tracks is added in order, with a result code for each track', () => {
   const replica = new Replica()
   replica.do(ADD('b'))
   const outcome = replica.do(ADDS(['a', 'b', 'c', 'a', 'd'], 3))

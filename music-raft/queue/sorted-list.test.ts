@@ -5,7 +5,7 @@ import { SortedList } from './sorted-list.ts'
 
 const byNumber = (a: number, b: number) => a - b
 
-test('sorted list: like an array that is sorted after each change', () => {
+test('SortedList behaves like an array that is sorted after each change', () => {
   const changes = fc.array(fc.tuple(fc.integer({ min: 0, max: 3000 }), fc.boolean()), {
     maxLength: 3000,
     size: 'max',

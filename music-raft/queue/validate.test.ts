@@ -25,7 +25,7 @@ function refusal(check: () => unknown): string {
   return message
 }
 
-test('validate: every field of a track at, below and beyond its limits', () => {
+test('each field of a track is accepted up to its limits and rejected beyond them', () => {
   for (const ok of [
     { id: 'x' },
     { id: 'x'.repeat(128) },
@@ -70,12 +70,12 @@ test('validate: every field of a track at, below and beyond its limits', () => {
   }
 })
 
-test('validate: votes in a request are ignored, minus zero is zero', () => {
+test('track validation ignores client-supplied votes, and normalizes -0 to 0', () => {
   const request = { ...track, votes: 99, duration: -0 }
   assert.deepEqual(checkNewTrack(request), { ...track, duration: 0 })
 })
 
-test('validate: identity is a UUID and a request id, or nothing', () => {
+test('checkIdentity accepts a client UUID together with a request id, or neither', () => {
   const id = '2894E6FD-267d-42d8-9b3e-8c383bed93ce'
   assert.equal(checkIdentity(undefined, undefined), null)
   for (const requestId of ['0', '17', 17, '9007199254740991']) {
@@ -92,7 +92,7 @@ test('validate: identity is a UUID and a request id, or nothing', () => {
   }
 })
 
-test('validate: pages, votes and limits', () => {
+test('validation rejects an invalid page offset, page limit or vote direction', () => {
   assert.deepEqual(checkPage(0, 50), { offset: 0, limit: 50 })
   for (const bad of [-1, 0.5, '1', undefined]) {
     refusal(() => checkPage(bad, 1))
@@ -102,7 +102,7 @@ test('validate: pages, votes and limits', () => {
   refusal(() => checkUp('false'))
 })
 
-test('validate: of several tracks the first that breaks a rule is named', () => {
+test('checkNewTracks names the first invalid track of a batch', () => {
   const tracks = (count: number) =>
     Array.from({ length: count }, (_, i) => ({ ...track, id: `${i}` }))
   assert.equal(checkNewTracks(tracks(MAX_TRACKS_AT_ONCE)).length, MAX_TRACKS_AT_ONCE)
@@ -111,7 +111,7 @@ test('validate: of several tracks the first that breaks a rule is named', () => 
   assert.match(message, /number 2 is not: duration must be/)
 })
 
-test('validate: UTF-8 length is that of the encoder', () => {
+test('validation computes the same UTF-8 length as the encoder', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       assert.equal(utf8Length(text), Buffer.byteLength(text))

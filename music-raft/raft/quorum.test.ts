@@ -43,7 +43,7 @@ test('majorityIndex: every state of up to five servers agrees with the definitio
   }
 })
 
-test('tally: every combination of yes, no and silence of up to five voters', () => {
+test('tally gives the right election result for all granted, rejected and missing votes of up to five voters', () => {
   const votes = (size: number): (boolean | null)[][] =>
     size === 0
       ? [[]]
@@ -62,7 +62,7 @@ test('tally: every combination of yes, no and silence of up to five voters', () 
   assert.equal(tally(new Map([[1, true]]), []), 'lost', 'nobody wins where nobody votes')
 })
 
-test('isUpToDate: later last term wins, same term the longer log (§3.6.1)', () => {
+test('isUpToDate: the later last term wins, and with equal terms the longer log (§3.6.1)', () => {
   const positions = [0, 1, 2].flatMap((term) => [0, 1, 2].map((index) => ({ term, index })))
   for (const candidate of positions) {
     for (const own of positions) {

@@ -31,7 +31,7 @@ async function applyAndStop(directory = folder): Promise<void> {
   await file.close()
 }
 
-test('downtime counts as elapsed only as far as wall clock and system uptime agree', async () => {
+test('AppliedTimes counts downtime only as far as the wall clock and the system uptime agree', async () => {
   await applyAndStop()
   for (const [wallMs, uptimeMs, elapsedMs] of [
     [1_060_000, 560_000, 59_000],
@@ -45,7 +45,7 @@ test('downtime counts as elapsed only as far as wall clock and system uptime agr
   }
 })
 
-test('a file of another cluster, a damaged one and one that cannot be written are ignored', async () => {
+test('an applied-times file is ignored if it is from another cluster, damaged or unwritable', async () => {
   await applyAndStop()
   assert.equal((await start('b', STOPPED)).times.before(0), 0)
   for (const text of ['', '{"clusterId":"a"', '{"clusterId":"a","samples":7}']) {

@@ -19,7 +19,7 @@ test('AppliedTimes returns the applied index of a past time, and never overestim
   assert.equal(times.before(10_000), 0)
 })
 
-test('the last entry of a burst is recorded with its own apply time', () => {
+test('AppliedTimes records the last entry of a burst with its own apply time', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   for (let index = 1; index <= 50; index += 1) times.applied({ index })
@@ -27,7 +27,7 @@ test('the last entry of a burst is recorded with its own apply time', () => {
   assert.equal(times.before(4000), 50)
 })
 
-test('a summary is short, and resuming from it never overestimates the applied index', () => {
+test('the summary of AppliedTimes is small, and resuming from it never overestimates the applied index', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   for (let index = 1; index <= 9000; index += 1) {

@@ -10,7 +10,7 @@ const GOOD = {
 }
 
 describe('configuration of a Raft node', () => {
-  test('the defaults are the original timers', () => {
+  test('a Raft node’s default timeouts are those of the original system', () => {
     const config = readRaftConfig(GOOD)
     assert.equal(config.heartbeatTicks * config.tickMs, 1000)
     assert.equal(config.electionTimeoutMinTicks * config.tickMs, 1500)
@@ -29,7 +29,7 @@ describe('configuration of a Raft node', () => {
     assert.equal(config.members.length, 3)
   })
 
-  test('ticks keep the order of the timeouts, however short they are', () => {
+  test('converted to ticks, even very short timeouts keep heartbeat < election minimum < election maximum', () => {
     const short = {
       HEARTBEAT_INTERVAL_MS: '10',
       ELECTION_TIMEOUT_MIN_MS: '20',
@@ -64,7 +64,7 @@ describe('configuration of a Raft node', () => {
     ['an unknown keyword', { JOIN: 'yes' }, /JOIN is "yes": allowed is one of true, false/],
   ]
   for (const [what, environment, expected] of refused) {
-    test(`refused: ${what}`, () => {
+    test(`readRaftConfig rejects an invalid configuration: ${what}`, () => {
       assert.throws(
         () => readRaftConfig({ ...GOOD, ...environment }),
         (error) => error instanceof ConfigError && expected.test(error.message),
@@ -73,7 +73,7 @@ describe('configuration of a Raft node', () => {
   }
 })
 
-test('two nodes at one address are refused: one of them would never be heard', () => {
+test('a Raft configuration with two nodes at the same address is rejected', () => {
   const env = { NODE_ID: '1', PEERS: '1=a:1,2=b:2,3=b:2', DATA_DIR: '/nowhere' }
   assert.throws(() => readRaftConfig(env), /PEERS is "1=a:1,2=b:2,3=b:2": allowed is .* address/)
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { orLastKnown } from './last-known.ts'
 
-test('while the disk hangs, the last known value is returned and no further queries pile up', async () => {
+test('while the disk hangs, orLastKnown returns the last known value and starts no further queries', async () => {
   const open: ((answer: number) => void)[] = []
   const ask = orLastKnown(() => new Promise<number>((resolve) => open.push(resolve)), 0)
   const first = ask()

@@ -23,7 +23,7 @@ async function failing(method: string, error: Error, leaderId: string | null, ti
   return (handlers[method] as (request: object, call: object) => Promise<object>)(TRACK, call)
 }
 
-test('a request that has timed out says who was too slow, and which setting helps', async () => {
+test('the error of a timed-out queue request says what was too slow, and which setting to change', async () => {
   const unknown = new CodedError('OUTCOME_UNKNOWN')
   await assert.rejects(failing('AddTrack', unknown, '5'), { code: 'OUTCOME_UNKNOWN', detail: WHY })
   await assert.rejects(failing('GetMetadata', unknown, '5'), { code: 'NO_LEADER', detail: WHY })

@@ -17,7 +17,7 @@ test('NOOP and CLUSTER entries do not change the queue', () => {
   assert.deepEqual([apply('NOOP'), apply('CLUSTER'), apply('ADD')?.code], [null, null, 'OK'])
 })
 
-test('a leader takes only commands that it can read', () => {
+test('a leader accepts only queue commands that it can decode', () => {
   const replica = new Replica()
   const write = { method: 'AddTrack', command: 'ADD', data, brief: false, triedFrom: 0 }
   replica.check(write)
@@ -31,7 +31,7 @@ test('a leader takes only commands that it can read', () => {
   }
 })
 
-test('a retry is a REPEAT entry that records how long ago the first attempt was', () => {
+test('a retried write is logged as a REPEAT entry with the age of its first attempt', () => {
   const retry = new Replica().asRetry(data, 70)
   assert.equal(retry.command, 'REPEAT')
   assert.equal(decodeCommand(retry.data, 100)?.identity?.triedAgo, 30)

@@ -13,7 +13,7 @@ function queueOf(count: number) {
   return { replica, ids, answers: new ResponseEncoder(replica) }
 }
 
-test('an answer lists the first 50 tracks as they are now, and the one it is about', () => {
+test('a queue response lists the current first 50 tracks, plus the track that the request concerned', () => {
   const { replica, ids, answers } = queueOf(60)
   const told = (outcome: ReturnType<Replica['do']>, brief = false) =>
     AddTrack.responseDeserialize(answers.encode('AddTrack', outcome, brief))

@@ -37,7 +37,7 @@ test('a node replicates any state machine, and another state machine rejects its
   await assert.rejects(lonelyNode(disk, 1, named('list', {})), /newer build.* of the kind ADD/)
 })
 
-test('a kind of entry that the log could not hold is refused before anything is written', async () => {
+test('an entry kind that the log cannot store is rejected before anything is written', async () => {
   const fileSystem = new MemoryDisk()
   for (const kinds of [{ add: 1 }, { ['A'.repeat(17)]: 1 }, { '': 1 }, { CHECK: 1 }, { ADD: 0 }]) {
     await assert.rejects(
@@ -54,7 +54,7 @@ test('a kind of entry that the log could not hold is refused before anything is 
   await node.stop()
 })
 
-test('a failure ends the node and its requests, and not the process', async () => {
+test('a fatal error stops the Raft node and fails its requests, but does not exit the process', async () => {
   const broken = new Error('broken')
   const fail = () => {
     throw broken
@@ -84,7 +84,7 @@ test('a failure ends the node and its requests, and not the process', async () =
   }
 })
 
-test('a stop ends a write that waits for a leader, and does not wait for a disk that stays full', async () => {
+test('stopping a node fails a write that awaits a leader, and does not block on a full disk', async () => {
   const waiting = await lonelyNode({ directory, fileSystem: new MemoryDisk() }, 3)
   waiting.node.start()
   const refused = assert.rejects(add(waiting.node, 'a'), { code: 'STOPPING' })

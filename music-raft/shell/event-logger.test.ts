@@ -12,7 +12,7 @@ function lines(): { log: Logger; printed: string[] } {
 const ignored = (from: number) =>
   ({ kind: 'messageIgnored', from, type: 'RequestVote', reason: 'absurd term' }) as const
 
-test('ignored messages are logged at a limited rate', () => {
+test('log lines about ignored Raft messages are rate-limited', () => {
   const { log, printed } = lines()
   let now = 0
   const logger = new EventLogger(log, 1, { now: () => now })

@@ -45,7 +45,7 @@ class TestClock implements Clock {
   }
 }
 
-test('a follower that was paused hears the heartbeat that waited, and begins no election', () => {
+test('a follower that resumes from a pause handles the queued heartbeat first, and starts no election', () => {
   const clock = new TestClock()
   const { loop, events } = openLoop({ core: newCore(0), tickMs: TICK_MS, clock })
   let sequence = 0
@@ -121,7 +121,7 @@ function leaderToBe() {
   return { clock, loop, follower, heartbeats, pass }
 }
 
-test('an idle leader wakes only for its heartbeats, and still notices in time that it is alone', async () => {
+test('an idle leader wakes only for heartbeats, and still detects a lost quorum in time', async () => {
   const { clock, loop, follower, heartbeats, pass } = leaderToBe()
   await pass(50, TICK_MS)
   heartbeats.length = 0

@@ -123,7 +123,7 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
     )
   })
 
-  test('an entry is confirmed and applied when it is on disk, and not before', async () => {
+  test('a node acknowledges and applies an entry only after it is on disk', async () => {
     const { loop, sent, machine, finish } = opened()
     loop.submit({ kind: 'receive', message: append(0, ['a', 'b'], 2) })
     await settle()
@@ -191,7 +191,7 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
     }
   })
 
-  test('§10.2.1 followers get entries in a turn before the leader writes its own; a stop waits for it', async () => {
+  test('§10.2.1 the leader sends entries before it writes them to its own disk, and stop() waits for that write', async () => {
     const begun: number[] = []
     let stop: Promise<void> | null = null
     const parts = opened({
@@ -243,7 +243,7 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
   })
 })
 
-test('answers that wait for a full disk do not pile up: the oldest are lost', async () => {
+test('responses blocked by a full disk are bounded, and the oldest are dropped', async () => {
   const { loop, sent, finish } = opened({ tickMs: 100_000 })
   loop.start()
   loop.submit({ kind: 'receive', message: vote(2, 1) })
@@ -260,7 +260,7 @@ test('answers that wait for a full disk do not pile up: the oldest are lost', as
   await loop.stop()
 })
 
-test('a write that is in the log may take effect, also while a snapshot is loaded before it', async () => {
+test('a write already in the log is reported as possibly applied, even while an earlier snapshot is loading', async () => {
   const snapshot = { lastIncludedIndex: 5, lastIncludedTerm: 1 }
   const nothing = { sendNow: [], save: null, send: [], apply: [], releaseTo: null, events: [] }
   const accepted = { kind: 'accepted', requestId: 1, index: 6, term: 2 }

@@ -39,7 +39,7 @@ describe('the wall clock of a process jumps', { timeout: 300_000 }, () => {
 
   for (const offsetMs of [HOUR_MS, -HOUR_MS]) {
     const where = offsetMs > 0 ? 'ahead on the leader, back' : 'back on the leader, ahead'
-    test(`an hour ${where} on a follower: no election, nothing refused, no stale read`, async () => {
+    test(`a clock jump of an hour ${where} on a follower causes no election, rejection or stale read`, async () => {
       const leader = await cluster.leader()
       const [follower] = cluster.followers(leader)
       assert(follower !== undefined)

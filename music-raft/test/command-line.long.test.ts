@@ -40,7 +40,7 @@ describe('the command line while nodes are silent', { timeout: 300_000 }, () => 
     first.child.signal('SIGCONT')
   })
 
-  test('three of five nodes are gone: reads and writes say that nobody leads', async () => {
+  test('with three of five nodes down, CLI reads and writes report that there is no leader', async () => {
     await cluster.leader()
     for (const { child } of cluster.nodes.slice(0, 3)) await child.end('SIGKILL')
     const read = await cli('queue', '--timeout', '8')

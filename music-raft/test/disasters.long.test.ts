@@ -67,7 +67,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     assert.deepEqual(await musicQueue(cluster, 'status'), { code: 0, stderr: '' })
   })
 
-  test('two clusters are named, and the one with the songs is kept', async () => {
+  test('if the nodes form two clusters, status reports both, and doctor’s advice keeps the one with the songs', async () => {
     await using cluster = await RaftCluster.create(OPTIONS)
     fromBackup(cluster, backupOf(2))
     await Promise.all([2, 3].map((id) => start(cluster.node(id))))
@@ -118,7 +118,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
   })
 
   for (const inContainers of sampleOf([true, false], 2)) {
-    test(`the cluster recovers when all disks are copies${inContainers ? ', in containers' : ''}`, async () => {
+    test(`doctor’s advice recovers the cluster when all disks are replaced by copies${inContainers ? ', in containers' : ''}`, async () => {
       await using cluster = await filled()
       const putBack = [await copyOf(cluster.node(1)), await copyOf(cluster.node(2))]
       await new Client(cluster).add('after')
@@ -172,7 +172,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     await assertWhole(cluster, ['before', 'later'])
   })
 
-  test('a removed node is added again', async () => {
+  test('following doctor’s advice adds a removed node back to the cluster', async () => {
     await using cluster = await filled()
     const leader = await cluster.leader()
     const { id } = cluster.followers(leader)[0] ?? assert.fail()

@@ -26,7 +26,7 @@ describe('input validation and access control of a node', { timeout: 300_000 }, 
   })
   after(() => cluster.stop())
 
-  test('nothing that reaches the client port may call RaftService', async () => {
+  test('the client port does not serve RaftService', async () => {
     const before = await node.status()
     const bytes = raftService.definition.RequestVote.requestSerialize({ term: 99, candidateId: 2 })
     for (const method of ['RequestVote', 'AppendEntries', 'TimeoutNow', 'ReadIndex', 'Watch']) {
@@ -102,7 +102,7 @@ describe('input validation and access control of a node', { timeout: 300_000 }, 
     assert.equal(reply.code, 'NOT_QUEUED')
   })
 
-  test('a client that asks for brief answers gets the track it added, from any node', async () => {
+  test('an AddTrack that asks for a brief response gets just the added track, from any node', async () => {
     for (const each of cluster.nodes) {
       const track = { id: `brief-${each.id}`, title: '', artist: '', duration: 1 }
       const sent = { 'x-answer': 'brief' }
@@ -113,7 +113,7 @@ describe('input validation and access control of a node', { timeout: 300_000 }, 
     }
   })
 
-  test('ADMIN_TOKEN guards the changing calls and no others', async () => {
+  test('ADMIN_TOKEN is required for mutating admin calls, and for no others', async () => {
     const transfer = (sent: Record<string, string>) =>
       node.call('admin', 'TransferLeadership', { to: 99 }, { sent })
     await assert.rejects(transfer({}), /UNAUTHENTICATED/)
@@ -143,7 +143,7 @@ describe('input validation and access control of a node', { timeout: 300_000 }, 
     assert.equal(posted.status, 405)
   })
 
-  test('bytes that are no gRPC disturb nobody', async () => {
+  test('non-gRPC bytes sent to a node do not affect other clients', async () => {
     await new Promise<void>((resolve) => {
       const socket = connect(node.port, '127.0.0.1', () => socket.write('GET / HTTP/1.0\r\n\r\n'))
       socket.on('error', () => undefined)

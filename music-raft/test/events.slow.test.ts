@@ -22,7 +22,7 @@ const fits =
     event.kind === kind &&
     Object.entries(more).every(([key, value]) => event[key] === value)
 
-test('one URL shows the cluster: who leads, writes, a leader that dies and comes back', async (t) => {
+test('one node’s event stream shows the whole cluster’s leader, writes, and a leader’s crash and return', async (t) => {
   await using cluster = await RaftCluster.start({ size: 3 })
   const leader = await cluster.leader()
   const [node, other] = cluster.followers(leader)
@@ -71,7 +71,7 @@ test('one URL shows the cluster: who leads, writes, a leader that dies and comes
   await goesOn(t, node, viewer)
 })
 
-test('callers of Watch that do not read keep no page out', async (t) => {
+test('gRPC Watch clients that do not read cannot block a page’s event stream', async (t) => {
   await using cluster = await RaftCluster.start({ size: 1 })
   const [node] = cluster.nodes
   assert.ok(node !== undefined)

@@ -49,7 +49,7 @@ describe('five processes', { timeout: 180_000 }, () => {
     await leader.child.line(new RegExp(`Node ${leader.id} sends RPC RequestVote to Node`))
   })
 
-  test('every reply names leader and term', async () => {
+  test('every reply of a Raft node names the current leader and term', async () => {
     const leader = await cluster.leader()
     const { term } = await leader.status()
     for (const node of cluster.nodes) {
@@ -93,7 +93,7 @@ describe('five processes', { timeout: 180_000 }, () => {
     assert.deepEqual(votes, [1, 1, 1, 1, 1])
   })
 
-  test('PlayNext moves the head to the history, whoever is asked', async () => {
+  test('PlayNext on any node moves the first track to the history', async () => {
     for (const node of cluster.nodes.slice(0, 2)) {
       const { reply } = await node.call<{ id: string }>('queue', 'PlayNext')
       assert.equal(reply.id, acknowledged.shift())

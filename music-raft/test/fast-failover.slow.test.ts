@@ -41,7 +41,7 @@ test('FAST_FAILOVER: a leader survives resets of its connections, and a killed o
   assert.deepEqual(await next.ids(), ['before-0', 'before-1', 'before-2', 'last'])
 })
 
-test('without the setting, the followers of a killed leader wait for their timers', async () => {
+test('without FAST_FAILOVER, the followers of a killed leader wait for their election timeouts', async () => {
   await using cluster = await start({})
   const leader = await cluster.leader()
   await leader.child.end('SIGKILL')

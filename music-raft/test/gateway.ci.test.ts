@@ -71,7 +71,7 @@ async function grpcRead(folder: string, path = '/queue.QueueService/GetQueue'): 
   }
 }
 
-test('one node is paused: reads go to the next one, writes never do, and most calls avoid it', {
+test('with one node paused, the gateway retries reads but never writes on another node, and mostly avoids the paused one', {
   skip,
 }, async () => {
   const [port = 0, answering = 0, paused = 0, pausedGrpc = 0] = await freePorts(4)
@@ -140,7 +140,7 @@ test('one node is paused: reads go to the next one, writes never do, and most ca
   }
 })
 
-test('a removed node still runs: calls through the gateway go on to a member', {
+test('the gateway routes calls past a removed node that still runs, to a member', {
   skip,
 }, async () => {
   await using cluster = await RaftCluster.start({ size: 2, env: LONG_TIMEOUTS })

@@ -75,7 +75,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
   })
   after(() => cluster.stop())
 
-  test('any node takes a change to the leader, and every node shows it', async () => {
+  test('any node forwards an HTTP write to the leader, and every node then returns it', async () => {
     const leader = await cluster.leader()
     const [follower] = cluster.followers(leader)
     assert.ok(follower !== undefined)
@@ -140,7 +140,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     }
   })
 
-  test('other methods and other paths are refused, and nothing is told to other origins', async () => {
+  test('the queue’s HTTP API rejects unknown methods and paths, and discloses nothing to other origins', async () => {
     const { httpPort } = await cluster.leader()
     const url = `http://127.0.0.1:${httpPort}`
     const head = await fetch(`${url}/about`, { method: 'HEAD' })
@@ -206,7 +206,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     )
   })
 
-  test('damaged requests of any kind get no internal error, and stop no node', async () => {
+  test('malformed HTTP requests cause no internal error and crash no Raft node', async () => {
     const { httpPort } = await cluster.leader()
     const call = (path: string, body: string) =>
       `POST /api/${path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n` +
@@ -227,7 +227,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     }
   })
 
-  test('every change takes effect once, though the leader dies on the way and comes back', async () => {
+  test('every HTTP write takes effect once, although the leader crashes and restarts meanwhile', async () => {
     const page = new Page()
     const alive = () => cluster.running
     const added = await page.change(alive, 'queue/AddTrack', { id: 'voted' })
@@ -285,7 +285,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     assert.notEqual(restored.clusterId, clusterId)
   })
 
-  test('without a majority a change is refused, and what a node has can still be read', async () => {
+  test('without a majority, HTTP writes are rejected, and stale reads still work', async () => {
     const leader = await cluster.leader()
     const [left] = cluster.followers(leader)
     assert.ok(left !== undefined)

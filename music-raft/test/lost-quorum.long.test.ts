@@ -84,7 +84,7 @@ describe('a majority is lost for good', { timeout: 180_000 }, () => {
     assert.match(text, /Node 1 is the only member of the new cluster/)
   })
 
-  test('the recovered node leads alone, holds all and takes writes', async () => {
+  test('after forced recovery, the node leads alone, has all data and accepts writes', async () => {
     survivor.child.start()
     await cluster.leader()
     const { clusterId, members } = await survivor.status()
@@ -100,7 +100,7 @@ describe('a majority is lost for good', { timeout: 180_000 }, () => {
     await add('alone')
   })
 
-  test('a node with its old disk is refused, and disturbs nothing', async () => {
+  test('after forced recovery, a node with its old disk is rejected and does not disrupt the cluster', async () => {
     const { term } = await survivor.status()
     const from = stale.child.lines.length
     stale.child.start()
@@ -117,7 +117,7 @@ describe('a majority is lost for good', { timeout: 180_000 }, () => {
     await stale.child.end('SIGKILL')
   })
 
-  test('nodes with empty disks are taken in, one after the other', async () => {
+  test('after forced recovery, nodes with empty disks join one at a time', async () => {
     const [first, second] = lost
     assert(first !== undefined && second !== undefined)
     for (const node of [first, second]) {

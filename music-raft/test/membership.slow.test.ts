@@ -93,7 +93,7 @@ describe('members come and go', { timeout: 180_000 }, () => {
     assert.equal((await next.status()).members.length, 5)
   })
 
-  test('a wiped disk comes back, votes only when it caught up, and lacks nothing', async () => {
+  test('a node with a wiped disk rejoins, gets all data, and votes only after it has caught up', async () => {
     const leader = await cluster.leader()
     const [victim] = cluster.followers(leader)
     assert(victim !== undefined)
@@ -110,7 +110,7 @@ describe('members come and go', { timeout: 180_000 }, () => {
   })
 })
 
-test('a healthy node is not removed in the moment after another one has died', {
+test('removing a healthy node is rejected right after another node has died', {
   timeout: 120_000,
 }, async () => {
   await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })

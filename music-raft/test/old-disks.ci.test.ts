@@ -22,7 +22,7 @@ async function known(cluster: RaftCluster, node: Node): Promise<void> {
 }
 
 describe('disks that were changed', { timeout: 240_000 }, () => {
-  test('an older copy of the disk of a leader is refused after all were killed; an empty disk is filled, and replaces the old one', async () => {
+  test('a leader’s rolled-back disk is rejected after all nodes restart; an empty disk catches up and supersedes it', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const node = await cluster.leader()
     const others = cluster.followers(node)
@@ -56,7 +56,7 @@ describe('disks that were changed', { timeout: 240_000 }, () => {
     await refusesCopy()
   })
 
-  test('after all nodes were moved by PEERS, one with a new disk does not call the old addresses in the log', async () => {
+  test('after PEERS changes all addresses, a node with a new disk does not dial the old addresses in the log', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const [unused] = await freePorts(1)
     const first = await cluster.leader()

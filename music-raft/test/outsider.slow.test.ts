@@ -152,7 +152,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     assert.equal((await leader.status()).term, found.term)
   })
 
-  test('a forwarded write can append only the entry kind of its method', async () => {
+  test('a forwarded write can append only the entry kind that belongs to its RPC method', async () => {
     const { Forward } = definition
     const envelope = { clusterId, from: OUTSIDER, to: leader.id, sequence: 0 }
     const written = async (method: string, command: string) => {
@@ -199,7 +199,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     assert(about.length > 0 && about.length < 200, `${about.length} lines`)
   })
 
-  test('the cluster still serves after all messages from the non-member', async () => {
+  test('the cluster still serves after a non-member has sent it invalid Raft messages', async () => {
     for (const node of cluster.nodes) {
       assert.equal((await node.add(`after-${node.id}`)).code, 'APPLIED')
     }

@@ -44,12 +44,12 @@ async function speakAs(name: string, from: number): Promise<string> {
   return grpc.status[error?.code ?? grpc.status.OK]
 }
 
-test('a protected cluster serves a client that has a certificate', async () => {
+test('a cluster with mutual TLS serves a client that has a certificate', async () => {
   assert.equal((await node.add('a')).message, 'Queued by Leader')
   assert.deepEqual(await node.ids(), ['a'])
 })
 
-test('the command line shows the status, and without a certificate it says what is missing', async () => {
+test('with TLS, music-queue status works with a client certificate, and reports a missing one', async () => {
   const program = join(import.meta.dirname, '../client/cli.js')
   const status = async (certificate: Readonly<Record<string, string>>) => {
     const env = { QUEUE_ENDPOINTS: `localhost:${node.port}`, ...certificate }
@@ -130,7 +130,7 @@ test('the gateway shows its certificate, and tells a client without one that it 
   }
 })
 
-test('over HTTPS nothing is answered without the token, but for the probes', async () => {
+test('over HTTPS, every route except the health probes requires the token', async () => {
   const { API_TOKEN = '' } = protection.env(node.child.name)
   const ask = async (path: string, authorization?: string) => {
     const headers = authorization === undefined ? {} : { authorization }

@@ -78,7 +78,7 @@ describe('a removed node', { timeout: 300_000 }, () => {
     assert.match((await commandLine(all, 'queue')).stdout, /"first".*"second"/s)
   })
 
-  test('it serves again when it is added again', async () => {
+  test('a removed node serves again after it is added back', async () => {
     const [node] = removed
     assert(node !== undefined)
     const words = ['member', 'add', String(node.id), node.peerAddress, '--voter', '--timeout', '60']

@@ -39,7 +39,7 @@ describe('the doctor and real processes', { timeout: 600_000 }, () => {
     assert.deepEqual(await (await cluster.leader()).ids(), ['kept'])
   })
 
-  test('a node that hangs is restarted, also from a container', async () => {
+  test('doctor’s advice restarts a hung node, also when it runs in a container', async () => {
     await using cluster = await filled()
     const [hung = assert.fail()] = cluster.followers(await cluster.leader())
     hung.child.signal('SIGSTOP')
@@ -50,7 +50,7 @@ describe('the doctor and real processes', { timeout: 600_000 }, () => {
     assert.deepEqual([operator.losses, await hung.ids()], [[], ['kept']])
   })
 
-  test('a majority that does not answer the doctor is no lost majority', async (t) => {
+  test('doctor does not report a lost majority merely because it cannot reach a majority', async (t) => {
     await using cluster = await filled()
     const [here = assert.fail()] = cluster.followers(await cluster.leader())
     const sockets: Socket[] = []
@@ -73,7 +73,7 @@ describe('the doctor and real processes', { timeout: 600_000 }, () => {
     assert.deepEqual((await maintenance.planRepair(inventory, own, { from: null })).actions, [])
   })
 
-  test('a partitioned node needs manual intervention', async () => {
+  test('doctor reports that a partitioned node needs manual intervention', async () => {
     await using cluster = await filled(true)
     const [apart = assert.fail()] = cluster.followers(await cluster.leader())
     const { name } = apart.child

@@ -43,7 +43,7 @@ describe('request ids', { timeout: 300_000 }, () => {
     assert.equal(await votes(), 1)
   })
 
-  test('the same id from two clients: two requests', async () => {
+  test('the same request id from two clients counts as two requests', async () => {
     assert.equal(await vote(leader, by(2, 1)), 'APPLIED')
     assert.equal(await vote(follower, by(3, 1)), 'APPLIED')
     assert.equal(await votes(), 3)

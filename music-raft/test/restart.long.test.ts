@@ -13,7 +13,7 @@ const NEXT_BUILD = { NODE_OPTIONS: `--import=${new URL('next-build.js', import.m
 const isNewEntry = (line: string) => line.includes('cmd=QUEUE')
 
 describe('restarts', { timeout: 180_000 }, () => {
-  test('nodes are upgraded one by one under load: no client that retries fails, and new entries wait for the last', async () => {
+  test('a rolling upgrade under load fails no retrying client, and new entry kinds wait for the last node', async () => {
     await using cluster = await RaftCluster.start({ size: 3 })
     const clients = Array.from({ length: 4 }, () => new Client(cluster))
     let rolling = true
@@ -122,7 +122,7 @@ describe('restarts', { timeout: 180_000 }, () => {
     assert.deepEqual(await e.ids(), ['early'])
   })
 
-  test('one node alone is a cluster, and keeps what it acknowledged', async () => {
+  test('a single-node cluster keeps its acknowledged writes across a restart', async () => {
     await using cluster = await RaftCluster.start({ size: 1 })
     const node = cluster.node(1)
     await node.add('a')
@@ -133,7 +133,7 @@ describe('restarts', { timeout: 180_000 }, () => {
     assert.equal((await node.child.end('SIGTERM')).code, 0)
   })
 
-  test('a damaged log refuses to start and says what to do', async () => {
+  test('a node with a damaged log refuses to start and says what to do', async () => {
     await using cluster = await RaftCluster.start({ size: 1 })
     const node = cluster.node(1)
     for (let i = 0; i < 5; i += 1) await node.add(`t${i}`)

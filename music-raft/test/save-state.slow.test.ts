@@ -6,7 +6,7 @@ import { readIdentity } from '../shell/storage/identity.ts'
 import { Client } from './client.ts'
 import { NO_ELECTIONS, RaftCluster } from './cluster.ts'
 
-test('nodes whose folders were deleted save their memory, acknowledge nothing more, and start again', async () => {
+test('nodes whose data folders were deleted save their in-memory state, stop acknowledging, and restart from it', async () => {
   await using cluster = await RaftCluster.start({ size: 3, env: NO_ELECTIONS })
   const { nodes } = cluster
   const leader = await cluster.leader()

@@ -77,7 +77,7 @@ describe('clients that ask and do not read', { timeout: 300_000 }, () => {
     assert.equal((await leader.ids()).length, TRACKS + 50 + workload.acknowledged.length)
   })
 
-  test('watch whose output nobody reads stops asking, stays small, and goes on when read', async (t) => {
+  test('music-queue watch stops polling and uses bounded memory while its output is unread, and then resumes', async (t) => {
     const endpoints = cluster.nodes.map(({ port }) => `127.0.0.1:${port}`).join(',')
     const env = { PATH: process.env['PATH'], QUEUE_ENDPOINTS: endpoints }
     const watch = spawn(process.execPath, [CLI, 'watch', '--interval', '10ms'], {

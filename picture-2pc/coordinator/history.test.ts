@@ -5,7 +5,7 @@ import { History } from './history.ts'
 const began = (transactionId: string) =>
   ({ kind: 'began', transactionId, filename: 'a', operation: 'delete' }) as const
 
-test('a transaction is shown from its beginning to its end, with times', () => {
+test('transaction history: a transaction is shown from its beginning to its end, with times', () => {
   const history = new History()
   history.observe(began('t'), 1)
   const of = { transactionId: 't', from: 'n1' }
@@ -31,14 +31,14 @@ test('a transaction is shown from its beginning to its end, with times', () => {
   )
 })
 
-test('events of an unknown transaction are ignored', () => {
+test('transaction history: events of an unknown transaction are ignored', () => {
   const history = new History()
   history.observe({ kind: 'decided', transactionId: 'old', decision: 'abort' }, 1)
   assert.equal(history.get('old'), undefined)
   assert.deepEqual(history.latest(10), [])
 })
 
-test('a commit of an earlier incarnation is shown, without its votes', () => {
+test('transaction history: a commit of an earlier incarnation is shown, without its votes', () => {
   const history = new History()
   history.resume('t', 'a', 'delete', 7)
   const view = history.get('t')

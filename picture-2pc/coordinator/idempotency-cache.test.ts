@@ -48,7 +48,7 @@ test('a repeated like counts once, however many other requests were refused mean
   assert.deepEqual([again.transactionId, again.likes, begun()], [first.transactionId, 1, 20_002])
 })
 
-test('the last ten thousand commits are remembered, also after a restart', async () => {
+test('IdempotencyCache keeps the last ten thousand commits, also across a restart', async () => {
   const { keys, run } = coordinator()
   for (let number = 0; number <= 10_000; number += 1) {
     await keys.once(`key ${number}`, 'like a.png', run('commit'))

@@ -95,7 +95,7 @@ const commit = { kind: 'GlobalCommit', ...ref, by: null } as const
 const sent = (rpc: string) =>
   `Node http-node1 sends RPC ${rpc} to Node grpc-node1 · ${ref.transactionId}`
 
-test('requests made at the same time share a message; each is logged and answered by itself', async (t) => {
+test('ParticipantLink: requests made at the same time share a message; each is logged and answered by itself', async (t) => {
   const { fake, lines, vote } = await start(t)
   fake.onBatch = (stream, { messages }) => {
     // The last first, each in a message of its own, all but the first with a no.
@@ -119,7 +119,7 @@ test('requests made at the same time share a message; each is logged and answere
   )
 })
 
-test('each request has its own deadline; a later answer is ignored', async (t) => {
+test('ParticipantLink: each request has its own deadline; a later answer is ignored', async (t) => {
   const { fake, vote } = await start(t)
   const held: CoordinatorBatch__Output[] = []
   fake.onBatch = (_stream, batch) => held.push(batch)
@@ -138,7 +138,7 @@ test('each request has its own deadline; a later answer is ignored', async (t) =
   assert.equal((await patient).likes, 7)
 })
 
-test('when the stream ends, open requests fail, and a new stream is opened', async (t) => {
+test('ParticipantLink: when the stream ends, open requests fail, and a new stream is opened', async (t) => {
   const { fake, link, changes, vote } = await start(t)
   const answerAll = fake.onBatch
   fake.onBatch = (stream) => stream.end()
@@ -152,7 +152,7 @@ test('when the stream ends, open requests fail, and a new stream is opened', asy
   await assert.rejects(vote(), { code: grpc.status.INTERNAL })
 })
 
-test('a participant that was away is connected to when it is back', async (t) => {
+test('ParticipantLink: a participant that was away is connected to when it is back', async (t) => {
   const { server, fake, link } = await start(t)
   const { port } = fake
   server.forceShutdown()
@@ -164,7 +164,7 @@ test('a participant that was away is connected to when it is back', async (t) =>
   await eventually('it is connected again', () => link.connected)
 })
 
-test('a participant’s error rejects the request with its message; an empty response rejects too', async (t) => {
+test('ParticipantLink: a participant’s error rejects the request with its message; an empty response rejects too', async (t) => {
   const { fake, link, vote } = await start(t)
   const refused = { code: 'UNKNOWN_TRANSACTION', details: 'never prepared' }
   fake.onBatch = (stream, { messages }) =>
@@ -178,7 +178,7 @@ test('a participant’s error rejects the request with its message; an empty res
   await assert.rejects(vote(), /the answer is empty/)
 })
 
-test('when the link is closed, open requests fail', async (t) => {
+test('ParticipantLink: when the link is closed, open requests fail', async (t) => {
   const { fake, link, vote } = await start(t)
   const batches = fake.batches.length
   fake.onBatch = () => undefined

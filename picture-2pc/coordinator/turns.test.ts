@@ -48,7 +48,7 @@ for (const [what, outcome] of [
   ['misses an acknowledgement', { ...COMMIT, details: ['FAILED'] }],
   ['fails', new Error('fenced')],
 ] as const) {
-  test(`when the running transaction on a picture ${what}, all queued ones start; a later one waits for them`, async () => {
+  test(`when the running transaction on a picture ${what}, all queued ones start together, and a later one waits for them`, async () => {
     const { begun, add, end } = await line(3)
     await end(0, outcome)
     await add(3)
@@ -59,7 +59,7 @@ for (const [what, outcome] of [
   })
 }
 
-test('all queued transactions start when one has waited for MAX_WAIT_MS, and not before', async () => {
+test('all transactions queued on a picture start when one has waited for MAX_WAIT_MS, and not before', async () => {
   const { clock, begun } = await line(3)
   for (const [ms, count] of [
     [MAX_WAIT_MS - 1, 1],
@@ -71,7 +71,7 @@ test('all queued transactions start when one has waited for MAX_WAIT_MS, and not
   }
 })
 
-test('all queued transactions start when more than MAX_WAITING wait, and not before', async () => {
+test('all transactions queued on a picture start when there are more than MAX_WAITING, and not before', async () => {
   const { begun, add } = await line(1 + MAX_WAITING)
   assert.equal(begun.length, 1)
   await add(1 + MAX_WAITING)

@@ -16,7 +16,7 @@ test('with up to two faulty nodes, doctor’s advice is safe, terminates, and re
   for (const situation of upToTwo()) checker.check(situation, isFirstOfItsKind(situation))
 })
 
-test('repair keeps an intact coordinator that is fenced by refilled disks and a disk of another cluster', () => {
+test('repair keeps an intact coordinator’s disk, even if rebuilt participants and another cluster’s disk fence it', () => {
   new Checker().check({
     'http-node1': { disk: 'sound', process: 'hangs' },
     'grpc-node1': { disk: 'foreign', process: 'runs' },
@@ -24,7 +24,7 @@ test('repair keeps an intact coordinator that is fenced by refilled disks and a 
   })
 })
 
-test('the memory of a coordinator is saved also when no participant has data', () => {
+test('repair saves a coordinator’s in-memory state even if no participant has data', () => {
   new Checker().check({
     'http-node1': { disk: 'damaged-log', process: 'runs' },
     'grpc-node1': { disk: 'empty', process: 'runs' },
@@ -32,7 +32,7 @@ test('the memory of a coordinator is saved also when no participant has data', (
   })
 })
 
-test('with consent, a disk of another cluster is replaced from the only reachable in-memory copy', () => {
+test('with consent, repair replaces another cluster’s disk from the only reachable in-memory copy', () => {
   new Checker().check({
     'grpc-node1': { disk: 'deleted', process: 'runs' },
     'grpc-node2': { disk: 'foreign', process: 'runs' },
@@ -53,7 +53,7 @@ const BLIND: Partial<typeof PRODUCT> = {
     }),
 }
 
-test('nothing is lost if all disks are mounted after the start', () => {
+test('doctor’s advice loses no data if all disks were mounted after the nodes started', () => {
   new Checker().check(MOUNTED_LATE)
 })
 

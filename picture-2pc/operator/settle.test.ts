@@ -65,7 +65,7 @@ test('settle decides all in-doubt transactions at once, and follows the records 
   assert.equal(await settle(participants, one, out), false)
 })
 
-test('if two operators decide the opposite at the same time, all participants follow the same one', async () => {
+test('if two operators make opposite heuristic decisions concurrently, all participants follow the same one', async () => {
   const { participants, known } = participantsWith({ open: ['prepared', 'prepared'] })
   const order = { transactionId: 'open', understood: true } as const
   const done = await Promise.all(
@@ -77,7 +77,7 @@ test('if two operators decide the opposite at the same time, all participants fo
   assert.equal(new Set(known.get('open')).size, 1)
 })
 
-test('nobody is told to start a coordinator that runs', async () => {
+test('settle does not advise starting a coordinator that is already running', async () => {
   const { participants } = participantsWith({ awaited: ['prepared', 'prepared'] }, ['awaited'])
   for (const coordinatorRuns of [false, true]) {
     let text = ''

@@ -12,7 +12,7 @@ import {
 } from '../shell/storage/replacement.ts'
 import { replaceContent } from './new-state.ts'
 
-test('a disk with lost+found counts as empty, and its old content is moved away without that folder', async () => {
+test('replaceContent treats a disk with only lost+found as empty, and never moves that folder', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'new-state-'))
   try {
     for (const folder of ['lost+found', 'pictures']) await mkdir(join(directory, folder))
@@ -28,7 +28,7 @@ test('a disk with lost+found counts as empty, and its old content is moved away 
   }
 })
 
-test('the old content stays in place if the new one cannot be read back', async () => {
+test('replaceContent keeps a participant’s old data if the new data cannot be read back', async () => {
   const directory = temporaryFolder('new-state-')
   await mkdir(join(directory, 'pictures'))
   const folder = await beginReplacement(directory)

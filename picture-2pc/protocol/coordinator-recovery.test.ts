@@ -28,7 +28,7 @@ function answerOf(node: Coordinator) {
 }
 
 describe('coordinator: recovery from its log', () => {
-  test('without a record of a transaction, a DecisionRequest is answered with abort', () => {
+  test('coordinator: without a record of a transaction, a DecisionRequest is answered with abort', () => {
     const node = coordinator([start])
     assert.deepEqual(effects(node.step({ kind: 'tick' }, 10_000)), [])
     assert.deepEqual(answerOf(node), {
@@ -39,7 +39,7 @@ describe('coordinator: recovery from its log', () => {
     })
   })
 
-  test('`commit`: GlobalCommit is sent again to all until all have acknowledged it', () => {
+  test('a coordinator that recovers a commit record resends GlobalCommit until all participants acknowledge it', () => {
     const node = coordinator([start, commitRecord()], {}, ['n1', 'n2'])
     assert.equal(node.committing, 1)
     const message = decision('GlobalCommit', { by: logPosition(3, 'c.2') })
@@ -61,13 +61,13 @@ describe('coordinator: recovery from its log', () => {
     assert.equal(node.committing, 0)
   })
 
-  test('a transaction with `commit` and `end` records is forgotten', () => {
+  test('coordinator: on recovery, a transaction with commit and end records is forgotten', () => {
     const node = coordinator([start, commitRecord(), end])
     assert.deepEqual(node.step({ kind: 'tick' }, 10_000), [])
     assert.deepEqual(node.unfinished(), [])
   })
 
-  test('a coordinator that starts from a checkpoint knows all that the checkpoint was made from', () => {
+  test('a coordinator restored from a checkpoint has the state that was checkpointed', () => {
     const before = coordinator()
     begin(before, 'T1')
     begin(before, 'T2')
@@ -99,7 +99,7 @@ describe('coordinator: the Hello handshake', () => {
     return output?.kind === 'answer' && output.answer === 'abort'
   }
 
-  test('it queries all participants first, and only then asks them to accept its incarnation', () => {
+  test('at startup, the coordinator queries all participants before it asks them to accept its incarnation', () => {
     const node = coordinator([start], {}, [])
     assert.deepEqual(hellos(helloReply(node, 'n1', logPosition(1))), [])
     assert.deepEqual(hellos(helloReply(node, 'n2', null)), [])
@@ -115,7 +115,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.equal(presumes(node), true)
   })
 
-  test('DecisionRequests from a participant with an unanswered Hello trigger no further Hello', () => {
+  test('coordinator: DecisionRequests from a participant whose handshake is pending trigger no second Hello', () => {
     const node = coordinator([start], {}, [])
     for (const from of nodes) node.step({ kind: 'connection', from, trouble: '' }, 0)
     // As many as a participant asks at a time. Every Hello lists all unfinished commits, so one for each DecisionRequest kept
@@ -130,7 +130,7 @@ describe('coordinator: the Hello handshake', () => {
     }
   })
 
-  test('a DecisionRequest from another incarnation of a participant triggers one Hello', () => {
+  test('coordinator: a DecisionRequest from a restarted participant triggers one new Hello handshake', () => {
     const node = coordinator()
     const from = { name: 'n2', incarnation: 'n2.2' }
     const ask = () =>
@@ -155,7 +155,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.equal(presumes(node), false)
   })
 
-  test('a new disk takes over from the lost one, whatever the clocks say, until it has committed', () => {
+  test('a coordinator on a new disk may supersede the lost one until its first commit, regardless of clocks', () => {
     const lost = { log: 'lost', incarnation: 'lost.9', position: 900 }
     const node = coordinator([], {}, [])
     for (const from of ['n1', 'n2']) helloReply(node, from, lost)
@@ -174,7 +174,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.deepEqual(helloReply(node, 'n1', lost), [{ kind: 'fenced', from: 'n1' }, told])
   })
 
-  test('a participant that comes back in time is asked for its vote, once it has accepted', () => {
+  test('coordinator: a participant that returns before the vote timeout gets its VoteRequest after the handshake', () => {
     const node = coordinator([], {}, ['n1', 'n2'])
     assert.equal(effects(begin(node)).length, 2)
     const asked = effects(helloReply(node, 'n3', logPosition(1))).filter(
@@ -190,7 +190,7 @@ describe('coordinator: the Hello handshake', () => {
     )
   })
 
-  test('a participant that restarted during the transaction loses its vote, even a yes', () => {
+  test('coordinator: a participant that restarted during the transaction loses its vote, even a yes', () => {
     const node = coordinator()
     begin(node)
     node.step({ kind: 'connection', from: 'n3', trouble: '' }, 0)
@@ -202,7 +202,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.equal(node.outcome('T1')?.decision, 'abort')
   })
 
-  test('abort is presumed for a transaction of this incarnation even before all participants have accepted it', () => {
+  test('coordinator: abort is presumed for a transaction of this incarnation even before all participants have accepted it', () => {
     const node = coordinator([], {}, ['n1', 'n2'])
     assert.equal(presumes(node), true)
     const earlier = decisionRequest({ origin: origin(1, 'c.0') })

@@ -67,7 +67,7 @@ const firstCommit = firstIncarnations.map(({ name, incarnation }) => ({
 }))
 
 describe('coordinator: preparing', () => {
-  test('a transaction starts by sending VoteRequest to all participants, and logs nothing', () => {
+  test('coordinator: a transaction starts by sending VoteRequest to all participants, and logs nothing', () => {
     assert.deepEqual(begin(coordinator()), [
       event({ kind: 'began', transactionId: 'T1', filename: 'a.png', operation: 'delete' }),
       ...firstIncarnations.map(({ name, incarnation }) => ({
@@ -78,7 +78,7 @@ describe('coordinator: preparing', () => {
     ])
   })
 
-  test('after the last yes vote, the commit record is forced before the decision is sent', () => {
+  test('coordinator: after the last yes vote, the commit record is forced before the decision is sent', () => {
     const node = coordinator()
     begin(node)
     for (const from of ['n2', 'n1']) {
@@ -95,7 +95,7 @@ describe('coordinator: preparing', () => {
     assert.equal(node.committing, 1)
   })
 
-  test('the commit record contains the client’s idempotency key', () => {
+  test('coordinator: the commit record contains the client’s idempotency key', () => {
     const node = coordinator()
     const requestKey = { key: 'k', fingerprint: 'f' }
     const rest = { transactionId: 'T1', filename: 'a.png', requestKey, callId: 1 }
@@ -104,7 +104,7 @@ describe('coordinator: preparing', () => {
     assert.deepEqual(force, { kind: 'force', record: commitRecord({ requestKey }) })
   })
 
-  test('one no: aborted once all have voted, and nothing is written', () => {
+  test('after a no vote, the coordinator aborts once all have voted, and logs nothing', () => {
     const node = coordinator()
     begin(node)
     assert.deepEqual(effects(vote(node, 'n1', noFound)), [])
@@ -117,7 +117,7 @@ describe('coordinator: preparing', () => {
     assert.deepEqual(node.unfinished(), [])
   })
 
-  test('a participant that has not voted by the vote timeout counts as a no', () => {
+  test('coordinator: a participant that has not voted by the vote timeout counts as a no', () => {
     const node = coordinator()
     begin(node)
     vote(node, 'n1')
@@ -128,7 +128,7 @@ describe('coordinator: preparing', () => {
     assert.equal(outputs.filter((output) => output.kind === 'event').length, 2)
   })
 
-  test('the first vote counts, and a vote after the decision changes nothing', () => {
+  test('coordinator: only a participant’s first vote counts, and a vote after the decision is ignored', () => {
     const node = coordinator()
     begin(node)
     vote(node, 'n1', noFound)
@@ -140,7 +140,7 @@ describe('coordinator: preparing', () => {
     assert.deepEqual(node.outcome('T1')?.votes, counted([noFound]))
   })
 
-  test('votes of unknown nodes, and votes on unknown transactions, are ignored', () => {
+  test('coordinator: votes of unknown nodes, and votes on unknown transactions, are ignored', () => {
     const node = coordinator()
     assert.deepEqual(vote(node, 'n1'), [])
     begin(node)
@@ -150,7 +150,7 @@ describe('coordinator: preparing', () => {
     assert.equal(node.outcome('T1'), null)
   })
 
-  test('a transaction is rejected before it starts if too many are active or the disk is full', () => {
+  test('coordinator: a transaction is rejected before it starts if too many are active or the disk is full', () => {
     const node = coordinator([], { maxOpen: 1 })
     begin(node)
     assert.deepEqual(begin(node, 'T2'), [{ kind: 'refuse', callId: 1, reason: 'OVERLOADED' }])
@@ -183,7 +183,7 @@ describe('coordinator: committing', () => {
     return node
   }
 
-  test('the last Ack writes the end, answers the client, and forgets', () => {
+  test('on the last Ack, the coordinator logs the end record, answers the client and forgets the transaction', () => {
     const node = committing()
     for (const from of ['n3', 'n1']) {
       const heard = event({ kind: 'acknowledged', transactionId: 'T1', from })
@@ -204,7 +204,7 @@ describe('coordinator: committing', () => {
     assert.deepEqual(ack(node, 'n2'), [])
   })
 
-  test('the client hears after the ack timeout who has not acknowledged; redelivery goes on', () => {
+  test('coordinator: the client hears after the ack timeout who has not acknowledged; redelivery goes on', () => {
     const node = committing()
     ack(node, 'n1')
     ack(node, 'n3')
@@ -222,7 +222,7 @@ describe('coordinator: committing', () => {
     assert.deepEqual(effects(ack(node, 'n2', 1_000_000)), [{ kind: 'write', record: end }])
   })
 
-  test('a failed delivery is tried again after the back-off', () => {
+  test('coordinator: a failed delivery is tried again after the back-off', () => {
     const node = committing()
     assert.deepEqual(fail(node, 'n2', 10), [
       event({ kind: 'deliveryFailed', transactionId: 'T1', from: 'n2', reason: 'gone' }),
@@ -233,7 +233,7 @@ describe('coordinator: committing', () => {
     assert.deepEqual(fail(node, 'n2', 70), [])
   })
 
-  test('a participant that was away does not get all decisions at once', () => {
+  test('coordinator: pending decisions are not all resent at once to a participant that was down', () => {
     const records = Array.from({ length: 200 }, (_, index) =>
       commitRecord({ transactionId: `T${index}`, origin: origin(index + 1) }),
     )
@@ -263,7 +263,7 @@ describe('coordinator: aborting', () => {
   }
   const none = { vote: 'none', reason: 'gone' } as const
 
-  test('an abort is reported once all voters have acknowledged it, and forgotten without a record', () => {
+  test('coordinator: an abort is reported once all voters have acknowledged it, and forgotten without a record', () => {
     const node = aborting([noFound, none])
     assert.deepEqual(effects(ack(node, 'n1')), [])
     const details = ['ACK', 'FAILED', 'ACK'] as const
@@ -277,7 +277,7 @@ describe('coordinator: aborting', () => {
     ])
   })
 
-  test('the client does not wait longer than the ack timeout', () => {
+  test('coordinator: on an abort, the client waits no longer than the ack timeout', () => {
     const node = aborting([noFound])
     const outputs = node.step({ kind: 'tick' }, 500)
     assert.deepEqual(
@@ -287,7 +287,7 @@ describe('coordinator: aborting', () => {
     assert.equal(node.open, 0)
   })
 
-  test('an abort that is not acknowledged is sent a few times only: a participant in doubt asks', () => {
+  test('coordinator: an unacknowledged abort is resent only a few times, since an in-doubt participant will ask', () => {
     const node = aborting([noFound])
     ack(node, 'n1')
     ack(node, 'n2')
@@ -305,7 +305,7 @@ describe('coordinator: aborting', () => {
 })
 
 describe('coordinator: DecisionRequest', () => {
-  test('the answer is "pending" while it prepares, then the decision, and "abort" when it is forgotten', () => {
+  test('coordinator: a DecisionRequest gets "pending" during voting, then the decision, and "abort" once it is forgotten', () => {
     const node = coordinator()
     begin(node)
     assert.equal(asked(node), 'pending')
@@ -326,7 +326,7 @@ describe('coordinator: DecisionRequest', () => {
     assert.equal(asked(node, { origin: null, from: { name: 'n2', incarnation: '' } }), 'abort')
   })
 
-  test('messages of a restarted participant before the handshake are not attributed to its previous incarnation', () => {
+  test('coordinator: messages of a restarted participant before the handshake are not attributed to its previous incarnation', () => {
     const node = coordinator()
     begin(node)
     allYes(node)
@@ -337,7 +337,7 @@ describe('coordinator: DecisionRequest', () => {
     assert.ok((sentHello.message.known?.position ?? 99) < 99)
   })
 
-  test('a participant that has restarted gets Hello first: its disk may be an older copy', () => {
+  test('coordinator: a restarted participant must redo the handshake first, since its disk may be rolled back', () => {
     const node = coordinator()
     const [sentHello, answer] = node.step(
       {
@@ -360,7 +360,7 @@ describe('coordinator: finished commits', () => {
     )
 
   // One participant may be gone for good. The others must not remember every later commit because of it.
-  test('participants are told which commits are finished, also while one commit cannot finish', () => {
+  test('coordinator: participants are told which commits are finished, also while one commit cannot finish', () => {
     const node = coordinator([], { forgetEvery: 2 })
     for (const id of ['T1', 'T2', 'T3']) {
       begin(node, id)
@@ -371,7 +371,7 @@ describe('coordinator: finished commits', () => {
     assert.deepEqual(unfinished(allYes(node, 'T4')), Array(3).fill(['T1', 'T4']))
   })
 
-  test('a commit whose end may not be on the disk yet is not called finished', () => {
+  test('coordinator: a commit is not announced as finished until its end record is durable', () => {
     const node = coordinator()
     begin(node)
     allYes(node)

@@ -4,7 +4,7 @@ import { DecisionRequests } from './decision-requests.ts'
 import { decisionRequestTiming } from './test/build.ts'
 
 describe('DecisionRequests', () => {
-  test('the first DecisionRequest is sent once, after its delay', () => {
+  test('participant: the first DecisionRequest is sent once, after its delay', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     decisionRequests.begin('T1', 10)
     assert.deepEqual([...decisionRequests.start(109, true)], [])
@@ -13,7 +13,7 @@ describe('DecisionRequests', () => {
     assert.deepEqual([...decisionRequests.start(100_000, true)], [], 'the round is open')
   })
 
-  test('rounds repeat with a back-off up to its limit, for ever', () => {
+  test('participant: DecisionRequests are repeated indefinitely, with a capped backoff', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     let now = 0
     decisionRequests.begin('T1', now, 0)
@@ -27,7 +27,7 @@ describe('DecisionRequests', () => {
     }
   })
 
-  test('a round of DecisionRequests ends with its last response; unrelated responses are ignored', () => {
+  test('participant: a round of DecisionRequests ends with its last response; unrelated responses are ignored', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     decisionRequests.begin('T1', 0)
     assert.equal(decisionRequests.answered('T1', 'n2'), null, 'nobody was asked')
@@ -39,7 +39,7 @@ describe('DecisionRequests', () => {
     assert.equal(decisionRequests.answered('T2', 'n3'), null)
   })
 
-  test('a decided transaction is no longer queried, and frees its slot', () => {
+  test('participant: a decided transaction is no longer queried, and frees its slot', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     for (let number = 0; number < 100; number += 1) decisionRequests.begin(`T${number}`, 0, 0)
     const asked: string[] = []
@@ -64,7 +64,7 @@ describe('DecisionRequests', () => {
     assert.deepEqual([...decisionRequests.start(0, false)].slice(0, 1), ['T66'])
   })
 
-  test('with ten thousand transactions in doubt, requests in flight are bounded and all are eventually sent', () => {
+  test('participant: with ten thousand transactions in doubt, requests in flight are bounded and all are eventually sent', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     for (let number = 0; number < 10_000; number += 1) decisionRequests.begin(`T${number}`, 0, 0)
     const open: string[] = []

@@ -6,7 +6,7 @@ import { nodes } from './test/build.ts'
 const timing = { ackTimeout: 500, first: 50, most: 200 }
 
 describe('delivery', () => {
-  test('a decision is sent to all at once, in order, and not resent before the call has timed out', () => {
+  test('coordinator: a decision is sent to all at once, in order, and not resent before the call has timed out', () => {
     const delivery = new Delivery(nodes, 10, timing)
     assert.deepEqual(delivery.due(9), [])
     assert.deepEqual(delivery.due(10), nodes)
@@ -14,7 +14,7 @@ describe('delivery', () => {
     assert.deepEqual(delivery.due(760), nodes)
   })
 
-  test('a failure is tried again after a back-off that doubles up to its limit, for ever', () => {
+  test('coordinator: a failed delivery of a decision is retried indefinitely, with capped exponential backoff', () => {
     const delivery = new Delivery(['n1'], 0, timing)
     for (const [failures, delay] of [50, 100, 200, 200, 200].entries()) {
       assert.deepEqual(delivery.due(1_000 * failures), ['n1'])
@@ -27,7 +27,7 @@ describe('delivery', () => {
     assert.deepEqual(delivery.due(200), ['n1'])
   })
 
-  test('a participant that has acknowledged gets no redelivery, and is counted once', () => {
+  test('coordinator: a participant that has acknowledged gets no redelivery, and is counted once', () => {
     const delivery = new Delivery(['n1', 'n2'], 0, timing)
     assert.equal(delivery.acknowledge('n1'), true)
     assert.equal(delivery.acknowledge('n1'), false)

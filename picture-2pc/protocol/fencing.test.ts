@@ -19,7 +19,7 @@ describe('disks of the coordinator', () => {
     assert.deepEqual([second.told, right.told.at(-1)], [['abort'], 'commit'])
   })
 
-  test('a disk that was replaced, and whose successor has committed, is refused', () => {
+  test('a coordinator’s old disk is rejected once its replacement has committed a transaction', () => {
     const participants = stores()
     const old = new TestCoordinator(participants)
     old.begin('T1')
@@ -60,7 +60,7 @@ describe('disks of the coordinator', () => {
     assert.deepEqual([left.core.fenced, left.told], [true, ['commit', 'COORDINATOR_FENCED']])
   })
 
-  test('a commit that no participant has acknowledged is not told to the client', () => {
+  test('coordinator: a commit that no participant has acknowledged is not told to the client', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.late = []
@@ -99,7 +99,7 @@ function marked(participants: ReadonlyMap<string, TestParticipant>): readonly st
 }
 
 describe('disks of a participant', () => {
-  test('an empty disk is marked as missing data even under an empty coordinator, and a restored one is not', () => {
+  test('a participant’s empty disk is marked as missing data even if the coordinator’s is empty too; a restored disk is not', () => {
     const participants = stores()
     new TestCoordinator(participants).begin('T1')
     assert.deepEqual(marked(participants), [])
@@ -116,7 +116,7 @@ describe('disks of a participant', () => {
     assert.deepEqual(marked(participants), ['n2', 'n3'])
   })
 
-  test('the old disk is refused once the new one has committed something, and not before', () => {
+  test('a participant’s old disk is rejected once its replacement has committed a transaction, and not before', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.begin('T1')
@@ -143,7 +143,7 @@ describe('disks of a participant', () => {
     assert.equal(put(new TestParticipant('n1', back.disk)).isOutdated, true)
   })
 
-  test('a restored disk that never committed is rejected once another disk has committed', () => {
+  test('a participant’s restored disk that never committed is rejected once another of its disks has committed', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.begin('T1')
@@ -162,7 +162,7 @@ describe('disks of a participant', () => {
     assert.equal(put(filled.disk).isOutdated, true, 'it still has the deleted picture')
   })
 
-  test('when all start, a disk of another cluster stops the process that has it, and no other', () => {
+  test('when all 2PC nodes start, only the one with another cluster’s disk stops', () => {
     const [ours, theirs] = [stores(), stores()]
     const [office, other] = [new TestCoordinator(ours), new TestCoordinator(theirs)]
     office.begin('T1')
@@ -195,7 +195,7 @@ describe('disks of a participant', () => {
   })
 
   for (const disk of ['an older copy', 'its own disk']) {
-    test(`a yes decides a commit while Hello is in flight to the voter, which has restarted on ${disk}`, () => {
+    test(`a yes vote still leads to a commit during the handshake with its voter, which has restarted on ${disk}`, () => {
       const participants = stores()
       const office = new TestCoordinator(participants)
       office.begin('T1')

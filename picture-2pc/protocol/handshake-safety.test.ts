@@ -15,7 +15,7 @@ function undelivered() {
   return { world, original, copy }
 }
 
-test('a restarted coordinator sends a commit before its handshake, and a disk copy without it is fenced', () => {
+test('a restarted coordinator resends a commit before its handshake, and a copy of its disk without that commit is fenced', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', new Process(original.disk))
   assert.equal(world.decisionOf('n1', 'T0'), 'commit')
@@ -33,7 +33,7 @@ test('once a copy of the coordinator has presumed abort, the original’s commit
   world.assertAgreement()
 })
 
-test('a coordinator on an empty disk does not make participants forget the coordinator copy that they accepted', () => {
+test('a coordinator on an empty disk does not make participants forget which copy of the old disk they accepted', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', world.start(copy))
   assert.equal(world.decisionOf('n1', 'T0'), 'abort')
@@ -44,7 +44,7 @@ test('a coordinator on an empty disk does not make participants forget the coord
   assert(back.core.fenced)
 })
 
-test('participants remember the accepted coordinator copy even for a transaction begun after an empty coordinator started', () => {
+test('participants remember which copy of the coordinator’s disk they accepted, even for transactions begun after an empty coordinator started', () => {
   const world = new CoordinatorDisks()
   const original = world.start([])
   world.decide(original)

@@ -28,7 +28,7 @@ import {
 const acked = (position: number) => ({ kind: 'ack', callId: 2, position })
 
 describe('participant: recovery from its log', () => {
-  test('without records, it holds no lock and sends no DecisionRequest', () => {
+  test('a participant that recovers an empty log holds no lock and sends no DecisionRequest', () => {
     const node = restarted()
     assert.deepEqual(node.step({ kind: 'tick' }, 10_000), [])
     assert.equal(node.state.locks.size, 0)
@@ -37,7 +37,7 @@ describe('participant: recovery from its log', () => {
     ])
   })
 
-  test('with only a `prepare` record it is in doubt, keeps the lock, and asks for the decision at once', () => {
+  test('a participant that recovers only a prepare record is in doubt, keeps the lock, and asks for the decision at once', () => {
     const node = restarted([hasPicture, prepare])
     assert.deepEqual([...node.state.locks], [['a.png', 'T1']])
     const from = { name: 'n1', incarnation: 'n1.2' }
@@ -52,7 +52,7 @@ describe('participant: recovery from its log', () => {
     })
   })
 
-  test('`prepare` of an upload: the staged bytes are not given away, and GlobalCommit stores them', () => {
+  test('a participant that recovers a prepared upload keeps its staged bytes, and stores them on GlobalCommit', () => {
     const transaction = prepared({ operation: upload, blob: staged.blob })
     const node = participant([hasPicture, { type: 'prepare', transaction }])
     assert.deepEqual(effects(decide(node, decision('GlobalCommit'))), [
@@ -64,7 +64,7 @@ describe('participant: recovery from its log', () => {
     assert.deepEqual([...node.state.pictures], [['a.png', stored]])
   })
 
-  test('`prepare`: GlobalCommit commits, GlobalAbort unlocks', () => {
+  test('a participant that recovers a prepare record commits on GlobalCommit, and unlocks on GlobalAbort', () => {
     assert.deepEqual(
       effects(decide(participant([hasPicture, prepare]), decision('GlobalCommit'))),
       [{ kind: 'force', record: commit }, { kind: 'discard', blob: 'old' }, acked(5)],
@@ -75,7 +75,7 @@ describe('participant: recovery from its log', () => {
     ])
   })
 
-  test('`prepare`, `commit`: the change is in the state again; GlobalCommit is acknowledged', () => {
+  test('a participant that recovers a commit record redoes the change, and acknowledges GlobalCommit', () => {
     const node = restarted([hasPicture, prepare, commit])
     assert.equal(node.state.pictures.has('a.png'), false)
     assert.equal(node.state.locks.size, 0)
@@ -86,7 +86,7 @@ describe('participant: recovery from its log', () => {
     ])
   })
 
-  test('`prepare`, `abort`: unlocked; GlobalAbort is acknowledged, a late VoteRequest refused', () => {
+  test('a participant that recovers an abort record holds no lock, acknowledges GlobalAbort and refuses a late VoteRequest', () => {
     const node = restarted([hasPicture, prepare, abort])
     assert.deepEqual([...node.state.pictures], [['a.png', picture()]])
     assert.equal(node.state.locks.size, 0)
@@ -96,7 +96,7 @@ describe('participant: recovery from its log', () => {
     ])
   })
 
-  test('a VoteRequest that is repeated after the transaction leaves no record that stops the next start', () => {
+  test('participant: a duplicate VoteRequest after the transaction logs nothing that would break recovery', () => {
     const node = participant([hasPicture])
     const log: ParticipantRecord[] = [hasPicture]
     const keep = (owed: ReturnType<typeof vote>) => {
@@ -111,7 +111,7 @@ describe('participant: recovery from its log', () => {
     assert.doesNotThrow(() => participant(log))
   })
 
-  test('forgotten transactions reappear on log replay, and are forgotten again', () => {
+  test('participant: forgotten transactions reappear on log replay, and are forgotten again', () => {
     const node = restarted([hasPicture, prepare, commit])
     assert.deepEqual([...node.state.committed.keys()], ['T1'])
     handshake(node, hello())

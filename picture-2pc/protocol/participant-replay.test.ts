@@ -98,7 +98,7 @@ function checkpoint(node: Participant): ParticipantSnapshot {
 }
 
 describe('participant: a restart in the middle of any run', () => {
-  test('a checkpoint plus the later records gives the same state as replaying all records', () => {
+  test('participant: a checkpoint plus the later records gives the same state as replaying all records', () => {
     fc.assert(
       fc.property(incarnation, fc.nat(), (inputs, cut) => {
         const node = participant([])

@@ -27,7 +27,7 @@ function copy(state: ParticipantState): ParticipantState {
 }
 
 describe('participant state', () => {
-  test('each record type updates the pictures and frees the right files', () => {
+  test('participant: each record type updates the pictures and frees the right files', () => {
     const state = new ParticipantState(null)
     assert.deepEqual(state.apply(hasPicture), [])
     const next = picture({ blob: 'next', likes: 0 })
@@ -43,7 +43,7 @@ describe('participant state', () => {
     ['like', [], picture({ likes: 5 })],
     ['upload', ['old'], { size: 3, sha256: 'ab', blob: 'new', likes: 0, uploadTime: 77 }],
   ] as const) {
-    test(`a ${kind} locks when prepared, happens when committed, and is remembered`, () => {
+    test(`participant: a ${kind} takes its lock on prepare, is applied on commit, and is remembered as committed`, () => {
       const operation = kind === 'upload' ? upload : { kind }
       const blob = kind === 'upload' ? 'new' : null
       const state = fold(hasPicture)
@@ -56,7 +56,7 @@ describe('participant state', () => {
       assert.deepEqual([...state.committed], [['T1', origin(1)]])
     })
 
-    test(`an aborted ${kind} changes nothing, unlocks, and frees its staged bytes`, () => {
+    test(`participant: an aborted ${kind} changes nothing, unlocks, and frees its staged bytes`, () => {
       const operation = kind === 'upload' ? upload : { kind }
       const blob = kind === 'upload' ? 'new' : null
       const state = fold(hasPicture)
@@ -68,13 +68,13 @@ describe('participant state', () => {
     })
   }
 
-  test('nothing can be decided twice', () => {
+  test('participant: a transaction cannot be decided twice', () => {
     assert.throws(() => fold(hasPicture, prepare, commit, abort), /without being prepared/)
     assert.throws(() => fold(hasPicture, prepare, abort, commit), /without being prepared/)
     assert.throws(() => fold(hasPicture, prepare, commit, commit), /without being prepared/)
   })
 
-  test('only one transaction at a time can lock a picture', () => {
+  test('participant: only one transaction at a time can lock a picture', () => {
     const second = prepared({ transactionId: 'T2', origin: origin(2) })
     assert.throws(
       () => fold(hasPicture, prepare, { type: 'prepare', transaction: second }),
@@ -87,7 +87,7 @@ describe('participant state', () => {
     )
   })
 
-  test('a record that cannot follow the ones before it is refused', () => {
+  test('participant: a record that cannot follow the ones before it is refused', () => {
     for (const type of ['delete', 'like'] as const) {
       assert.throws(() => fold({ type, filename: 'a.png' }), /there is no such picture/)
     }
@@ -96,7 +96,7 @@ describe('participant state', () => {
     assert.throws(() => state.apply(commit), /only its own transaction/)
   })
 
-  test('likes never exceed what the int32 in the messages can hold', () => {
+  test('participant: likes never exceed what the int32 in the messages can hold', () => {
     const state = fold({
       type: 'upload',
       filename: 'a.png',
@@ -108,7 +108,7 @@ describe('participant state', () => {
     }
   })
 
-  test('the last known position in the log of a coordinator comes from its commits, and never goes back', () => {
+  test('a participant learns the coordinator’s log position from commits, and never moves it back', () => {
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(1) },
       hasPicture,
@@ -135,7 +135,7 @@ describe('participant state', () => {
     )
   })
 
-  test('the `by` field in an older release’s commit record is read as the coordinator’s commit position', () => {
+  test('participant: the `by` field in an older release’s commit record is read as the coordinator’s commit position', () => {
     const by = logPosition(9, 'c.2')
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(5) },
@@ -146,7 +146,7 @@ describe('participant state', () => {
     assert.deepEqual(state.coordinators.get('c'), { ...logPosition(5), committed: by })
   })
 
-  test('of the commits of a coordinator of the original system only the latest are remembered', () => {
+  test('a participant remembers only the latest commits of a legacy coordinator', () => {
     const state = fold(hasPicture)
     for (let number = 0; number <= 10_000; number += 1) {
       const transactionId = `T${number}`

@@ -43,7 +43,7 @@ const refused = (reason: Refusal) => ({
 const second = { transactionId: 'T2', origin: origin(2) }
 
 describe('participant: VoteRequest', () => {
-  test('the prepare record is forced before the yes vote is sent', () => {
+  test('participant: the prepare record is forced before the yes vote is sent', () => {
     const transactionId = 'T1'
     assert.deepEqual(vote(participant(), voteRequest()), [
       { kind: 'force', record: prepare },
@@ -52,7 +52,7 @@ describe('participant: VoteRequest', () => {
     ])
   })
 
-  test('a yes to an upload keeps its staged bytes', () => {
+  test('participant: a yes vote on an upload keeps its staged bytes', () => {
     const transaction = prepared({ operation: upload, blob: 'new' })
     assert.deepEqual(effects(vote(participant([]), voteRequest({ operation: upload }), staged)), [
       { kind: 'force', record: { type: 'prepare', transaction } },
@@ -60,7 +60,7 @@ describe('participant: VoteRequest', () => {
     ])
   })
 
-  test('a yes vote on a like carries the resulting like count', () => {
+  test('participant: a yes vote on a like carries the resulting like count', () => {
     const message = voteRequest({ operation: { kind: 'like' } })
     assert.deepEqual(effects(vote(participant(), message)).at(-1), granted(5))
   })
@@ -95,7 +95,7 @@ describe('participant: VoteRequest', () => {
   ]
   for (const [reason, records, change, bytes, space] of refusals) {
     const operation = change.operation?.kind ?? 'delete'
-    test(`a no vote on a ${operation} (${reason}, disk ${space}) writes nothing and is final`, () => {
+    test(`participant: a no vote on a ${operation} (${reason}, disk ${space}) writes nothing and is final`, () => {
       const node = participant(records)
       node.step({ kind: 'space', space }, 0)
       const message = voteRequest(change)
@@ -108,30 +108,30 @@ describe('participant: VoteRequest', () => {
     })
   }
 
-  test('a condition that is met is not recorded: the vote log is the same as without it', () => {
+  test('participant: a satisfied If-Match condition is not written to the prepare record', () => {
     const message = voteRequest({ operation: { kind: 'delete', ifMatch: ['ab', 'cd'] } })
     assert.deepEqual(vote(participant(), message), vote(participant(), voteRequest()))
   })
 
-  test('with room for deletes only, a delete is granted', () => {
+  test('participant: a delete gets a yes vote when the disk has space only for deletes', () => {
     const node = participant()
     node.step({ kind: 'space', space: 'deletesOnly' }, 0)
     assert.deepEqual(effects(vote(node, voteRequest())).at(-1), granted(4))
   })
 
-  test('a VoteRequest is refused if too many transactions are prepared', () => {
+  test('participant: a VoteRequest is refused if too many transactions are prepared', () => {
     const node = participant([hasPicture], { maxPrepared: 0 })
     assert.deepEqual(vote(node, voteRequest()).at(-1), refused('OVERLOADED'))
   })
 
-  test('a duplicate VoteRequest before the decision gets the same yes, without another write', () => {
+  test('participant: a duplicate VoteRequest before the decision gets the same yes, without another write', () => {
     const node = participant()
     vote(node, voteRequest())
     assert.deepEqual(vote(node, voteRequest()), [granted(4)])
     assert.deepEqual([...node.state.locks], [['a.png', 'T1']])
   })
 
-  test('a duplicate VoteRequest after the decision gets the same vote', () => {
+  test('participant: a duplicate VoteRequest after the decision gets the same vote', () => {
     const committed = participant([hasPicture, prepare, commit])
     assert.deepEqual(vote(committed, voteRequest()), [granted(0, 5)])
     const refusing = participant([])
@@ -140,7 +140,7 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(vote(refusing, voteRequest()), [refused('PICTURE_NOT_FOUND')])
   })
 
-  test('a VoteRequest that arrives after its abort gets a no', () => {
+  test('participant: a VoteRequest that arrives after its abort gets a no', () => {
     const node = participant()
     assert.deepEqual(decide(node, decision('GlobalAbort')), [
       { kind: 'unstage', transactionId: 'T1' },
@@ -150,7 +150,7 @@ describe('participant: VoteRequest', () => {
     assert.equal(node.state.locks.size, 0)
   })
 
-  test('a VoteRequest for a finished and forgotten commit gets a no', () => {
+  test('participant: a VoteRequest for a finished and forgotten commit gets a no', () => {
     const node = participant()
     vote(node, voteRequest())
     decide(node, decision('GlobalCommit'))
@@ -159,7 +159,7 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(vote(node, voteRequest()), [refused('TRANSACTION_FINISHED')])
   })
 
-  test('the same id with another content is an error, and changes nothing', () => {
+  test('participant: a VoteRequest that reuses a transaction id with different content is an error, and changes nothing', () => {
     const node = participant([hasPicture, prepare])
     for (const change of [
       { filename: 'b.png' },
@@ -170,7 +170,7 @@ describe('participant: VoteRequest', () => {
     }
   })
 
-  test('only configured coordinators may request a vote', () => {
+  test('participant: only configured coordinators may request a vote', () => {
     const node = participant()
     const refuse = (callId: number) => [{ kind: 'refuse', callId, reason: 'UNKNOWN_COORDINATOR' }]
     assert.deepEqual(vote(node, voteRequest({ coordinatorId: 'x' })), refuse(1))
@@ -179,7 +179,7 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(ask(node, decisionRequest({ coordinatorId: 'x' })), [answer])
   })
 
-  test('a VoteRequest from a coordinator incarnation that was not accepted is refused, and proves nothing', () => {
+  test('participant: a VoteRequest from an unaccepted coordinator incarnation is refused, without counting as an abort', () => {
     const node = participant()
     const copy = voteRequest({ origin: origin(1, 'copy') })
     assert.deepEqual(vote(node, copy), [refused('COORDINATOR_FENCED')])
@@ -189,7 +189,7 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(vote(node, voteRequest({ origin: null, to: '' })).at(-1), granted(4))
   })
 
-  test('a request for the incarnation before a restart is refused', () => {
+  test('a participant refuses a VoteRequest addressed to its previous incarnation', () => {
     const node = restarted()
     assert.deepEqual(vote(node, voteRequest()), [refused('NODE_RESTARTED')])
     assert.deepEqual(vote(node, voteRequest({ to: 'n1.2' })).at(-1), granted(4, 5))
@@ -199,7 +199,7 @@ describe('participant: VoteRequest', () => {
 describe('participant: GlobalCommit and GlobalAbort', () => {
   const refuse = (reason: Refusal) => [{ kind: 'refuse', callId: 2, reason }]
 
-  test('a commit is forced before its Ack, and the file is deleted afterwards', () => {
+  test('participant: a commit is forced before its Ack, and the file is deleted afterwards', () => {
     const node = participant([hasPicture, prepare])
     const rest = { transactionId: 'T1', filename: 'a.png', by: 'c', asked: false } as const
     const event = { kind: 'decided', decision: 'commit', ...rest } as const
@@ -212,7 +212,7 @@ describe('participant: GlobalCommit and GlobalAbort', () => {
     assert.deepEqual(decide(node, decision('GlobalCommit')), [acked(5)])
   })
 
-  test('an abort of an upload is written, and drops the staged bytes', () => {
+  test('participant: an abort of an upload is written, and drops the staged bytes', () => {
     const transaction = prepared({ operation: upload, blob: 'new' })
     const node = participant([{ type: 'prepare', transaction }])
     assert.deepEqual(effects(decide(node, decision('GlobalAbort'))), [
@@ -223,13 +223,13 @@ describe('participant: GlobalCommit and GlobalAbort', () => {
     assert.deepEqual(decide(node, decision('GlobalAbort')), [acked(3)])
   })
 
-  test('GlobalCommit of what was never prepared is an error, not an Ack', () => {
+  test('participant: GlobalCommit of what was never prepared is an error, not an Ack', () => {
     const node = participant()
     assert.deepEqual(decide(node, decision('GlobalCommit')), refuse('UNKNOWN_TRANSACTION'))
     assert.deepEqual([...node.state.pictures], [['a.png', picture()]])
   })
 
-  test('the opposite decision is refused, and changes nothing', () => {
+  test('participant: a decision that contradicts the earlier one is rejected, and changes nothing', () => {
     const committed = participant([hasPicture, prepare, commit])
     assert.deepEqual(decide(committed, decision('GlobalAbort')), refuse('DECISION_CONFLICT'))
     const aborted = participant()
@@ -238,7 +238,7 @@ describe('participant: GlobalCommit and GlobalAbort', () => {
     assert.deepEqual([...aborted.state.pictures], [['a.png', picture()]])
   })
 
-  test('the abort of T2 does not free the lock of T1', () => {
+  test('participant: the abort of T2 does not free the lock of T1', () => {
     const node = participant()
     vote(node, voteRequest())
     assert.deepEqual(vote(node, voteRequest(second)).at(-1), refused('PICTURE_LOCKED'))
@@ -248,7 +248,7 @@ describe('participant: GlobalCommit and GlobalAbort', () => {
     assert.equal(node.state.pictures.size, 0)
   })
 
-  test('a decision counts only from the coordinator, and for the picture, of the vote', () => {
+  test('participant: a decision is accepted only if its coordinator and picture match the VoteRequest', () => {
     const changes: readonly (readonly [Partial<DecisionMessage>, Refusal])[] = [
       [{ coordinatorId: 'd', by: null }, 'UNKNOWN_COORDINATOR'],
       [{ origin: { ...origin(1), log: 'other' } }, 'COORDINATOR_FENCED'],
@@ -273,7 +273,7 @@ describe('participant: the handshake', () => {
     helloReply: { accepted, committed, log: { ...log, position } },
   })
 
-  test('it accepts a coordinator incarnation that names its predecessor, after forcing an accept record', () => {
+  test('a participant accepts a coordinator incarnation that names its predecessor, after forcing an accept record', () => {
     const node = participant()
     const second = logPosition(6, 'c.2')
     assert.deepEqual(handshake(node, hello()), [
@@ -286,7 +286,7 @@ describe('participant: the handshake', () => {
     assert.deepEqual(late, [{ kind: 'refuse', callId: 2, reason: 'COORDINATOR_FENCED' }])
   })
 
-  test('a Hello that only asks, or names another incarnation, is told which one is accepted', () => {
+  test('participant: a Hello that does not supersede the accepted coordinator incarnation is answered with that incarnation', () => {
     const node = participant([hasPicture, prepare, commit])
     for (const supersedes of [null, '', 'copy']) {
       assert.deepEqual(handshake(node, hello({ supersedes })), [
@@ -296,7 +296,7 @@ describe('participant: the handshake', () => {
     assert.equal(vote(node, voteRequest({ ...second, filename: 'b.png' })).length, 2)
   })
 
-  test('a commit learned from a peer is not attributed to the empty coordinator that the peer has accepted', () => {
+  test('participant: a commit learned from a peer is not attributed to the empty coordinator that the peer has accepted', () => {
     const by = { log: 'empty', incarnation: 'empty', position: 1 }
     const told = { type: 'commit', transactionId: 'T1', position: 0, by } as const
     const { state } = participant([hasPicture, prepare, told])
@@ -326,7 +326,7 @@ describe('participant: the handshake', () => {
     )
   })
 
-  test('it forgets the commits that are finished everywhere, and no other', () => {
+  test('a participant forgets the commits that are finished everywhere, and no other', () => {
     const commits = [1, 2, 3].flatMap((number): ParticipantRecord[] => {
       const rest = { transactionId: `T${number}`, origin: origin(number) }
       const transaction = prepared({ ...rest, operation: { kind: 'like' } })
@@ -347,7 +347,7 @@ describe('participant: the handshake', () => {
     assert.deepEqual(left({ ...same, next: 3 }), ['T3'], 'not what began since')
   })
 
-  test('in doubt, it asks at once when the coordinator is back', () => {
+  test('an in-doubt participant asks for the decision as soon as the coordinator is back', () => {
     const node = participant()
     vote(node, voteRequest())
     assert.deepEqual(node.step({ kind: 'tick' }, 50), [])
@@ -363,7 +363,7 @@ describe('participant: what it tells its operator', () => {
     return output?.kind === 'knows' ? output.knowledge.state : null
   }
 
-  test('a transaction that it voted no on, or was told to abort, is aborted', () => {
+  test('a participant reports a transaction as aborted after a no vote or a GlobalAbort', () => {
     const refusing = participant([])
     assert.equal(state(refusing), 'unknown')
     vote(refusing, voteRequest())
@@ -375,7 +375,7 @@ describe('participant: what it tells its operator', () => {
     assert.equal(state(told), 'aborted')
   })
 
-  test('a transaction is reported as committed for as long as it is remembered', () => {
+  test('participant: a transaction is reported as committed for as long as it is remembered', () => {
     const node = participant()
     vote(node, voteRequest())
     decide(node, decision('GlobalCommit'))
@@ -390,7 +390,7 @@ describe('participant: what it tells its operator', () => {
     return node
   }
 
-  test('it takes no heuristic decision while its coordinator has the log of the transaction', () => {
+  test('a participant takes no heuristic decision while its coordinator has the log of the transaction', () => {
     const node = participant([hasPicture, prepare])
     const order = { kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' } as const
     const [refused, ...more] = node.step(order, 0)
@@ -400,13 +400,13 @@ describe('participant: what it tells its operator', () => {
     assert.equal(state(node), 'aborted')
   })
 
-  test('it never votes yes on a transaction that it has aborted heuristically', () => {
+  test('a participant never votes yes on a transaction that it has aborted heuristically', () => {
     const node = participant()
     node.step({ kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' }, 0)
     assert.deepEqual(vote(node, voteRequest()), [refused('TRANSACTION_ABORTED')])
   })
 
-  test('the opposite of a heuristic decision is reported and acknowledged, so that it is not repeated for ever', () => {
+  test('participant: a decision that contradicts a heuristic one is reported, and acknowledged to stop redelivery', () => {
     const settle = { kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' } as const
     const heard = participant([hasPicture, prepare, abort]) // from another participant
     for (const node of [participant([hasPicture, prepare]), heard, participant()]) {
@@ -421,7 +421,7 @@ describe('participant: what it tells its operator', () => {
     }
   })
 
-  test('a conflict with a heuristic decision is also reported when the old disk returns after a new one was used', () => {
+  test('participant: a conflict with a heuristic decision is also reported when the old disk returns after a new one was used', () => {
     const node = orphaned(participant([hasPicture, prepare]))
     node.step({ kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' }, 0)
     const log = { log: 'old', incarnation: 'old', position: 9 }
@@ -436,7 +436,7 @@ describe('participant: non-transactional operations', () => {
   const next = picture({ blob: 'next', likes: 0 })
   const other = picture({ blob: 'other', likes: 0 })
 
-  test('an operation is forced to the log before it is acknowledged', () => {
+  test('participant: an operation is forced to the log before it is acknowledged', () => {
     const node = participant()
     assert.deepEqual(node.step({ kind: 'like', ...plain }, 0), [
       { kind: 'force', record: { type: 'like', filename: 'a.png' } },
@@ -462,7 +462,7 @@ describe('participant: non-transactional operations', () => {
     }
   })
 
-  test('an operation is rejected while the picture is locked', () => {
+  test('participant: an operation is rejected while the picture is locked', () => {
     const node = participant([hasPicture, prepare])
     const refuse = { kind: 'refuse', callId: 9, reason: 'PICTURE_LOCKED' }
     assert.deepEqual(node.step({ kind: 'delete', ...plain }, 0), [refuse])
@@ -471,7 +471,7 @@ describe('participant: non-transactional operations', () => {
     assert.deepEqual(node.step({ kind: 'upload', ...plain, picture: next }, 0), [discard, refuse])
   })
 
-  test('operations are rejected on a full disk, but deletes may use the reserve', () => {
+  test('participant: operations are rejected on a full disk, but deletes may use the reserve', () => {
     const node = participant()
     const refuse = { kind: 'refuse', callId: 9, reason: 'DISK_FULL' }
     node.step({ kind: 'space', space: 'deletesOnly' }, 0)

@@ -43,7 +43,7 @@ const asks = (...nodes: readonly string[]) =>
   })
 
 describe('participant: in doubt', () => {
-  test('it asks the coordinator after a while, and again for as long as it is pending', () => {
+  test('an in-doubt participant asks the coordinator after a delay, and again while the decision is pending', () => {
     const node = participant()
     vote(node, voteRequest())
     assert.deepEqual(node.step({ kind: 'tick' }, 99), [])
@@ -61,7 +61,7 @@ describe('participant: in doubt', () => {
     ['commit', { kind: 'force', record: { ...commit, position: 0 } }],
     ['abort', { kind: 'write', record: abort }],
   ] as const) {
-    test(`told to ${answer}, it decides, and a late answer changes nothing`, () => {
+    test(`an in-doubt participant follows the answer ${answer}, and ignores a later answer`, () => {
       const node = participant([hasPicture, prepare])
       node.step({ kind: 'tick' }, 0)
       const rest = { transactionId: 'T1', filename: 'a.png', by: 'c', asked: true } as const
@@ -75,7 +75,7 @@ describe('participant: in doubt', () => {
   }
 
   for (const answer of [null, 'unknown', 'inDoubt'] as const) {
-    test(`when the coordinator says ${answer}, all peers are asked at once`, () => {
+    test(`an in-doubt participant asks all its peers at once when the coordinator says ${answer}`, () => {
       const node = participant([hasPicture, prepare])
       node.step({ kind: 'tick' }, 0)
       assert.deepEqual(node.step(answered('c', answer), 0), asks('n2', 'n3'))
@@ -84,21 +84,21 @@ describe('participant: in doubt', () => {
     })
   }
 
-  test('a new incarnation of the coordinator is asked at once about what an earlier one began', () => {
+  test('an in-doubt participant asks a restarted coordinator at once about transactions from before the restart', () => {
     const node = participant()
     vote(node, voteRequest())
     handshake(node, hello())
     assert.equal(effects(node.step({ kind: 'tick' }, 0)).length, 1)
   })
 
-  test('Hello triggers no DecisionRequest for transactions that the same incarnation began', () => {
+  test('participant: Hello triggers no DecisionRequest for transactions that the same incarnation began', () => {
     const node = participant()
     vote(node, voteRequest())
     handshake(node, hello({ log: logPosition(6), supersedes: 'c.1' }))
     assert.deepEqual(node.step({ kind: 'tick' }, decisionRequestTiming.first - 1), [])
   })
 
-  test('only peers that take part in the transaction are asked; with none, it waits', () => {
+  test('an in-doubt participant asks only peers in the same transaction, and waits if there are none', () => {
     const transaction = prepared({ participants: [{ name: 'n1', incarnation: 'n1.1' }] })
     const node = participant([hasPicture, { type: 'prepare', transaction }])
     node.step({ kind: 'tick' }, 0)
@@ -106,7 +106,7 @@ describe('participant: in doubt', () => {
     assert.equal(node.step({ kind: 'tick' }, decisionRequestTiming.first).length, 1)
   })
 
-  test('a decision that arrives while a DecisionRequest is pending settles the transaction', () => {
+  test('participant: a decision that arrives while a DecisionRequest is pending settles the transaction', () => {
     const node = participant([hasPicture, prepare])
     node.step({ kind: 'tick' }, 0)
     decide(node, decision('GlobalCommit'))
@@ -128,7 +128,7 @@ describe('participant: in doubt', () => {
     return participant(records.flat())
   }
 
-  test('unsolicited decisions free slots for the DecisionRequests of other transactions', () => {
+  test('participant: unsolicited decisions free slots for the DecisionRequests of other transactions', () => {
     const node = inDoubt(65)
     assert.equal(node.step({ kind: 'tick' }, 0).length, 64)
     const message = decision('GlobalAbort', { transactionId: 'T0', filename: '0.png' })
@@ -140,7 +140,7 @@ describe('participant: in doubt', () => {
     )
   })
 
-  test('ten thousand in doubt after a restart: a bounded number in flight, all settled', () => {
+  test('a participant restarted with ten thousand in-doubt transactions settles all, with bounded requests in flight', () => {
     const node = inDoubt(10_000)
     let open = effects(node.step({ kind: 'tick' }, 0))
     let most = 0
@@ -172,7 +172,7 @@ describe('participant: asked by a peer', () => {
     by: logPosition(position),
   })
 
-  test('it answers "in doubt" if it is prepared, and "commit" if it has committed', () => {
+  test('a participant answers a peer "in doubt" if it is prepared, and "commit" if it has committed', () => {
     assert.deepEqual(ask(participant([hasPicture, prepare]), decisionRequest()), [
       answer('inDoubt'),
     ])
@@ -180,7 +180,7 @@ describe('participant: asked by a peer', () => {
     assert.deepEqual(ask(committed, decisionRequest()), [answer('commit', 5)])
   })
 
-  test('it answers "abort" if it voted no or was told to abort', () => {
+  test('a participant answers a peer "abort" if it voted no or was told to abort', () => {
     const refusing = participant([])
     vote(refusing, voteRequest())
     assert.deepEqual(ask(refusing, decisionRequest()), [answer('abort')])
@@ -190,7 +190,7 @@ describe('participant: asked by a peer', () => {
     assert.deepEqual(ask(told, decisionRequest()), [answer('abort')])
   })
 
-  test('it answers "abort" if it never voted, and refuses a late VoteRequest, even after a restart', () => {
+  test('a participant answers a peer "abort" if it never voted, and refuses a late VoteRequest, even after a restart', () => {
     const node = participant()
     assert.deepEqual(ask(node, decisionRequest()), [
       { kind: 'unstage', transactionId: 'T1' },
@@ -206,7 +206,7 @@ describe('participant: asked by a peer', () => {
     }
   })
 
-  test('it answers "unknown" if an earlier incarnation may have voted', () => {
+  test('a participant answers a peer "unknown" if it may have voted before a restart', () => {
     // 1. n1 votes yes. 2. Its disk is replaced by a copy of the day before, or by a new one. 3. The
     // coordinator is down, and n2, in doubt, asks n1.
     assert.deepEqual(ask(restarted(), decisionRequest()), [answer('unknown')])
@@ -214,7 +214,7 @@ describe('participant: asked by a peer', () => {
     assert.deepEqual(ask(participant(), decisionRequest({ origin: null })), [answer('unknown')])
   })
 
-  test('it answers "unknown", never "abort", for a finished and forgotten commit', () => {
+  test('a participant answers a peer "unknown", never "abort", for a finished and forgotten commit', () => {
     const node = participant()
     vote(node, voteRequest())
     decide(node, decision('GlobalCommit'))
@@ -260,7 +260,7 @@ describe('cooperative termination: every combination of two peers', () => {
       const commits = both.includes('committed')
       if (commits && both.some((state) => aborts.includes(state))) continue // impossible
       const expected = commits ? 'commit' : both.some((s) => aborts.includes(s)) ? 'abort' : null
-      test(`${first}, ${other}: ${expected ?? 'stays in doubt'}`, () => {
+      test(`outcome of cooperative termination with peers in the states "${first}" and "${other}": ${expected ?? 'stays in doubt'}`, () => {
         const node = participant([hasPicture, prepare])
         node.step({ kind: 'tick' }, 0)
         node.step(answered('c', null), 0)

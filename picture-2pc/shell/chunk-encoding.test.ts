@@ -7,7 +7,7 @@ import { pictureService } from './wire.ts'
 const fast = transferService.definition
 const usual = pictureService.definition
 
-test('chunks are encoded as the library encodes them', () => {
+test('the custom encoder of picture chunks gives the same bytes as the protobuf library', () => {
   for (const size of [262_144, 1, 127, 128, 16_383, 16_384]) {
     const bytes = randomBytes(size)
     const joined = joinChunk([bytes.subarray(0, 100), bytes.subarray(100)])
@@ -29,7 +29,7 @@ test('chunks are encoded as the library encodes them', () => {
   }
 })
 
-test('a joined chunk is encoded once for all receivers', () => {
+test('joinChunk encodes a picture chunk once for all receivers', () => {
   const data = joinChunk([randomBytes(100_000)])
   assert.equal(fast.Stage.requestSerialize({ data }), fast.Stage.requestSerialize({ data }))
 })

@@ -66,7 +66,7 @@ function looped({
   return { loop, events, save, settle, fail: (error: Error) => (failure = error) }
 }
 
-test('effects after a forced record wait until it is on disk', async () => {
+test('EffectLoop: effects after a forced record wait until it is on disk', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ force: 'a' }, { say: 'voted' }])
   await settle()
@@ -75,7 +75,7 @@ test('effects after a forced record wait until it is on disk', async () => {
   assert.deepEqual(events, ['saved a', 'voted'])
 })
 
-test('an input submitted by an effect does not let a later response overtake the log write', async () => {
+test('EffectLoop: an input submitted by an effect does not let a later response overtake the log write', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ submit: [{ force: 'a' }, { say: 'voted' }] }])
   await settle()
@@ -86,14 +86,14 @@ test('an input submitted by an effect does not let a later response overtake the
   assert.deepEqual(events, ['saved a', 'voted', 'voted again'])
 })
 
-test('an input submitted by an effect does not let a checkpoint overtake a record that it includes', async () => {
+test('EffectLoop: an input submitted by an effect does not let a checkpoint overtake a record that it includes', async () => {
   const { loop, events, save } = looped({ checkpointDue: true })
   loop.submit([{ write: 'a' }, { submit: [] }])
   await save()
   assert.deepEqual(events, ['saved a', 'checkpoint state'])
 })
 
-test('inputs that arrive at the same time, or during a write, share one forced write', async () => {
+test('EffectLoop: inputs that arrive at the same time, or during a write, share one forced write', async () => {
   const { loop, events, save } = looped()
   loop.submit([{ force: 'a' }, { say: '1' }])
   loop.submit([{ force: 'b' }, { say: '2' }])
@@ -107,7 +107,7 @@ test('inputs that arrive at the same time, or during a write, share one forced w
   assert.deepEqual(events, ['saved a b', '1', '2', 'saved c', 'saved d e', '3'])
 })
 
-test('nothing waits for a record that is not forced; it is written before the next forced one', async () => {
+test('EffectLoop: nothing waits for a record that is not forced; it is written before the next forced one', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ write: 'a' }, { say: '1' }])
   await settle()
@@ -117,7 +117,7 @@ test('nothing waits for a record that is not forced; it is written before the ne
   assert.deepEqual(events, ['1', 'saved a b', '2'])
 })
 
-test('a read sees no change that a crash could undo', async () => {
+test('EffectLoop: a read sees no change that a crash could undo', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ force: 'a' }])
   void loop.read(() => 'seen').then((value) => events.push(value))
@@ -127,7 +127,7 @@ test('a read sees no change that a crash could undo', async () => {
   assert.deepEqual(events, ['saved a', 'seen'])
 })
 
-test('a failed log write stops the loop, and no later effect runs', async () => {
+test('EffectLoop: a failed log write stops the loop, and no later effect runs', async () => {
   const { loop, events, save, settle, fail } = looped()
   fail(new Error('EIO'))
   loop.submit([{ force: 'a' }, { say: 'never' }])
@@ -145,14 +145,14 @@ test('a failed log write stops the loop, and no later effect runs', async () => 
   )
 })
 
-test('all records are on the disk when a checkpoint takes the state', async () => {
+test('EffectLoop: all records are on the disk when a checkpoint takes the state', async () => {
   const { loop, events, save } = looped({ checkpointDue: true })
   loop.submit([{ write: 'a' }, { say: '1' }])
   await save()
   assert.deepEqual(events, ['1', 'saved a', 'checkpoint state'])
 })
 
-test('it stops when all inputs are done and all records written, and takes no more', async () => {
+test('EffectLoop: stopping finishes all pending inputs and log writes, and accepts no new input', async () => {
   const { loop, events, save } = looped()
   loop.submit([{ write: 'a' }, { say: '1' }])
   const stopped = loop.stop()
@@ -163,7 +163,7 @@ test('it stops when all inputs are done and all records written, and takes no mo
   assert.deepEqual(events, ['1', 'saved a', 'closed'])
 })
 
-test('the core gets ticks only while it has a timer pending', async () => {
+test('EffectLoop: the core gets ticks only while it has a timer pending', async () => {
   const timers: (() => void)[] = []
   let needsTicks = false
   const { loop, events, settle } = looped({

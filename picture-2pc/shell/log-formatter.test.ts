@@ -45,7 +45,7 @@ test('the log line of a no vote ends with its reason; a client of the original s
   assert.match(said, /to Phase Voting of Node http-node1 · PICTURE_LOCKED · t1$/)
 })
 
-test('questions about decisions, and their answers, belong to the phase Decision', () => {
+test('DecisionRequests and their replies are logged under the Decision phase', () => {
   const asked = {
     ...atNode('DecisionRequest', 'unknown'),
     request: { ...request, nodeId: 'grpc-node2' },
@@ -60,7 +60,7 @@ test('questions about decisions, and their answers, belong to the phase Decision
   )
 })
 
-test('other calls are logged without a phase', () => {
+test('RPCs outside two-phase commit are logged without a phase', () => {
   const { text } = participantLogFormatter.receives(atNode('Search', 'unknown'))
   assert.equal(text, 'Node grpc-node1 runs RPC Search called by Node unknown')
   assert.equal(participantLogFormatter.replies(atNode('Search'), {}), null)

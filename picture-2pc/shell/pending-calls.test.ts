@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PendingCalls } from './pending-calls.ts'
 
-test('each call gets the answer to its own id, once', async () => {
+test('PendingCalls: each call gets the answer to its own id, once', async () => {
   const calls = new PendingCalls<string>()
   const ids: number[] = []
   const [first, second] = [calls.open((id) => ids.push(id)), calls.open((id) => ids.push(id))]
@@ -16,12 +16,12 @@ test('each call gets the answer to its own id, once', async () => {
   assert.deepEqual(await Promise.all([first, second]), ['first', 'second'])
 })
 
-test('an answer given while the call is being submitted is not lost', async () => {
+test('PendingCalls: an answer given while the call is being submitted is not lost', async () => {
   const calls = new PendingCalls<string>()
   assert.equal(await calls.open((id) => calls.settle(id, 'at once')), 'at once')
 })
 
-test('all waiting calls can be rejected at once, and then there is room for others', async () => {
+test('PendingCalls: all waiting calls can be rejected at once, and then there is room for others', async () => {
   const calls = new PendingCalls<string>()
   const waiting = Array.from({ length: 10_000 }, () => calls.open(() => undefined))
   assert.equal(calls.isFull, true)

@@ -5,7 +5,7 @@ import { pictureName } from './picture-name.ts'
 
 const refused = { name: 'CodedError', code: 'INVALID_NAME' }
 
-test('a name must be text, not empty, no folder, without slashes and control characters', () => {
+test('pictureName: a name must be text, not empty, no folder, without slashes and control characters', () => {
   const bad = [
     '',
     '.',
@@ -25,14 +25,14 @@ test('a name must be text, not empty, no folder, without slashes and control cha
   }
 })
 
-test('a name has 1 to 255 bytes of UTF-8 in the form NFC', () => {
+test('pictureName: a name has 1 to 255 bytes of UTF-8 in the form NFC', () => {
   assert.equal(pictureName('x'.repeat(255)), 'x'.repeat(255))
   assert.throws(() => pictureName('x'.repeat(256)), refused)
   assert.equal(pictureName('e\u0301'.repeat(127)), '\u00e9'.repeat(127), '381 bytes, 254 in NFC')
   assert.throws(() => pictureName('\u00e9'.repeat(128)), refused)
 })
 
-test('every accepted name is NFC, short enough, no path, and is accepted again unchanged', () => {
+test('pictureName: every accepted name is NFC, short enough, no path, and is accepted again unchanged', () => {
   fc.assert(
     fc.property(fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: 'grapheme' })), (raw) => {
       let name: string

@@ -54,12 +54,12 @@ const missing = { until: 0, error: new CodedError('PICTURE_NOT_FOUND') }
 const damaged = { until: 0, error: new CodedError('DAMAGED_PICTURE') }
 const gone = new CodedError('UNREACHABLE')
 
-test('a participant that lacks the picture, holds it damaged or is gone is left out', async () => {
+test('readPicture skips a participant that lacks the picture, has a damaged copy or is down', async () => {
   const answers = [missing, damaged, { until: 0, error: gone }, {}]
   assert.deepEqual(await read(...answers), { text: '0123456789', from: ['node4'] })
 })
 
-test('the next participant goes on at the byte where one breaks off', async () => {
+test('readPicture: if a participant fails in mid-download, the next one resumes at the same byte', async () => {
   for (let until = 1; until < PICTURE.length; until += 1) {
     const { text } = await read(
       { until, error: gone },
@@ -70,7 +70,7 @@ test('the next participant goes on at the byte where one breaks off', async () =
   }
 })
 
-test('a call that reaches its deadline is made again, as long as each brings new bytes', async () => {
+test('readPicture: a call that reaches its deadline is made again, as long as each brings new bytes', async () => {
   const error = Object.assign(new Error('late'), {
     code: status.DEADLINE_EXCEEDED,
     details: 'late',
@@ -89,14 +89,14 @@ test('a call that reaches its deadline is made again, as long as each brings new
   await assert.rejects(readInCalls(2, 5, 5, 10), { code: 'UNREACHABLE' })
 })
 
-test('bytes of two different pictures are never mixed', async () => {
+test('readPicture: bytes of two different pictures are never mixed', async () => {
   const other = { bytes: Buffer.from('abcdefghij') }
   const { text, error } = await read({ until: 5, error: gone }, other)
   assert.deepEqual([text, error?.code], ['01234', 'UNREACHABLE'])
   assert.equal((await read({ until: 5, error: gone }, other, {})).text, '0123456789')
 })
 
-test('a download fails if corruption is detected only at its end', async () => {
+test('readPicture: a download fails if corruption is detected only at its end', async () => {
   const wrong = { bytes: Buffer.from('x123456789'), sha256: hashOf(PICTURE) }
   for (const answers of [
     [wrong, {}],
@@ -124,7 +124,7 @@ function fed() {
   return { call, stop, send, pieces: readPicture([{ name: 'node1', client }], 'a', stop.signal) }
 }
 
-test('a caller that stops at the last piece cancels nothing', async () => {
+test('readPicture: the gRPC call is not cancelled if the reader stops after the last chunk', async () => {
   const { call, stop, send, pieces } = fed()
   send(PICTURE)
   setImmediate(() => call.push(null))
@@ -134,7 +134,7 @@ test('a caller that stops at the last piece cancels nothing', async () => {
   assert.equal(call.cancels, 0)
 })
 
-test('an abandoned call is cancelled, but not while the participant verifies the picture', async () => {
+test('readPicture: an abandoned call is cancelled, but not while the participant verifies the picture', async () => {
   const { call, stop, send, pieces } = fed()
   const first = pieces.next()
   await new Promise(setImmediate)
@@ -146,7 +146,7 @@ test('an abandoned call is cancelled, but not while the participant verifies the
   assert.equal(call.cancels, 1)
 })
 
-test('a failed read says that no participant has the picture, or names those that might', async () => {
+test('readPicture: a failed read says that no participant has the picture, or names those that might', async () => {
   assert.equal((await read(missing, missing)).error?.code, 'PICTURE_NOT_FOUND')
   const { error } = await read(missing, damaged, missing)
   assert.deepEqual([error?.code, error?.detail], ['DAMAGED_PICTURE', 'a.png on node2'])

@@ -7,7 +7,7 @@ import { coordinatorLogFormatter } from './log-formatter.ts'
 import { reasonOf } from './reason.ts'
 import { pictureService } from './wire.ts'
 
-test('the reason why another node does not answer is short', async () => {
+test('reasonOf turns the error of an unreachable node into a short reason', async () => {
   const [port] = await freePorts(1)
   const address = `127.0.0.1:${port}`
   const node = 'http-node1'

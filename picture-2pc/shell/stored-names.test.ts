@@ -7,7 +7,7 @@ import { parseStored, stringifyStored } from './stored-names.ts'
 const at = { log: 'c.1', incarnation: 'c.1', position: 1 }
 const AT = '{"log":"c.1","run":"c.1","position":1}'
 
-test('records and checkpoints are stored as the releases store them', () => {
+test('2PC log records and checkpoints keep the on-disk field names of earlier releases', () => {
   const heuristic = { type: 'heuristicDecision', transactionId: 'T1', decision: 'abort' } as const
   const { pictures: _, ...state } = participant([hasPicture, heuristic]).state.snapshot()
   const [start, accept] = begun('n1')
@@ -34,7 +34,7 @@ test('records and checkpoints are stored as the releases store them', () => {
   }
 })
 
-test('a name of a picture stays as it is, also if it looks like JSON with these keys', () => {
+test('mapping on-disk field names leaves a picture name unchanged, even if it looks like JSON with those fields', () => {
   const words = ['run', 'incarnation', 'type', 'follow', 'accept', '"', '":', '":"', '\\', ',', '{']
   const name = fc.array(fc.constantFrom(...words), { maxLength: 12 }).map((all) => all.join(''))
   fc.assert(

@@ -77,7 +77,7 @@ const conditional = fc
   .map(([change, ifMatch]) => ({ ...change, ifMatch }))
 const operation: fc.Arbitrary<Operation> = fc.oneof(...Object.values(operations), conditional)
 
-test('a change with a condition uses no operation and no name that an older participant knows', () => {
+test('a conditional change is encoded so that an older participant cannot mistake it for an unconditional one', () => {
   fc.assert(
     fc.property(conditional, (operation) => {
       const args = encodeVoteRequest(voteRequest({ operation }))
@@ -90,7 +90,7 @@ test('a change with a condition uses no operation and no name that an older part
   )
 })
 
-test('a condition that is missing, malformed or in the wrong place is refused', () => {
+test('a VoteRequest with a missing, malformed or misplaced If-Match condition is rejected', () => {
   const hash = Buffer.alloc(32)
   for (const change of [
     { operation: 'DELETE_IF_MATCH' },
@@ -105,7 +105,7 @@ test('a condition that is missing, malformed or in the wrong place is refused', 
   assert.throws(() => decodeTarget({ ...encodeTarget('a', '*'), filename: 'b' }), /not both/)
 })
 
-test('a VoteRequest arrives as it was sent', () => {
+test('a VoteRequest round-trips through the wire format', () => {
   const message = record({
     kind: fc.constant('VoteRequest' as const),
     ...reference,
@@ -122,7 +122,7 @@ test('a VoteRequest arrives as it was sent', () => {
   )
 })
 
-test('a decision arrives as it was sent', () => {
+test('a 2PC decision round-trips through the wire format', () => {
   const kind = fc.constantFrom('GlobalCommit', 'GlobalAbort')
   const message = record({ kind, ...reference, filename, by: fc.option(logPosition) })
   fc.assert(
@@ -200,7 +200,7 @@ test('a DecisionRequest’s reply round-trips; an unrecognized value is read as 
   })
 })
 
-test('a request with the fields of the original system alone is a delete on all participants', () => {
+test('a VoteRequest with only the original proto fields is decoded as a delete on all participants', () => {
   const args = travel<VoteArgs__Output>(pictureService, 'VoteRequest', {
     transactionId: 't',
     coordinatorId: 'http-node1',

@@ -27,7 +27,7 @@ before(async () => {
 })
 after(() => cluster.stop())
 
-test('only a caller that asks gets larger chunks, and concurrent downloads keep their own bytes', async (t) => {
+test('a download uses larger chunks only on request, and concurrent downloads do not mix their bytes', async (t) => {
   const log = pino({ level: 'silent' })
   const identity = { log, node: 'test', peer: 'grpc-node1', formatter: defaultFormatter }
   const client = createClient(pictureService, address, identity)
@@ -54,7 +54,7 @@ test('only a caller that asks gets larger chunks, and concurrent downloads keep 
   ])
 })
 
-test('a connection on which a coordinator stages a picture gets a larger window', async (t) => {
+test('a connection on which a coordinator stages a picture gets a larger HTTP/2 window', async (t) => {
   const session = connect(`http://${address}`)
   t.after(() => session.destroy())
   await once(session, 'remoteSettings')

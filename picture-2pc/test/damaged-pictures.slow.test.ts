@@ -50,7 +50,7 @@ test('one damaged copy hinders neither downloads nor backups, and the log names 
   assert.ok(cluster.all.every(({ running }) => running))
 })
 
-test('a backup goes on when the participant that sends it dies, and ends alone when its client goes', async () => {
+test('a backup continues if its source participant dies, and a client disconnect ends only that backup', async () => {
   await using cluster = await PictureCluster.start()
   const names = Array.from({ length: 12 }, (_, at) => `${at}.png`)
   for (const name of names) await cluster.upload(name, LARGE)

@@ -60,7 +60,7 @@ describe('a decision on its way to the participants', () => {
   })
   after(() => cluster.stop())
 
-  test('Vitess CommitPreparedFail: the metric rises while a prepared node does not commit', async () => {
+  test('Vitess CommitPreparedFail: the failure metric rises while a prepared participant does not commit', async () => {
     const filename = await stored()
     const { answer } = await halfVoted(filename)
     const before = await failures(two)
@@ -74,7 +74,7 @@ describe('a decision on its way to the participants', () => {
     assert.equal(await metric(cluster, 'picture_transactions_committing'), 0)
   })
 
-  test('there is one connection to each participant, however many transactions run', async () => {
+  test('the coordinator keeps one connection to each participant, however many transactions run', async () => {
     const filename = await stored()
     const opened = () =>
       cluster.participants.map(({ name }) => cluster.mesh?.carried(COORDINATOR, name))

@@ -64,7 +64,7 @@ function reasons({ body }: Answer): readonly (string | undefined)[] {
 
 // They wait more than they work.
 describe('real processes on full disks', { concurrency: 3 }, () => {
-  test('a full disk on a participant: refuses what needs room, goes on when there is some', {
+  test('a participant with a full disk rejects changes that need space, and resumes when space is freed', {
     skip,
   }, async () => {
     await using disk = await mountDisk(8)
@@ -179,7 +179,7 @@ describe('real processes on full disks', { concurrency: 3 }, () => {
     assert.deepEqual([...(await agreement(cluster)).keys()], ['c.png', 'd.png', 'e.png'])
   })
 
-  test('a picture fits into the room of one that was deleted just before, again and again', {
+  test('on a full disk, an upload can repeatedly reuse the space of a picture that was just deleted', {
     skip,
   }, async () => {
     await using disk = await mountDisk(8)
@@ -191,7 +191,7 @@ describe('real processes on full disks', { concurrency: 3 }, () => {
     }
   })
 
-  test('however many are in doubt when the disk fills up, all are decided, also after a restart', {
+  test('all in-doubt transactions are decided even if the disk fills up, also after a restart', {
     skip,
   }, async () => {
     await using disk = await mountDisk(24)

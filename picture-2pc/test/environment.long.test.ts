@@ -96,7 +96,7 @@ const WRONG: Readonly<Record<string, readonly string[]>> = {
   LOG_FORMAT: ['text'],
 }
 
-test('every variable that is wrong is named with its value and what is allowed', async () => {
+test('every invalid environment variable is reported with its value and the allowed values', async () => {
   const mains = [
     [readCoordinatorConfig, await coordinatorEnv()],
     [readParticipantConfig, { ...(await participantEnv()), NODE_NAME: 'grpc-node1' }],
@@ -150,7 +150,7 @@ test('a process with a wrong environment exits with 2 and names every wrong vari
   )
 })
 
-test('a port in use ends the start with a sentence that names it', async () => {
+test('a 2PC node fails to start if its port is in use, and names the port', async () => {
   const taken = createServer().listen(0, '127.0.0.1')
   await once(taken, 'listening')
   const address = taken.address()
@@ -171,7 +171,7 @@ test('a port in use ends the start with a sentence that names it', async () => {
   }
 })
 
-test('a data directory that cannot be used, or is in use, ends the start with a sentence', async () => {
+test('a 2PC node fails to start with a clear error if its data directory is unusable or in use', async () => {
   const file = join(folder, 'file')
   await writeFile(file, 'x')
   const first = { ...(await participantEnv()) }
@@ -198,7 +198,7 @@ test('a data directory that cannot be used, or is in use, ends the start with a 
   await again.end('SIGKILL')
 })
 
-test('a coordinator under another name over an old directory exits with 2', async () => {
+test('a coordinator exits with 2 if its data directory belongs to a coordinator of another name', async () => {
   const env = await coordinatorEnv()
   const first = spawned(COORDINATOR, env)
   await first.line(/serves on port/)
@@ -231,7 +231,7 @@ test('a coordinator that starts first refuses requests, and commits when its par
   assert.deepEqual(asked, [], 'health checks fill the log')
 })
 
-test('SIGTERM exits with 0 in time: idle, within a transaction, within an upload', async () => {
+test('on SIGTERM a 2PC node exits with 0 in time, whether idle, in a transaction or in an upload', async () => {
   await using cluster = await PictureCluster.start({
     env: { UPLOAD_TIMEOUT_MS: '3000', VOTE_TIMEOUT_MS: '1000' },
   })

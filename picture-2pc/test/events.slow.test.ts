@@ -29,7 +29,7 @@ async function upload(url: string, query = ''): Promise<Record<string, unknown>>
   return response.json() as Promise<Record<string, unknown>>
 }
 
-test('one URL shows what happens at all nodes: a commit in order, and an abort with its reason', async (t) => {
+test('one event stream shows all 2PC nodes, with a commit’s steps in order and an abort’s reason', async (t) => {
   await using cluster = await PictureCluster.start()
   const viewer = await EventSourceClient.open(`${cluster.url}/events?cluster=1`)
   t.after(() => viewer.close())
@@ -112,7 +112,7 @@ test('one URL shows what happens at all nodes: a commit in order, and an abort w
   assertNoHoles(viewer.events)
 })
 
-test('a new viewer sees what is in doubt; pages of other websites see nothing', async (t) => {
+test('a new viewer of the event stream sees in-doubt transactions, and cross-origin pages see nothing', async (t) => {
   await using cluster = await PictureCluster.start({ env: { VOTE_TIMEOUT_MS: '60000' } })
   await upload(cluster.url)
   const silent = cluster.participant('grpc-node3')

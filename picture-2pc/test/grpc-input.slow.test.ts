@@ -101,7 +101,7 @@ test('a VoteRequest that comes after its abort is refused and locks nothing', as
   assert.deepEqual(await node.call('Like', { filename }), { success: true, likes: 1 })
 })
 
-test('a GlobalCommit never prepared is an error, not an Ack, and changes nothing', async () => {
+test('a GlobalCommit for a transaction that was never prepared is an error, and changes nothing', async () => {
   const id = randomUUID()
   const unknown = 'FAILED_PRECONDITION UNKNOWN_TRANSACTION'
   assert.equal(await refusal(node.call('GlobalCommit', ghost(id))), unknown)
@@ -110,7 +110,7 @@ test('a GlobalCommit never prepared is an error, not an Ack, and changes nothing
   assert.deepEqual(await node.call('GlobalCommit', ghost(id)), ACK)
 })
 
-test('a decision is never reversed; the same one is acknowledged again', async () => {
+test('a participant never reverses a decision, and acknowledges a duplicate again', async () => {
   const conflict = 'FAILED_PRECONDITION DECISION_CONFLICT'
   const aborted = randomUUID()
   await node.call('VoteRequest', ghost(aborted))
@@ -125,7 +125,7 @@ test('a decision is never reversed; the same one is acknowledged again', async (
   assert.equal((await node.call('Search', { filename }))['found'], false)
 })
 
-test('the abort of T2 does not free the lock of T1; plain calls respect it', async () => {
+test('aborting T2 does not release T1’s lock, and non-transactional calls respect the lock', async () => {
   const [t1, t2, t3] = [randomUUID(), randomUUID(), randomUUID()]
   const locked = 'ABORTED PICTURE_LOCKED'
   assert.deepEqual(await node.call('VoteRequest', ghost(t1)), YES)
@@ -151,7 +151,7 @@ test('the abort of T2 does not free the lock of T1; plain calls respect it', asy
   )
 })
 
-test('empty and malformed ids, names and coordinators are refused by every call that takes them', async () => {
+test('participant: empty and malformed ids, names and coordinators are refused by every call that takes them', async () => {
   const good = ghost(randomUUID())
   const bad: Message[] = [
     ...['', ' ', 'a b', 'x'.repeat(129), 'é', 'a\nb', 'a\0'].map((transaction_id) => ({
@@ -186,7 +186,7 @@ test('empty and malformed ids, names and coordinators are refused by every call 
   assert.deepEqual(likes, { success: true, likes: 1 }, 'the picture is locked or replaced')
 })
 
-test('a coordinator that is not configured is refused', async () => {
+test('participant: a coordinator that is not configured is refused', async () => {
   const foreign = { ...ghost(randomUUID()), coordinator_id: 'http-node9' }
   for (const method of ['VoteRequest', 'GlobalCommit', 'GlobalAbort']) {
     const refused = 'PERMISSION_DENIED UNKNOWN_COORDINATOR'
@@ -202,7 +202,7 @@ test('a coordinator that is not configured is refused', async () => {
   assert.deepEqual(await node.call('GlobalAbort', ghost(mine)), ACK)
 })
 
-test('added fields: unsafe integers, unknown operations, long lists, absent bytes are refused', async () => {
+test('a participant rejects gRPC requests with unsafe integers, unknown operations, overlong lists or missing bytes', async () => {
   const id = randomUUID()
   const good = { transactionId: id, coordinatorId: 'ghost', filename }
   const sha256 = Buffer.alloc(32)
@@ -232,7 +232,7 @@ test('added fields: unsafe integers, unknown operations, long lists, absent byte
   assert.deepEqual(await node.call('Like', { filename }), { success: true, likes: 1 })
 })
 
-test('a message over 4 MiB is refused with a clear status; larger pictures stream', async () => {
+test('participant: a message over 4 MiB is refused with a clear status; larger pictures stream', async () => {
   const data = Buffer.alloc(4 * 1024 * 1024 + 1)
   assert.equal(await refusal(node.call('Upload', { filename: 'big', data })), 'RESOURCE_EXHAUSTED')
   const fits = data.subarray(0, 4 * 1024 * 1024 - 64)
@@ -247,7 +247,7 @@ test('a message over 4 MiB is refused with a clear status; larger pictures strea
   assert.equal((await cluster.deleteEverywhere('big')).status, 200)
 })
 
-test('bytes that are no valid message are refused, and the connection still works', async () => {
+test('participant: bytes that are no valid message are refused, and the connection still works', async () => {
   const { path } = node.method('VoteRequest')
   const garbage = [
     Buffer.from([0xff, 0xff, 0xff]),

@@ -65,7 +65,7 @@ const header = (transactionId: string, coordinatorId = 'http-node1') => ({
   header: { transactionId, coordinatorId },
 })
 
-test('an upload is stored when it is complete, in whatever pieces its bytes come', async () => {
+test('gRPC upload: an upload is stored when it is complete, in whatever pieces its bytes come', async () => {
   const name = { filename: 'whole.png' }
   const full = [name, data(1_000_000), data(0), data(1_000_000), LAST]
   assert.match(await upload(full), /^answered .*"success":true/)
@@ -78,7 +78,7 @@ const name = { filename: 'bad.png' }
 const id = () => header(randomUUID())
 const INVALID = 'INVALID_ARGUMENT INVALID_ARGUMENT'
 
-test('a stream that ends without saying that it is complete leaves nothing', async () => {
+test('gRPC upload: a stream that ends without saying that it is complete leaves nothing', async () => {
   for (const messages of [[], [name], [name, data(70_000)], [name, data(1_000_000), data(10)]]) {
     assert.equal(await upload(messages), INVALID)
   }
@@ -88,14 +88,14 @@ test('a stream that ends without saying that it is complete leaves nothing', asy
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('a stream that is cancelled half-way leaves nothing', async () => {
+test('gRPC upload: a stream that is cancelled half-way leaves nothing', async () => {
   const cut = Array.from({ length: 10 }, () => upload([name, data(70_000)], 'cancel'))
   cut.push(...Array.from({ length: 10 }, () => stage([id(), data(70_000)], 'cancel')))
   assert.deepEqual(new Set(await Promise.all(cut)), new Set(['CANCELLED']))
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('an upload whose sender is silent for too long ends and leaves nothing', async () => {
+test('gRPC upload: an upload whose sender is silent for too long ends and leaves nothing', async () => {
   const REASON = 'DEADLINE_EXCEEDED REQUEST_TIMEOUT'
   const silent = [
     upload([], 'silence'),
@@ -107,7 +107,7 @@ test('an upload whose sender is silent for too long ends and leaves nothing', as
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('wrong first messages, names, ids and coordinators are refused', async () => {
+test('gRPC upload: wrong first messages, names, ids and coordinators are refused', async () => {
   assert.equal(await upload([data(10), LAST]), INVALID)
   assert.equal(await upload([LAST]), INVALID)
   assert.equal(await upload([{}, data(10), LAST]), INVALID)
@@ -128,7 +128,7 @@ test('wrong first messages, names, ids and coordinators are refused', async () =
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('chunks and pictures over their limits are refused while they arrive', async () => {
+test('gRPC upload: chunks and pictures over their limits are refused while they arrive', async () => {
   assert.equal(await upload([name, data(1024 * 1024 + 1), LAST]), INVALID)
   const exact = [data(1_000_000), data(1_000_000)]
   const TOO_LARGE = 'RESOURCE_EXHAUSTED PICTURE_TOO_LARGE'
@@ -154,7 +154,7 @@ async function staged(transactionId: string, filename: string) {
   return { call, about, vote }
 }
 
-test('the bytes for a transaction are accepted once, and removed when it aborts', async () => {
+test('upload staging: the bytes for a transaction are accepted once, and removed when it aborts', async () => {
   const { call, about, vote } = await staged(randomUUID(), 'staged.png')
   assert.equal(await stage([header(about.transactionId), data(10), LAST]), INVALID)
   assert.equal(await blobs(cluster), 2)
@@ -166,7 +166,7 @@ test('the bytes for a transaction are accepted once, and removed when it aborts'
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('bytes without a VoteRequest are removed when the call that brought them ends', async () => {
+test('upload staging: bytes without a VoteRequest are removed when the call that brought them ends', async () => {
   const calls = await Promise.all(
     Array.from({ length: 40 }, () => staged(randomUUID(), 'staged.png')),
   )
@@ -181,7 +181,7 @@ test('bytes without a VoteRequest are removed when the call that brought them en
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('bytes of a prepared transaction stay when the call that brought them ends', async () => {
+test('upload staging: bytes of a prepared transaction stay when the call that brought them ends', async () => {
   for (const hangUp of ['before the vote is answered', 'after it']) {
     const { call, about, vote } = await staged(randomUUID(), 'taken.png')
     const voting = vote()
@@ -201,7 +201,7 @@ test('bytes of a prepared transaction stay when the call that brought them ends'
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('the vote is no when other bytes have arrived than the VoteRequest says', async () => {
+test('upload staging: a participant votes no if the staged bytes differ from those that the VoteRequest describes', async () => {
   const { call, about } = await staged(randomUUID(), 'other.png')
   const other = { size: 10, sha256: Buffer.alloc(32), uploadTime: 1 }
   const vote = await client.unary(
@@ -214,7 +214,7 @@ test('the vote is no when other bytes have arrived than the VoteRequest says', a
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('a download that is refused or cancelled ends, and the process goes on', async () => {
+test('a rejected or cancelled gRPC download ends cleanly, and the participant keeps serving', async () => {
   const absent = client.serverStream('DownloadStream', { filename: 'absent' }, deadline)
   const refused = absent.toArray()
   assert.equal(await refusal(refused), 'NOT_FOUND PICTURE_NOT_FOUND')

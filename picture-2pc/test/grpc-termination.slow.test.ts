@@ -48,7 +48,7 @@ async function ask(port: number | undefined, query: DecisionQuery): Promise<stri
   return answer.then(({ decision }) => decision).finally(() => client.close())
 }
 
-test('a DecisionRequest is answered with what the node knows, and with nothing that it cannot know', async () => {
+test('a DecisionRequest is answered with UNKNOWN unless the node knows or may presume the outcome', async () => {
   const query = { transactionId: randomUUID(), nodeId: 'test', coordinatorId: 'http-node1' }
   const coordinator = cluster.coordinatorGrpcPort
   assert.equal(await ask(coordinator, query), 'ABORT', 'presumed')

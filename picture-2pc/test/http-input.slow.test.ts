@@ -67,7 +67,7 @@ const FORBIDDEN_IN_PATHS = [
   ...['x'.repeat(256), 'x'.repeat(300), '%c3%a9'.repeat(128)],
 ]
 
-test('names that could leave the directory, break a line or are too long are refused everywhere', async () => {
+test('picture API: names that could leave the directory, break a line or are too long are refused everywhere', async () => {
   for (const name of FORBIDDEN_IN_PATHS) {
     for (const [method, path, decisionRequest = ''] of NAMED_ROUTES) {
       const { status, json } = await ask(method, `${path}${name}${decisionRequest}`)
@@ -77,7 +77,7 @@ test('names that could leave the directory, break a line or are too long are ref
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('paths that are not UTF-8 in percent-encoding are refused', async () => {
+test('picture API: paths that are not UTF-8 in percent-encoding are refused', async () => {
   const bad = ['%ff', '%c3%28', '%ed%a0%80', '%c0%af', '%e0%80%af', '%', '%zz', 'a%2']
   for (const name of bad) {
     for (const [method, path, decisionRequest = ''] of NAMED_ROUTES) {
@@ -91,7 +91,7 @@ test('paths that are not UTF-8 in percent-encoding are refused', async () => {
   }
 })
 
-test('a path with a plain slash in the name, or without a name, is not found', async () => {
+test('picture API: a path with a plain slash in the name, or without a name, is not found', async () => {
   for (const [method, path, decisionRequest = ''] of NAMED_ROUTES) {
     for (const name of ['', `../${ESCAPE}`, `../../${ESCAPE}`, `a/../${ESCAPE}`, '/', './']) {
       const { status, json } = await ask(method, `${path}${name}${decisionRequest}`)
@@ -102,7 +102,7 @@ test('a path with a plain slash in the name, or without a name, is not found', a
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('invalid filenames are rejected in uploads to all nodes and to one', async () => {
+test('picture API: invalid filenames are rejected in uploads to all nodes and to one', async () => {
   const names: (string | Buffer)[] = [
     ...['.', '..', `../${ESCAPE}`, `..\\\\${ESCAPE}`, `/tmp/${ESCAPE}`, `a/../../${ESCAPE}`],
     ...['a\0b', 'a%0Ab', 'a%0D%0Ab', '\u0085', '\u2028', 'x'.repeat(256), 'é'.repeat(128)],
@@ -122,7 +122,7 @@ test('invalid filenames are rejected in uploads to all nodes and to one', async 
   for (const place of places) assert.equal(existsSync(join(place, ESCAPE)), false)
 })
 
-test('unusual names that are allowed work everywhere, and never become the name of a file', async () => {
+test('picture API: unusual names that are allowed work everywhere, and never become the name of a file', async () => {
   const names = [
     ...['__proto__', 'constructor', 'toString', 'hasOwnProperty', 'prototype', 'length', '10', '2'],
     ...[
@@ -171,7 +171,7 @@ test('unusual names that are allowed work everywhere, and never become the name 
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('NFC and NFD of one name are one picture', async () => {
+test('picture API: NFC and NFD of one name are one picture', async () => {
   const composed = '\u00e9t\u00e9.png'
   const decomposed = composed.normalize('NFD')
   assert.notEqual(composed, decomposed)
@@ -185,7 +185,7 @@ test('NFC and NFD of one name are one picture', async () => {
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('unknown paths are 404, known paths with another method 405 with Allow, both as JSON', async () => {
+test('picture API: unknown paths are 404, known paths with another method 405 with Allow, both as JSON', async () => {
   const unknown = [
     ...[
       ['GET', '/nothing'],
@@ -240,7 +240,7 @@ test('unknown paths are 404, known paths with another method 405 with Allow, bot
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('wrong query parameters are refused: given twice, unknown participants, numbers out of bounds', async () => {
+test('picture API: duplicate query parameters, unknown participants and out-of-range numbers are rejected', async () => {
   const bad = [
     ...[['GET', '/download/kept.png?node=grpc-node1&node=grpc-node2', 'INVALID_ARGUMENT']],
     ...[['POST', '/upload?node=grpc-node1&node=grpc-node1', 'INVALID_ARGUMENT']],
@@ -283,7 +283,7 @@ test('wrong query parameters are refused: given twice, unknown participants, num
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('a change whose parameter for one node is mistyped, or has no place there, changes no node', async () => {
+test('picture API: a write with a misspelled or inapplicable node parameter changes no node', async () => {
   const body = multipart([{ disposition: 'name="file"; filename="kept.png"', bytes: 'other' }])
   const inForm = (field: string) =>
     multipart([
@@ -319,7 +319,7 @@ test('a change whose parameter for one node is mistyped, or has no place there, 
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('a page of another site can have links to the coordinator, and gets nothing else', async () => {
+test('picture API: another site may link to the coordinator, but its other cross-site requests are rejected', async () => {
   const foreign = '\r\nsec-fetch-site: cross-site\r\nsec-fetch-dest:'
   for (const path of ['/download/kept.png', '/list', '/participants', '/backup', '/']) {
     for (const destination of ['image', 'empty', 'iframe']) {
@@ -333,7 +333,7 @@ test('a page of another site can have links to the coordinator, and gets nothing
   }
 })
 
-test('HEAD answers as GET without the body, and the process goes on', async () => {
+test('picture API: HEAD answers as GET without the body, and the process goes on', async () => {
   await sendFile('head.bin', 'z'.repeat(900_000))
   for (let round = 0; round < 5; round++) {
     const { status, headers, body } = await ask('HEAD', '/download/head.bin')
@@ -366,7 +366,7 @@ const PROVEN = [
   ['image/avif', Buffer.from('\0\0\0\x1cftypavif\0\0\0\0avifmif1miaf', 'latin1')],
 ] as const
 
-test('the content type follows from the bytes, never from the name', async () => {
+test('picture API: the content type follows from the bytes, never from the name', async () => {
   const pretend = [
     ...['<!doctype html><script>alert(1)</script>', '<svg xmlns="http://www.w3.org/2000/svg"/>'],
     ...['%PDF-1.7\n', '<?xml version="1.0"?><svg/>', 'PK\x03\x04', 'GI', '\x89PNG'],
@@ -390,7 +390,7 @@ test('the content type follows from the bytes, never from the name', async () =>
   await cluster.deleteEverywhere('pretend.html')
 })
 
-test('content-disposition carries any name without breaking out of its quotes', async () => {
+test('picture API: content-disposition carries any name without breaking out of its quotes', async () => {
   const cases = [
     ['日本.png', "filename*=UTF-8''%E6%97%A5%E6%9C%AC.png"],
     ['a%22; filename=b', 'filename="a\\"; filename=b"'],
@@ -408,7 +408,7 @@ test('content-disposition carries any name without breaking out of its quotes', 
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('GET /list pages through all names in order, with a page from each of several holders', async () => {
+test('picture API: GET /list pages through all names in order, with a page from each of several holders', async () => {
   const names = ['a', 'b', 'é', 'z', '10', '9', '__proto__', '日本'].sort()
   for (const [index, name] of names.entries()) {
     const node = `?node=grpc-node${(index % 3) + 1}`
@@ -432,7 +432,7 @@ test('GET /list pages through all names in order, with a page from each of sever
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('the request id of the client is used if it is harmless; else there is a new one', async () => {
+test('picture API: a client’s request id is used if it is safe, and otherwise replaced', async () => {
   const id = 'my-request.1'
   const taken = await ask('GET', '/health', `\r\nx-request-id: ${id}`)
   assert.equal(taken.headers.get('x-request-id'), id)
@@ -442,7 +442,7 @@ test('the request id of the client is used if it is harmless; else there is a ne
   }
 })
 
-test('requests that are not HTTP, or whose head is too large, are refused, and others still work', async () => {
+test('picture API: requests that are not HTTP, or whose head is too large, are refused, and others still work', async () => {
   for (const head of ['hello', 'GET', 'GET / HTTP/9.9', `GET /${'x'.repeat(20_000)} HTTP/1.1`]) {
     const answer = await rawRequest(cluster.url, head)
     assert.ok(answer === null || answer.status >= 400, `${head.slice(0, 20)}: ${answer?.status}`)
@@ -450,7 +450,7 @@ test('requests that are not HTTP, or whose head is too large, are refused, and o
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('damaged requests of any kind get no internal error, and leave nothing locked', async () => {
+test('picture API: damaged requests of any kind get no internal error, and leave nothing locked', async () => {
   const closing = 'host: a\r\nconnection: close\r\n'
   const plain = [
     'DELETE /delete-2pc/a.png',

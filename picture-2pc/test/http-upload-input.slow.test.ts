@@ -151,7 +151,7 @@ test('uploads keep the original error messages: No file provided, Empty filename
   assert.equal((await post(multipart([file('')]), {})).error, 'Empty filename')
 })
 
-test('a body that is not multipart gets 415; a missing or absurd boundary gets 400', async () => {
+test('HTTP upload: a body that is not multipart gets 415; a missing or absurd boundary gets 400', async () => {
   for (const type of [
     'application/json',
     'text/plain',
@@ -174,7 +174,7 @@ test('a body that is not multipart gets 415; a missing or absurd boundary gets 4
   await assertUnharmed()
 })
 
-test('exactly MAX_PICTURE_BYTES is stored, by length and in chunks', async () => {
+test('HTTP upload: a picture of exactly MAX_PICTURE_BYTES is stored, with Content-Length or chunked encoding', async () => {
   for (const chunked of [false, true]) {
     for (const decisionRequest of QUERIES) {
       const body = multipart([named('name="note"'), file('full.png', 'x'.repeat(MAX_BYTES))])
@@ -187,7 +187,7 @@ test('exactly MAX_PICTURE_BYTES is stored, by length and in chunks', async () =>
   await assertUnharmed()
 })
 
-test('a browser that sends far too much gets 413, not a closed connection', async () => {
+test('HTTP upload: a browser that sends far too much gets 413, not a closed connection', async () => {
   for (const factor of [2, 50, 400]) {
     const answer = await cluster.upload('huge.png', new Uint8Array(MAX_BYTES * factor))
     assert.deepEqual([answer.status, answer.body['code']], [413, 'PICTURE_TOO_LARGE'])
@@ -199,7 +199,7 @@ test('a browser that sends far too much gets 413, not a closed connection', asyn
 const whole = multipart([file('half.png', 'x'.repeat(60_000))])
 const STOPS = [0, 20, 1000, 50_000, whole.length - 4]
 
-test('a body cut off with its connection leaves nothing', async () => {
+test('HTTP upload: a connection lost in mid-body leaves no data behind', async () => {
   for (const decisionRequest of QUERIES) {
     for (const stop of STOPS) {
       const http = await RawHttp.open(cluster.url)
@@ -213,7 +213,7 @@ test('a body cut off with its connection leaves nothing', async () => {
   await assertUnharmed()
 })
 
-test('a body that stops and stays open is answered 408, and its connection is closed', async () => {
+test('HTTP upload: a body that stops and stays open is answered 408, and its connection is closed', async () => {
   const starts = STOPS.flatMap((stop) =>
     QUERIES.map((decisionRequest) => [decisionRequest, whole.subarray(0, stop)] as const),
   )
@@ -232,7 +232,7 @@ test('a body that stops and stays open is answered 408, and its connection is cl
   await assertUnharmed()
 })
 
-test('a wrong name is refused at once, before the rest of the body has come', async () => {
+test('HTTP upload: a wrong name is refused at once, before the rest of the body has come', async () => {
   const bad = multipart([file('../half.png', 'x'.repeat(60_000))]).subarray(0, 30_000)
   const http = await RawHttp.open(cluster.url)
   http.write(`POST /upload HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)
@@ -244,7 +244,7 @@ test('a wrong name is refused at once, before the rest of the body has come', as
   await assertUnharmed()
 })
 
-test('a slow body is accepted', async () => {
+test('HTTP upload: a slow body is accepted', async () => {
   const http = await RawHttp.open(cluster.url)
   http.write(`POST /upload HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)
   http.write(`content-length: ${whole.length}\r\n\r\n`)

@@ -32,7 +32,7 @@ async function likesOf(filename: string): Promise<unknown> {
   return (await cluster.get(`/search/${filename}`)).body['likes']
 }
 
-test('a repeated delete gets the first answer, also when the picture was uploaded again meanwhile', async () => {
+test('Idempotency-Key: a repeated delete gets the first answer, also when the picture was uploaded again meanwhile', async () => {
   const key = randomUUID()
   await cluster.upload('a', 'one')
   const first = await cluster.deleteEverywhere('a', keyed(key))
@@ -45,7 +45,7 @@ test('a repeated delete gets the first answer, also when the picture was uploade
   await assertUntouched(cluster, [])
 })
 
-test('the same request sent several times at once is one transaction', async () => {
+test('Idempotency-Key: the same request sent several times at once is one transaction', async () => {
   await cluster.upload('b', 'bytes')
   const key = randomUUID()
   const likes = await Promise.all(Array.from({ length: 8 }, () => like('b', key)))
@@ -61,7 +61,7 @@ test('the same request sent several times at once is one transaction', async () 
   await assertUntouched(cluster, [])
 })
 
-test('a repeated upload is stored once: the likes since then stay', async () => {
+test('Idempotency-Key: a retried upload is stored once, and keeps the likes received meanwhile', async () => {
   const key = randomUUID()
   const first = await upload('d', 'bytes', key)
   assert.equal(first.status, 200)
@@ -72,7 +72,7 @@ test('a repeated upload is stored once: the likes since then stay', async () => 
   await assertUntouched(cluster, [])
 })
 
-test('a key used for anything else is refused, and changes nothing', async () => {
+test('Idempotency-Key: reusing a key for a different request is rejected, and changes nothing', async () => {
   const key = randomUUID()
   assert.equal((await upload('e', 'bytes', key)).status, 200)
   const wrong = [
@@ -88,7 +88,7 @@ test('a key used for anything else is refused, and changes nothing', async () =>
   await cluster.deleteEverywhere('e')
 })
 
-test('a repeated request also gets an abort again; a request that began nothing is not remembered', async () => {
+test('Idempotency-Key: a retry of an aborted request gets the same abort; a request that began no transaction is not cached', async () => {
   const key = randomUUID()
   const first = await like('absent', key)
   assert.equal(first.status, 409)
@@ -109,7 +109,7 @@ test('an Idempotency-Key is visible ASCII of bounded length', async () => {
   await assertUntouched(cluster, [])
 })
 
-test('commits are remembered across a restart of the coordinator, kill -9 included', async () => {
+test('Idempotency-Key: commits are remembered across a restart of the coordinator, kill -9 included', async () => {
   await cluster.upload('i', 'bytes')
   const keys = [randomUUID(), randomUUID(), randomUUID()] as const
   const before = [await like('i', keys[0]), await upload('j', 'bytes', keys[1])]

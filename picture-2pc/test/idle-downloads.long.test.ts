@@ -52,7 +52,7 @@ test('clients that do not read their downloads hold little memory', async () => 
   for (const client of clients) client.close()
 })
 
-test('a thousand clients that read nothing leave each node below 400 MB, and keep nobody out', async () => {
+test('with a thousand clients that do not read their downloads, each node stays below 400 MB and serves others', async () => {
   await using cluster = await PictureCluster.start({ env: { LOG_LEVEL: 'warn' } })
   const picture = randomBytes(4 * MIB)
   assert.equal((await cluster.upload('large.png', picture)).status, 200)
@@ -77,7 +77,7 @@ test('a thousand clients that read nothing leave each node below 400 MB, and kee
   for (const client of clients) client.close()
 })
 
-test('others are answered while many pictures are on their way', async () => {
+test('other requests are served while many downloads are in progress', async () => {
   await using cluster = await PictureCluster.start({ env: { LOG_LEVEL: 'warn' } })
   const picture = Buffer.alloc(8 * MIB, 'p')
   assert.equal((await cluster.upload('large.png', picture)).status, 200)
@@ -99,7 +99,7 @@ test('others are answered while many pictures are on their way', async () => {
   }
 })
 
-test('a participant begins only some of the downloads that a gRPC client does not read', async (t) => {
+test('a participant limits how many downloads it starts for a gRPC client that does not read them', async (t) => {
   await using cluster = await PictureCluster.start({ participants: 1, env: { LOG_LEVEL: 'warn' } })
   assert.equal((await cluster.upload('a', Buffer.alloc(MIB))).status, 200)
   for (const [method, most] of Object.entries({ Download: 32, DownloadStream: 128 })) {
@@ -127,7 +127,7 @@ test('a participant begins only some of the downloads that a gRPC client does no
   }
 })
 
-test('streamed downloads that nobody reads keep no other gRPC client out', async (t) => {
+test('unread streaming downloads do not block other gRPC clients', async (t) => {
   await using cluster = await PictureCluster.start({ participants: 1, env: { LOG_LEVEL: 'warn' } })
   assert.equal((await cluster.upload('a', Buffer.alloc(2 * MIB))).status, 200)
   const headers = {

@@ -72,7 +72,7 @@ for (const [route, change, changed] of ROUTES) {
   })
 }
 
-test('without a picture, an upload gets 412, and a delete the same answer as without If-Match', async () => {
+test('for a missing picture, an upload with If-Match gets 412, and a delete the same response as without it', async () => {
   const any = { 'if-match': '*' }
   for (const decisionRequest of ['', '?node=grpc-node1']) {
     assert.equal((await upload('none.gif', 'new', any, decisionRequest)).status, 412)
@@ -82,7 +82,7 @@ test('without a picture, an upload gets 412, and a delete the same answer as wit
   assert.deepEqual(await copies('none.gif'), [null, null, null])
 })
 
-test('no upload meets both If-Match and If-None-Match: *', async () => {
+test('an upload with both If-Match and If-None-Match: * always fails its precondition', async () => {
   const both = { 'if-match': await stored('both.gif', 'old'), 'if-none-match': '*' }
   for (const decisionRequest of ['', '?node=grpc-node1']) {
     assert.equal((await upload('both.gif', 'new', both, decisionRequest)).status, 412)
@@ -90,7 +90,7 @@ test('no upload meets both If-Match and If-None-Match: *', async () => {
   }
 })
 
-test('a like leaves the ETag valid; another copy on a single node aborts the change on all', async () => {
+test('If-Match: a like keeps the ETag valid, and a differing copy on one node aborts the change on all', async () => {
   const headers = { 'if-match': await stored('liked.gif', 'old') }
   assert.equal((await send('POST', '/like/liked.gif')({})).status, 200)
   assert.equal((await upload('liked.gif', 'own', headers, '?node=grpc-node3')).status, 200)
@@ -98,7 +98,7 @@ test('a like leaves the ETag valid; another copy on a single node aborts the cha
   assert.deepEqual(await copies('liked.gif'), ['old', 'old', 'own'])
 })
 
-test('of many clients that replace the same version, at most one succeeds', async () => {
+test('If-Match: of many clients that replace the same version, at most one succeeds', async () => {
   const headers = { 'if-match': await stored('race.gif', 'old') }
   const texts = Array.from({ length: 8 }, (_, index) => `text ${index}`)
   const answers = await Promise.all(texts.map((text) => upload('race.gif', text, headers)))
@@ -108,7 +108,7 @@ test('of many clients that replace the same version, at most one succeeds', asyn
   assert.deepEqual(await copies('race.gif'), [...won, ...won, ...won])
 })
 
-test('a repetition gets the first answer although the ETag has changed, also after a restart', async () => {
+test('If-Match: an idempotent retry gets the first response although the ETag has changed, also after a restart', async () => {
   const headers = { 'if-match': await stored('again.gif', 'old'), 'idempotency-key': 'once' }
   const first = await upload('again.gif', 'new', headers)
   assert.equal(first.status, 200)

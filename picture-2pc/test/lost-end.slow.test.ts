@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { eventually } from '../../test/child.ts'
 import { PictureCluster } from './cluster.ts'
 
-test('a commit whose end record was lost is acknowledged again, although it is finished', async () => {
+test('participants acknowledge a finished commit again if the coordinator lost its end record', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('kept.png', 'bytes')
   // An abort, because that forces nothing to the disk.

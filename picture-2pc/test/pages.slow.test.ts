@@ -86,14 +86,14 @@ test('a request under a foreign host name is refused; one under the name of the 
   }
 })
 
-test('no page of another website can embed an answer', async () => {
+test('cross-origin pages cannot embed the coordinator’s responses', async () => {
   for (const path of ['/list', '/download/a.png', '/picture/a.png', '/metrics', '/download/none']) {
     const { headers } = await cluster.get(path)
     assert.equal(headers.get('cross-origin-resource-policy'), 'same-origin', path)
   }
 })
 
-test('a delete that names no node deletes from all, as a transaction', async () => {
+test('picture API: a delete that names no node deletes from all, as a transaction', async () => {
   await cluster.upload('w.png', PNG)
   const deleted = await cluster.request('DELETE', '/delete/w.png')
   assert.deepEqual(
@@ -151,7 +151,7 @@ test('only real images are shown inline, cannot run scripts, and are not resent 
   assert.notEqual(changed?.headers.get('etag'), etag)
 })
 
-test('an upload to some nodes is no transaction, and the answer names those that stored it', async () => {
+test('picture API: an upload to selected nodes bypasses 2PC, and the response names the nodes that stored it', async () => {
   const upload = (decisionRequest: string) =>
     cluster.request('POST', `/upload?${decisionRequest}`, { body: form('some.png', PNG) })
   const two = await upload('node=grpc-node1&node=grpc-node3')
@@ -195,7 +195,7 @@ test('an upload to some nodes is no transaction, and the answer names those that
   await cluster.ready()
 })
 
-test('a search returns all names that match, page by page', async () => {
+test('picture API: a search returns all names that match, page by page', async () => {
   const names = ['Cat 1.png', 'cat 2.png', 'CAT 3.png', 'dog.png', 'Übercat.png']
   for (const name of names) assert.equal((await cluster.upload(name, PNG)).status, 200)
   const found: string[] = []

@@ -16,7 +16,7 @@ before(async () => {
 })
 after(() => cluster.stop())
 
-test('protected nodes commit; their pages and API ask for the token', async () => {
+test('2PC nodes with TLS commit transactions, and their pages and API require the token', async () => {
   const file = new FormData()
   file.set('file', new Blob(['bytes']), 'a.png')
   const upload = (headers: Record<string, string>) =>
@@ -30,7 +30,7 @@ test('protected nodes commit; their pages and API ask for the token', async () =
   assert.match(String(text), /certificate_expiry_timestamp_seconds\{node="grpc-node2"\} \d/)
 })
 
-test('a client cannot vote, decide or ask in the name of a node', async () => {
+test('with TLS, a client cannot impersonate a node in votes, decisions or DecisionRequests', async () => {
   const client = fullClient(cluster, 0)
   const options = { deadlineMs: 10_000 }
   await client.ready(10_000)

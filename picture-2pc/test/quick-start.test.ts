@@ -14,7 +14,7 @@ function messages(lines: readonly string[]): readonly string[] {
   return lines.map((line) => line.replace(/^\S+ [A-Z]+ +/, ''))
 }
 
-test('2PC delete, all have the picture: voted, committed, acknowledged, logged in order', async () => {
+test('a 2PC delete commits if all participants have the picture, and its phases are logged in order', async () => {
   assert.equal((await cluster.upload('demo.png', 'bytes')).status, 200)
   const { coordinator } = cluster
   // The lines of the upload can come a moment after its answer.

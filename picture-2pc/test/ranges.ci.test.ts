@@ -101,7 +101,7 @@ test('fetch() gets 304, although it adds no-cache to a conditional request', asy
   }
 })
 
-test('only a picture that would be sent gets 304', async () => {
+test('If-None-Match gives 304 only for a picture that would otherwise be served', async () => {
   const any = { 'if-none-match': '*' }
   const { etag = '' } = (await ask('/picture/a.gif')).headers
   for (const route of ROUTES) {
@@ -114,7 +114,7 @@ test('only a picture that would be sent gets 304', async () => {
   assert.equal((await ask('/picture/text.gif', any)).status, 415)
 })
 
-test('no range comes from a copy that is damaged, even outside the range', async () => {
+test('a range request is never served from a damaged copy, even if the damage is outside the range', async () => {
   const picture = gif(200_001)
   await cluster.upload('c.gif', picture)
   const folder = join(cluster.folder, 'grpc-node1')

@@ -36,7 +36,7 @@ async function refusesToStart(child: Child, file: string): Promise<void> {
 
 // They wait more than they work.
 describe('real processes with damaged disks', { concurrency: 2 }, () => {
-  test('one flipped byte in a log: exit 74 with a sentence, for both roles', async () => {
+  test('a coordinator or participant with one flipped byte in its log exits with 74 and a clear error', async () => {
     await using cluster = await PictureCluster.start()
     for (const name of ['a.png', 'b.png', 'c.png']) {
       assert.equal((await cluster.upload(name, `bytes of ${name}`)).status, 200)
@@ -61,7 +61,7 @@ describe('real processes with damaged disks', { concurrency: 2 }, () => {
     assert.equal((await cluster.deleteEverywhere('b.png')).status, 200)
   })
 
-  test('a disk without its log is refused, and nothing is deleted', async () => {
+  test('a 2PC node refuses to start on a disk whose log is missing, and deletes nothing', async () => {
     await using cluster = await PictureCluster.start({ participants: 1 })
     const [child] = cluster.participants
     assert.ok(child !== undefined)
@@ -85,7 +85,7 @@ describe('real processes with damaged disks', { concurrency: 2 }, () => {
     assert.equal((await cluster.get('/download/a.png')).body['text'], 'bytes')
   })
 
-  test('a half-written record at the end is removed, and nothing before it is lost', async () => {
+  test('a 2PC node truncates a torn record at the end of its log, and keeps all earlier ones', async () => {
     await using cluster = await PictureCluster.start({ participants: 1 })
     const [child] = cluster.participants
     assert.ok(child !== undefined)
@@ -111,7 +111,7 @@ describe('real processes with damaged disks', { concurrency: 2 }, () => {
     assert.equal((await cluster.like('a.png')).body['likes'], 1)
   })
 
-  test('a damaged checkpoint: exit 74, and its name; when the file is right again, the node starts', async () => {
+  test('a node with a damaged checkpoint exits with 74 and names the file, and starts once it is restored', async () => {
     await using cluster = await PictureCluster.create({ participants: 1 })
     const [child] = cluster.participants
     assert.ok(child !== undefined)

@@ -137,7 +137,7 @@ describe('real processes recover at scale', { concurrency: 3 }, () => {
     assert.equal((await cluster.deleteEverywhere('p-5.png')).status, 200)
   })
 
-  test('the number of files and the size of the log stay small, and nothing is refused', async (t) => {
+  test('over thousands of transactions, a participant’s open files and log size stay bounded, and no request is rejected', async (t) => {
     await using cluster = await PictureCluster.start({
       participants: 1,
       env: { LOG_LEVEL: 'warn' },

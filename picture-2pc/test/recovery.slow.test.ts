@@ -130,7 +130,7 @@ describe('real processes recover', { concurrency: 3 }, () => {
     assert.equal((await cluster.deleteEverywhere('freed.png')).status, 200)
   })
 
-  test('a participant on an older copy of its disk stops when the coordinator greets it', async () => {
+  test('a participant on a rolled-back disk stops at the coordinator’s handshake', async () => {
     await using cluster = await startCrashCluster()
     const [first] = cluster.participants
     assert.ok(first !== undefined)

@@ -33,7 +33,7 @@ async function faults(cluster: OperatedCluster, verify: boolean, only?: string) 
 
 // They wait more than they work.
 describe('a repair makes nothing worse', { concurrency: 3 }, () => {
-  test('a picture that was put on the repaired node alone is named in the plan, and is no loss', async () => {
+  test('the repair plan warns of pictures uploaded only to the repaired node, but does not count them as data loss', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.upload('alone', `?node=${ONE}`)
@@ -47,7 +47,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.deepEqual([cluster.losses, await cluster.holders()], [[], { a: 3 }])
   })
 
-  test('two disks of an earlier cluster do not outvote the one that the coordinator vouches for', async () => {
+  test('repair trusts the participant disk that the coordinator knows over two disks of an earlier cluster', async () => {
     await using earlier = await OperatedCluster.start()
     for (const name of ['x', 'y']) await earlier.upload(name)
     await earlier.stop(...NODES)
@@ -68,7 +68,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.deepEqual(await cluster.holders(), { a: 3 })
   })
 
-  test('a damaged participant is not emptied by a repair from itself, nor called healthy after one from an empty disk', async () => {
+  test('repair refuses to copy a participant from itself, and one copied from an empty disk is reported as incomplete', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.stop(ONE)
@@ -105,7 +105,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
   })
 
-  test('the coordinator loses nothing that commits between the saving of its memory and its stop', async () => {
+  test('a repair loses no commit made between saving the coordinator’s in-memory state and stopping it', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await rm(cluster.diskOf(COORDINATOR), { recursive: true })
@@ -135,7 +135,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.equal((await cluster.request('/download/a')).text, 'bytes of a')
   })
 
-  test('a participant that is 55 % full is repaired, and one without room is told how much to free', {
+  test('repair works on a participant whose disk is 55 % full, and says how much to free if space is short', {
     skip: noDisks,
   }, async () => {
     await using disk = await mountDisk(20)

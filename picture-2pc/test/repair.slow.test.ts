@@ -22,7 +22,7 @@ async function backupOf(cluster: OperatedCluster): Promise<Buffer> {
 
 // They wait more than they work.
 describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, () => {
-  test('after the coordinator and a participant are lost and both start empty', async () => {
+  test('doctor’s advice repairs the cluster after the coordinator and a participant are lost and both start empty', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.upload('b')
@@ -50,7 +50,7 @@ describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, 
     assert.deepEqual(await cluster.holders(), { a: 3, alone: 1, b: 3, c: 3 })
   })
 
-  test('after a participant starts on a rolled-back disk while the coordinator’s disk is empty', async () => {
+  test('doctor’s advice repairs the cluster after a participant starts on a rolled-back disk while the coordinator’s disk is empty', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('deleted')
     await cluster.upload('kept')
@@ -69,7 +69,7 @@ describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, 
   })
 
   for (const where of ['on one machine', 'in containers']) {
-    test(`after all disks are replaced by copies taken from running nodes, ${where}`, async () => {
+    test(`doctor’s advice repairs the cluster after all disks are replaced by copies taken from running nodes, ${where}`, async () => {
       await using cluster = await OperatedCluster.start()
       const copies: (() => Promise<void>)[] = []
       for (const [index, name] of [ONE, THREE, TWO, COORDINATOR].entries()) {
@@ -93,7 +93,7 @@ describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, 
     })
   }
 
-  test('after swapped disks, a bad checksum, a killed repair, and a rolled-back coordinator', async () => {
+  test('doctor’s advice repairs the cluster after swapped disks, a bad checksum, a killed repair, and a rolled-back coordinator', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.stop(ONE, TWO)
@@ -131,7 +131,7 @@ describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, 
     assert.deepEqual(await cluster.holders(), { a: 3, b: 3 })
   })
 
-  test('the disks of the coordinator and of a participant are damaged while a delete is in doubt', async () => {
+  test('doctor’s advice repairs damaged disks of the coordinator and a participant while a delete is in doubt', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('locked')
     await cluster.stop(COORDINATOR)
@@ -158,7 +158,7 @@ describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, 
     assert.equal((await cluster.request('/like/locked', { method: 'POST' })).status, 200)
   })
 
-  test('a restore remembers requests, also one node at a time, and a node that it left out is repaired', async () => {
+  test('a restore keeps idempotency keys, also node by node, and a node that it skipped can be repaired', async () => {
     await using cluster = await OperatedCluster.start()
     const once = { method: 'POST', headers: { 'idempotency-key': 'once' } }
     await cluster.upload('a')

@@ -69,7 +69,7 @@ test('of many uploads of one new name at the same time, at most one is stored', 
   }
 })
 
-test('bytes that are no picture are stored, and the answer says that they cannot be shown', async () => {
+test('an upload that is not an image is stored, and the response says that it cannot be displayed', async () => {
   const { status, body } = await upload('fake.png', 'This is a text.')
   assert.deepEqual([status, body['success'], body['can_be_shown']], [200, true, false])
   assert.equal(await textOf('fake.png'), 'This is a text.')

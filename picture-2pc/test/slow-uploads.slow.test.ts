@@ -28,7 +28,7 @@ async function half(filename: string, key = randomUUID()) {
   return { http, rest: body.subarray(1000) }
 }
 
-test('uploads that send a byte now and then keep no other upload out', async () => {
+test('uploads that trickle in byte by byte do not block other uploads', async () => {
   const slow = await Promise.all(Array.from({ length: PLACES }, () => half('slow.png')))
   const codes: unknown[] = []
   for (const { http } of slow) {
@@ -57,7 +57,7 @@ test('uploads that send a byte now and then keep no other upload out', async () 
   await cluster.deleteEverywhere('quick.png')
 })
 
-test('a slow upload is stored while there is room for it', async () => {
+test('a slow upload completes while the coordinator has spare upload capacity', async () => {
   const { http, rest } = await half('patient.png')
   await new Promise((resolve) => setTimeout(resolve, 3000))
   http.write(rest)

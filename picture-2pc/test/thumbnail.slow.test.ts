@@ -60,7 +60,7 @@ test(
 )
 
 test(
-  'other files and broken pictures are refused, and cost nothing else',
+  'thumbnails: non-images and broken pictures are rejected without affecting other pictures',
   NEEDS_SHARP,
   async () => {
     const whole = await photo({ width: 800, height: 400 })
@@ -83,12 +83,20 @@ async function answerTo(name: string, bytes: Buffer): Promise<string | number> {
   return response.status === 307 ? String(response.headers.get('location')) : response.status
 }
 
-test('the original is served if sharp would render it wrongly', NEEDS_SHARP, async () => {
-  const { matched, unmatched, disputed } = await oddPictures()
-  for (const [name, bytes] of Object.entries({ ...matched, ...unmatched, ...disputed })) {
-    assert.equal(await answerTo(name, bytes), name in unmatched ? `../picture/${name}` : 200, name)
-  }
-})
+test(
+  'thumbnails: the original is served if the sharp library would render it wrongly',
+  NEEDS_SHARP,
+  async () => {
+    const { matched, unmatched, disputed } = await oddPictures()
+    for (const [name, bytes] of Object.entries({ ...matched, ...unmatched, ...disputed })) {
+      assert.equal(
+        await answerTo(name, bytes),
+        name in unmatched ? `../picture/${name}` : 200,
+        name,
+      )
+    }
+  },
+)
 
 test('no original over 50 million pixels is sent as a thumbnail', NEEDS_SHARP, async () => {
   assert.equal(await answerTo('most.png', pngOfSize(10_000, 5000)), '../picture/most.png')
@@ -125,7 +133,7 @@ test('thumbnails are made while a participant is down', NEEDS_SHARP, async () =>
   assert.deepEqual(await cluster.coordinator.end('SIGTERM'), { code: 0, signal: null })
 })
 
-test('without sharp the original is shown, and only to those who have the token', async (t) => {
+test('thumbnails: without the sharp library, the original is served instead, and still requires the token', async (t) => {
   const build = join(import.meta.dirname, '../..')
   const root = join(build, '..')
   const copy = temporaryFolder('without-sharp-')

@@ -4,7 +4,7 @@ import { freePorts } from '../../test/ports.ts'
 import { Relay } from '../../test/proof/relay.ts'
 import { PictureCluster } from './cluster.ts'
 
-test('a participant at the address of another one does not vote for it', async () => {
+test('a participant running at another participant’s address does not vote in its place', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('two.png', 'bytes')
   const [first, second, third] = cluster.participantPorts
@@ -38,7 +38,7 @@ test('a participant at the address of another one does not vote for it', async (
   assert.deepEqual(await cluster.holders('two.png'), [])
 })
 
-test('a node at the address of another one refuses what is meant for that one', async () => {
+test('a node running at another node’s address rejects requests addressed to that node', async () => {
   await using cluster = await PictureCluster.start()
   assert.equal((await cluster.upload('kept.png', 'bytes')).status, 200)
   const [first, second, third] = cluster.participantPorts

@@ -13,7 +13,7 @@ import { OFFLINE, openBrowser } from './tab.ts'
 /** All ports that the cluster uses. */
 const PORTS = [5001, 15160, 15162, 50061, 50062, 50063]
 
-test('the buttons of the page break the nodes of npm start and start them again', async (t) => {
+test('the page’s fault buttons take down nodes run by npm start, and restart them', async (t) => {
   const data = await mkdtemp(join(tmpdir(), 'hands-'))
   const free = await freePorts(PORTS.length)
   const ports = Object.fromEntries(PORTS.map((port, place) => [port, free[place] ?? 0]))

@@ -18,7 +18,7 @@ const watched = (frames: number) => `new Promise((resolve) => {
 })`
 
 /** The time is only printed, because it depends on the machine. It should be below 8 ms, which is half of a frame. */
-test('lab: script time of a frame with five nodes and 50 messages on their way', async (t) => {
+test('lab: the script time per animation frame is measured with five nodes and 50 messages in flight', async (t) => {
   await using browser = await openBrowser()
   await using tab = await openLab(browser)
   const { page } = tab

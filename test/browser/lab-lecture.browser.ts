@@ -95,7 +95,7 @@ test('lab: when the goal has become impossible, the page says why and goes back'
   await tab.page.locator(byId('learned')).waitFor()
 })
 
-test('lab: after going back, time goes on, and its buttons still fit the projector', async () => {
+test('lab: after a rewind, the simulation keeps running, and the time controls still fit a projector', async () => {
   await using tab = await projector()
   const { page } = tab
   await page.locator(byId('lecture')).click()
@@ -148,7 +148,7 @@ test('lab: in free play, a counterexample starts shortly before the invariant is
   assert.ok((await clock(tab.page)) - from < 4, `from ${from} s`)
 })
 
-test('lab: node 1 is a few tabs away, and after a choice the space bar plays', async () => {
+test('lab: a few Tab presses reach node 1, and the space bar starts playback after a selection', async () => {
   await using tab = await projector()
   const { page } = tab
   await choose(page, 'split-vote', 'keys')

@@ -87,7 +87,7 @@ const chapter = (page: Page, name: string | RegExp) =>
 const shows = (page: Page, id: string, text: string | RegExp) =>
   page.locator(byId(id), { hasText: text }).waitFor()
 
-test('lab: a chapter, a mark, a line and “next event” each go to their moment', async () => {
+test('lab: clicking a chapter, a timeline mark, a log line or “next event” seeks to its time', async () => {
   await using tab = await openLab(browser, { size: 'laptop' })
   const { page } = tab
   await give(page, gunzipSync(sample('leader-killed')))
@@ -102,7 +102,7 @@ test('lab: a chapter, a mark, a line and “next event” each go to their momen
   await tab.assertSound()
 })
 
-test('lab: a fork says that it is simulated, and its link asks for the file and goes to its moment', async () => {
+test('lab: a fork of a recording is labelled as simulated, and its link asks for the file and seeks to its time', async () => {
   await using tab = await openLab(browser, { size: 'laptop' })
   const { page } = tab
   await give(page, sample('leader-killed'))
@@ -142,7 +142,7 @@ test('lab: the list of chapters scrolls to the moment that is shown', async () =
   )
 })
 
-test('lab: the disks of a recording name the whole picture and the transaction', async () => {
+test('lab: the disk view of a recording shows the full picture name and the transaction', async () => {
   await using tab = await openLab(browser, { size: 'laptop' })
   const text = gunzipSync(sample('in-doubt')).toString()
   await give(tab.page, Buffer.from(text.replaceAll('boat.png', 'Holiday_IMG_2041.png')))
@@ -151,7 +151,7 @@ test('lab: the disks of a recording name the whole picture and the transaction',
   await shows(tab.page, 'shelf-n1', 'T2 prepare')
 })
 
-test('lab: a recording shows the time of the logs, and Back leads through the lessons and the recording', async () => {
+test('lab: a recording shows the logs’ timestamps, and the Back button navigates through lessons and the recording', async () => {
   await using tab = await openLab(browser, { size: 'laptop' })
   const { page } = tab
   const title = () => page.locator(byId('lesson')).getByRole('heading').first().innerText()

@@ -58,7 +58,7 @@ async function toEnd(page: Page): Promise<void> {
   await page.keyboard.press('End')
 }
 
-test('lab: a link shows the same run wherever it is opened, and so do the cores outside the page', async () => {
+test('lab: a shared link reproduces the same run wherever it is opened, also outside the browser', async () => {
   await using tab = await opened()
   const [, play] = PLAYS
   assert(play !== undefined)
@@ -119,7 +119,7 @@ test('lab: with a rule disabled, the search finds and plays clicks that violate 
   await tab.assertSound()
 })
 
-test('lab: the costs are counted from the run', async () => {
+test('lab: the protocol costs shown are counted from the simulated run', async () => {
   await using tab = await opened()
   await openLesson(tab.page, 'three-coordinators', 'mouse')
   await does(tab.page, { button: 'wish' }, 'mouse')

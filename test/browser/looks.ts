@@ -75,7 +75,7 @@ export function testLooks(name: string, looked: () => Looked): void {
     await tab.assertSound()
   })
 
-  test(`${name}: nothing moves for people who want less motion`, async () => {
+  test(`${name}: nothing is animated with prefers-reduced-motion`, async () => {
     await using tab = await opened(looked(), { reducedMotion: true })
     for (const each of await panels(tab)) {
       await each.show()

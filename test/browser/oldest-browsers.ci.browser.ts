@@ -31,7 +31,7 @@ for (const page of ['raft', 'pictures']) {
   })
 }
 
-test('the check finds what Safari got after 16.0, and passes what it got with 16.0', () => {
+test('the browser compatibility check flags features newer than Safari 16.0, and accepts those of 16.0', () => {
   const script = 'new CompressionStream(a);AbortSignal.any(a);a.isWellFormed();/(?<!a)b/'
   assert.deepEqual(tooNewInScript(script), [
     'CompressionStream',

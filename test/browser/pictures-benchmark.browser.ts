@@ -31,7 +31,7 @@ async function measuring(pictures: PicturesPage) {
   return dialog
 }
 
-test('the benchmark gives a rate and times for each kind, names the machine, and cleans up', async () => {
+test('the page’s benchmark reports rate and latency per operation, names the machine, and cleans up', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url, { size: 'phone' })
   pictures.tab.expect(/status of 415/) // kept.png does not contain a picture
   const dialog = await measuring(pictures)
@@ -53,7 +53,7 @@ test('the benchmark gives a rate and times for each kind, names the machine, and
   await pictures.tab.assertSound()
 })
 
-test('a benchmark that is stopped cleans up too', async () => {
+test('the page’s benchmark cleans up even if it is stopped early', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   pictures.tab.expect(/status of 415/) // kept.png does not contain a picture
   const dialog = await measuring(pictures)

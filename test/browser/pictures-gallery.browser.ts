@@ -106,7 +106,7 @@ for (const size of ['small', 'phone'] as const) {
     },
   )
 
-  test(`${size}: a refusal and an unknown outcome can be read whole, in both views`, async () => {
+  test(`${size}: the messages for a rejection and an unknown outcome are fully visible in both picture views`, async () => {
     for (const view of ['#protocol', '#gallery']) {
       await using pictures = await open(size, view)
       const { page } = pictures
@@ -129,7 +129,7 @@ for (const size of ['small', 'phone'] as const) {
 }
 
 test(
-  'keys lead through the grid and the viewer, and the focus ends on the last picture seen',
+  'gallery: keys lead through the grid and the viewer, and the focus ends on the last picture seen',
   NEEDS_SHARP,
   async () => {
     await using pictures = await open('small')
@@ -171,7 +171,7 @@ test(
 )
 
 test(
-  'a link opens a picture, and a finger swipes to the next, back, and down to close',
+  'gallery: a link opens a picture, and a finger swipes to the next, back, and down to close',
   NEEDS_SHARP,
   async () => {
     await using pictures = await open('phone', '#gallery/b%20tall.jpg')
@@ -202,7 +202,7 @@ test(
   },
 )
 
-test('many files are dropped at once, with progress, and a failure among them is not lost', async () => {
+test('gallery: many files are dropped at once, with progress, and a failure among them is not lost', async () => {
   await cluster.upload('dropped-3.png', plain(3))
   await using pictures = await open('small')
   const { page } = pictures
@@ -234,7 +234,7 @@ test('many files are dropped at once, with progress, and a failure among them is
 })
 
 test(
-  'the viewer shows new bytes of a replaced picture, and goes on when it is deleted',
+  'gallery: the viewer shows new bytes of a replaced picture, and goes on when it is deleted',
   NEEDS_SHARP,
   async () => {
     await cluster.upload('x1.jpg', await photo({ width: 40, height: 20 }))
@@ -253,7 +253,7 @@ test(
   },
 )
 
-test('a broken picture costs only its own tile', NEEDS_SHARP, async () => {
+test('gallery: a broken picture affects only its own tile', NEEDS_SHARP, async () => {
   // It ends before its size is known. With a size, the browser would get the picture itself.
   await cluster.upload('broken.jpg', (await photo({ width: 800, height: 600 })).subarray(0, 30))
   await using pictures = await open('small')

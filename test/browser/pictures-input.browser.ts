@@ -33,7 +33,7 @@ const NAMES = [
   "it's 100% %2F &amp; fine?.png",
 ]
 
-test('names are shown as text, whatever they contain: markup, right-to-left letters, emoji, 255 bytes', async () => {
+test('gallery: names with markup, right-to-left letters, emoji or 255 bytes are shown as plain text', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   const { page } = pictures
   page.on('dialog', (dialog) => pictures.tab.problems.push(`an alert: ${dialog.message()}`))
@@ -105,7 +105,7 @@ async function foreignPage(t: { after(run: () => void): void }, target: string) 
   return { page: `http://localhost:${port}/` }
 }
 
-test('with a thousand pictures only a few are drawn, scrolling is smooth, and the last one can be reached', async () => {
+test('gallery: with a thousand pictures only a few are drawn, scrolling is smooth, and the last one can be reached', async () => {
   const names = Array.from({ length: 1000 }, (_, at) => `many-${String(at).padStart(4, '0')}.png`)
   const left = names.values()
   const uploadSome = async () => {

@@ -29,7 +29,7 @@ async function tabTo(page: Page, target: Locator): Promise<void> {
   assert.fail(`Tab does not reach ${target}`)
 }
 
-test('everything can be done by keyboard: choose a file, like, read the details, cancel a delete, delete', async () => {
+test('gallery: uploading, liking, viewing details, and cancelling or confirming a delete all work by keyboard', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   const { page } = pictures
   // Chromium needs a moment before it reports file choosers, so this comes before the key.

@@ -41,7 +41,7 @@ const request = (page: Page, state: string) =>
   page.locator(`[data-testid=request][data-state=${state}]`)
 
 for (const victim of ['grpc-node2', 'http-node1']) {
-  test(`a batch waits while ${victim} is dead, says why, and goes on without losing a photo`, async () => {
+  test(`gallery: a batch of uploads waits while ${victim} is dead, says why, and resumes without losing a photo`, async () => {
     await using pictures = await open('small', '#protocol')
     const { page } = pictures
     const socketWords = await watchSocketWords(page)
@@ -85,7 +85,7 @@ for (const victim of ['grpc-node2', 'http-node1']) {
   })
 }
 
-test('uploads that wait can be cancelled, and are not sent when the node is back', async () => {
+test('gallery: uploads that wait can be cancelled, and are not sent when the node is back', async () => {
   await using pictures = await open('phone', '#gallery')
   const { page } = pictures
   const node = cluster.participant('grpc-node3')
@@ -100,7 +100,7 @@ test('uploads that wait can be cancelled, and are not sent when the node is back
   assert.deepEqual(await stored('cancelled'), ['not-cancelled.png'])
 })
 
-test('a like whose answer was lost is not called refused when its retry is, and counts once', async () => {
+test('gallery: a like whose response was lost counts once, and is not shown as refused if only its retry is refused', async () => {
   await cluster.upload('a liked.png', plain(1))
   await using pictures = await open('small', '#protocol')
   const { page } = pictures
@@ -120,7 +120,7 @@ test('a like whose answer was lost is not called refused when its retry is, and 
   assert.equal((await cluster.get('/search/a liked.png')).body['likes'], 1)
 })
 
-test('on a phone the pictures come first, and a new photo is in view, whatever its name', async () => {
+test('gallery: on a phone the pictures come first, and a new photo is in view, whatever its name', async () => {
   // More than one page of the list.
   for (let index = 0; index < 220; index += 1)
     await cluster.upload(`m${index}.png`, plain(1), 'grpc-node1')

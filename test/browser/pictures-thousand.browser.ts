@@ -33,7 +33,7 @@ async function fill(cluster: PictureCluster): Promise<void> {
 }
 
 test(
-  'of 1,000 photos the first screen takes less than 1 MB, and scrolling aborts nothing',
+  'with 1,000 photos, the gallery’s first screen loads less than 1 MB, and scrolling aborts no request',
   NEEDS_SHARP,
   async (t) => {
     await using cluster = await PictureCluster.start({ env: PATIENT })

@@ -16,7 +16,7 @@ after(async () => {
   await browser?.close()
 })
 
-test('the page names a participant that is down, transactions abort, and it comes back by itself', async () => {
+test('gallery: a dead participant is named, transactions abort meanwhile, and its return is shown without a reload', async () => {
   await using cluster = await PictureCluster.start({ env: { VOTE_TIMEOUT_MS: '1000' } })
   await using pictures = await PicturesPage.open(browser, cluster.url)
   pictures.tab.expect(/status of (409|503)/)
@@ -40,7 +40,7 @@ test('the page names a participant that is down, transactions abort, and it come
   await pictures.tab.assertSound()
 })
 
-test('nodes in doubt are shown while a vote is missing, and not after the coordinator died and came back', async (t) => {
+test('gallery: nodes in doubt are shown while a vote is missing, and not after the coordinator died and came back', async (t) => {
   await using cluster = await PictureCluster.start({ env: { VOTE_TIMEOUT_MS: '60000' } })
   await using pictures = await PicturesPage.open(browser, cluster.url)
   pictures.tab.expect(OFFLINE)
@@ -95,7 +95,7 @@ test('the page does not show a coordinator that hangs as alive', async (t) => {
   await pictures.connected('live')
 })
 
-test('after a restart the list of transactions says since when it is empty', async () => {
+test('gallery: after a restart, the empty transaction list says when its history begins', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('older.png', plain(1))
   await cluster.coordinator.end('SIGTERM')

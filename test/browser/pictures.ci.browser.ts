@@ -105,7 +105,7 @@ test('the page asks before a picture is replaced, and says what cannot be shown'
   await pictures.tab.assertSound()
 })
 
-test('an abort shows who refused and why, and the pictures do not change', async () => {
+test('gallery: an abort shows who refused and why, and the pictures do not change', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   pictures.tab.expect(/status of 409/)
   await pictures.upload('alone.png', ['grpc-node2'])
@@ -132,7 +132,7 @@ test('an abort shows who refused and why, and the pictures do not change', async
   await pictures.tab.assertSound()
 })
 
-test('likes are counted, and changes of another tab appear by themselves', async () => {
+test('gallery: likes are counted, and changes of another tab appear by themselves', async () => {
   await using one = await PicturesPage.open(browser, cluster.url)
   await using two = await PicturesPage.open(browser, cluster.url)
   await one.upload('liked.png')
@@ -148,7 +148,7 @@ test('likes are counted, and changes of another tab appear by themselves', async
   await two.tab.assertSound()
 })
 
-test('a search shows only matching pictures, and a download has the right bytes', async () => {
+test('gallery: a search shows only matching pictures, and a download has the right bytes', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   const { page } = pictures
   pictures.tab.expect(/status of 415/) // the file does not contain a picture

@@ -129,7 +129,7 @@ test('if the page’s node hangs, the page says that, and does not ask to start 
   await eventually('all are heard', async () => (await raft.heard()) === 5)
 })
 
-test('messages can be stopped, slowed down and read, and a button leads back to the present', async () => {
+test('message diagram: messages can be stopped, slowed down and read, and a button leads back to the present', async () => {
   const { leader, shown } = await cast()
   await using raft = await RaftPage.open(browser, shown)
   const messages = raft.page.getByRole('region', { name: 'Messages', exact: true })

@@ -48,7 +48,7 @@ const FAULTS = {
 }
 
 for (const [fault, { says, begin, end }] of Object.entries(FAULTS)) {
-  test(`if its node is ${fault}, the page goes on with another one, each vote counts once, and it returns`, async (t) => {
+  test(`if the page’s node is ${fault}, the page fails over, counts each vote once, and later switches back`, async (t) => {
     const own = await cluster.leader()
     const others = cluster.followers(own)
     await own.add(fault)
@@ -105,7 +105,7 @@ for (const [fault, { says, begin, end }] of Object.entries(FAULTS)) {
   })
 }
 
-test('on a slow link, living nodes are not taken for dead', async (t) => {
+test('on a slow link, the page does not mistake live nodes for dead', async (t) => {
   const own = await cluster.leader()
   await own.add('slow')
   await using raft = await RaftPage.open(browser, own)
@@ -121,7 +121,7 @@ test('on a slow link, living nodes are not taken for dead', async (t) => {
   assert.equal(await said.getAttribute('data-testid'), 'detour')
 })
 
-test('under a name that PAGES does not have, the page calls no other node and offers links', async (t) => {
+test('opened under a host name that is not in PAGES, the page calls no other node and offers links instead', async (t) => {
   const own = await cluster.leader()
   await using tab = await Tab.open(browser, `http://localhost:${own.httpPort}/#queue`)
   tab.expect(/ERR_\w+ http:\/\/localhost/)

@@ -35,7 +35,7 @@ const TITLES = [
   '  spaces  within  ',
 ]
 
-test('titles are shown as text, whatever they contain: markup, 512 bytes, right-to-left letters, emoji', async () => {
+test('queue page: titles with markup, 512 bytes, right-to-left letters or emoji are shown as plain text', async () => {
   await using raft = await RaftPage.open(browser, leader)
   await raft.show('Queue')
   raft.page.on('dialog', (dialog) => raft.tab.problems.push(`an alert: ${dialog.message()}`))
@@ -58,7 +58,7 @@ test('titles are shown as text, whatever they contain: markup, 512 bytes, right-
   await raft.tab.assertSound()
 })
 
-test('a long queue shows its first tracks, a click shows more, and the search finds the last one', async () => {
+test('queue page: a long queue shows its first tracks, a click shows more, and the search finds the last one', async () => {
   const ids = Array.from({ length: 1200 }, (_, at) => `t${at}`).values()
   const addSome = async () => {
     for (const id of ids) await leader.add(id, { sent: { 'x-answer': 'brief' } })

@@ -27,7 +27,7 @@ after(async () => {
   await cluster?.stop()
 })
 
-test('on a phone the list comes first, with whole titles, and without toasts or the recording', async (t) => {
+test('queue page: on a phone the list comes first, with whole titles, and without toasts or the recording', async (t) => {
   await using raft = await RaftPage.open(browser, leader, { size: 'phone' })
   const { page } = raft
   const recording = page.getByRole('button', { name: 'Save what happened' })
@@ -54,7 +54,7 @@ test('on a phone the list comes first, with whole titles, and without toasts or 
   await raft.assertLooksRight('the queue on a phone')
 })
 
-test('two people press Play next on the same song, and it is played once', async () => {
+test('queue page: two people press Play next on the same song, and it is played once', async () => {
   await using one = await RaftPage.open(browser, leader)
   await using two = await RaftPage.open(browser, leader, { size: 'phone' })
   const [next = '', ...rest] = await leader.ids()
@@ -77,7 +77,7 @@ test('two people press Play next on the same song, and it is played once', async
   assert.deepEqual([await leader.ids('GetHistory'), await leader.ids()], [[next], rest])
 })
 
-test('among 50,000 songs, search finds the last one, and one that was added since the last search', async (t) => {
+test('queue page: among 50,000 songs, search finds the last one, and one that was added since the last search', async (t) => {
   for (let from = 0; from < 50_000; from += 500) {
     const tracks = Array.from({ length: 500 }, (_, at) => {
       return { id: `${from + at}`, title: `Song number ${from + at}`, artist: 'Many' }

@@ -115,7 +115,7 @@ for (const screen of SCREENS) {
     await raft.assertLooksRight('the form with an id')
   })
 
-  test(`${screen.size}: the cluster view folds logs and messages, and only it has buttons that break nodes`, async (t) => {
+  test(`${screen.size}: the cluster view collapses logs and messages, and is the only view with fault buttons`, async (t) => {
     await using raft = await RaftPage.open(browser, leader, screen)
     const { page } = raft
     await eventually('all are heard', async () => (await raft.heard()) === 3)
@@ -140,7 +140,7 @@ for (const screen of SCREENS) {
   })
 }
 
-test('two tabs share the vote, and a refused vote is not remembered', async () => {
+test('queue page: two tabs share the vote, and a refused vote is not remembered', async () => {
   await leader.add('song')
   await using raft = await RaftPage.open(browser, leader)
   raft.tab.expect(/status of 400/)

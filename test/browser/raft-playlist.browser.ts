@@ -81,7 +81,7 @@ for (const screen of SCREENS) {
   })
 }
 
-test('a song whose id belongs to another song is not called queued, and is added without the ids', async () => {
+test('queue page: a song whose id belongs to another song is not called queued, and is added without the ids', async () => {
   await using raft = await RaftPage.open(browser, leader)
   const { page } = raft
   const load = async (titles: readonly string[], result: RegExp, idColumn = 'id') => {

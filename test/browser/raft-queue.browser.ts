@@ -67,7 +67,7 @@ test('tracks can be added, voted for, removed and played through the page, and c
   await raft.tab.assertSound()
 })
 
-test('the form explains wrong input and sends nothing, and a track that is already queued is not added again', async () => {
+test('queue page: the form explains wrong input and sends nothing, and a track that is already queued is not added again', async () => {
   const { leader, follower } = await cast()
   await using raft = await RaftPage.open(browser, follower)
   await raft.show('Queue')

@@ -48,7 +48,7 @@ async function saves(url: string, nodes: number, text: string, stored: string): 
   }
 }
 
-test('the page of the music saves what its nodes have recorded', async () => {
+test('the music page downloads the recording of its nodes', async () => {
   await using cluster = await RaftCluster.start({ env: { ...NO_ELECTIONS, RECORD } })
   const leader = await cluster.leader()
   await leader.add('a-song')
@@ -71,7 +71,7 @@ test('the page of the music saves what its nodes have recorded', async () => {
   assert.equal((await started).method(), 'POST')
 })
 
-test('the page of the pictures saves what its nodes have recorded', async () => {
+test('the picture page downloads the recording of its nodes', async () => {
   await using cluster = await PictureCluster.start({ env: { ...PATIENT, RECORD } })
   await cluster.upload('a-picture.png', plain(1))
   await saves(cluster.url, 4, 'a-picture.png', 'pictures')

@@ -29,7 +29,7 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     await room[Symbol.asyncDispose]()
   })
 
-  test('a guest begins at the queue, adds the samples, and is offered nothing of the teacher’s', async () => {
+  test('a classroom guest lands on the queue, can add sample songs, and sees no teacher controls', async () => {
     await using raft = await RaftPage.open(phones, `${GUESTS}/#members`, { size: 'phone' })
     const { page } = raft
     await page.getByRole('button', { name: 'Add five sample songs' }).click()
@@ -45,7 +45,7 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     await page.getByRole('button', { name: 'Upload five samples' }).waitFor()
   })
 
-  test('a guest’s photo gets a free name, and a guest can like it but delete none', async () => {
+  test('a guest’s photo is stored under an unused name, and a guest can like photos but not delete them', async () => {
     await room.teacher.upload('image.png', plain(1))
     await using pictures = await PicturesPage.open(phones, `${GUESTS}/pictures`, { size: 'phone' })
     const { page, tab } = pictures
@@ -76,7 +76,7 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     await tab.assertSound()
   })
 
-  test('a phone without a network blames no node', async () => {
+  test('the page on an offline phone does not report a node as down', async () => {
     await using raft = await RaftPage.open(phones, GUESTS, { size: 'phone' })
     room.phones.ip('link set wifi down')
     const notice = raft.page
@@ -100,7 +100,7 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     await raft.tab.assertAccessible('the members on a phone')
   })
 
-  test('the room’s warning comes and goes on the teacher’s open page', async () => {
+  test('the warning about the room’s address appears and clears on the teacher’s page without a reload', async () => {
     await using raft = await RaftPage.open(laptop, TEACHER)
     const { body } = await room.teacher.ask('/about')
     const json = { ...body, room: { ...body.room, warning: 'The address has gone.' } }
@@ -120,7 +120,7 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     }
   })
 
-  test('a song that a restore has lost is not called done', async () => {
+  test('queue page: an added song that a restore has lost is no longer shown as done', async () => {
     const [program, ...words] = room.program
     const votelab = (command: string, ...more: readonly string[]) =>
       promisify(execFile)(program, [

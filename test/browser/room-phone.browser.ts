@@ -57,7 +57,7 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
     await room[Symbol.asyncDispose]()
   })
 
-  test('the songs stay when all nodes die and one returns, and a reload forgets a vote that was not cast', async () => {
+  test('queue page: the songs stay when all nodes die and one returns, and a reload forgets a vote that was not cast', async () => {
     await using steady = await open()
     await using reloaded = await open()
     const up = (pressed: boolean) =>
@@ -93,7 +93,7 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
     await steady.page.getByTestId('connection').getByText('Live').waitFor()
   })
 
-  test('only the page scrolls, and one’s new song is in sight, also at the end of a long queue', async () => {
+  test('queue page: on a phone, there is no nested scrolling, and a newly added song is in view even in a long queue', async () => {
     await using raft = await open()
     await raft.page.getByRole('button', { name: 'New track' }).tap()
     await raft.page.keyboard.type('Mine\n')
@@ -108,7 +108,7 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
     await raft.track('last').waitFor({ state: 'detached' })
   })
 
-  test('with five votes a second, the page’s reads take at most half of its 10 kB/s', async (t) => {
+  test('queue page: at five votes a second, reads use at most half of the page’s 10 kB/s budget', async (t) => {
     await addSongs(13, 120)
     for (let played = 0; played < 20; played += 1) await call('PlayNext')
     await using raft = await open()

@@ -10,9 +10,12 @@ const env = {
 }
 
 // small.ci.test.ts plays the same day with less data.
-test('no client is harmed during a long run of mixed workloads', { skip: needsThorough }, (t) =>
-  playDay(
-    { pictures: 5000, songs: 50_000, raftNodes: 5, downloads: 20_000, abandoned: 2000, env },
-    (line) => t.diagnostic(line),
-  ),
+test(
+  'every client is served correctly during a long run of mixed workloads',
+  { skip: needsThorough },
+  (t) =>
+    playDay(
+      { pictures: 5000, songs: 50_000, raftNodes: 5, downloads: 20_000, abandoned: 2000, env },
+      (line) => t.diagnostic(line),
+    ),
 )

@@ -37,7 +37,7 @@ test('compose without -f covers both clusters; .env reaches no node', async () =
   assert.doesNotMatch(await command('docker', 'compose', 'config'), /COMPOSE_/)
 })
 
-test('every Compose on this machine reads every combination of files that a document names', async (t) => {
+test('every installed Docker Compose version accepts every documented combination of compose files', async (t) => {
   const combinations = await documentedCombinations()
   for (const known of [BOTH, 'docker-compose.raft.yml', `${BOTH}:docker-compose.tls.yml`]) {
     assert(combinations.has(known), `the documents name ${known}, and this test did not find it`)
@@ -51,7 +51,7 @@ test('every Compose on this machine reads every combination of files that a docu
   }
 })
 
-test('the settings that the document lists reach the containers from the shell, and no others', async () => {
+test('exactly the documented environment variables pass from the shell to the Compose containers', async () => {
   const document = await readFile(join(ROOT, 'docs/SETTINGS.md'), 'utf8')
   const namesIn = (text: string) =>
     new Set([...text.matchAll(/`([A-Z][A-Z_]+)`/g)].map(([, name = '']) => name))
@@ -74,7 +74,7 @@ test('the settings that the document lists reach the containers from the shell, 
   }
 })
 
-test('a variable moves each published port, and the addresses of the pages with it', async () => {
+test('each published Compose port can be changed by a variable, and the page URLs follow it', async () => {
   const music = [1, 2, 3, 4, 5, 6].flatMap((id) => [50050 + id, 18080 + id])
   const usual = [5001, 50061, 50062, 50063, 15051, 18080, ...music]
   const moved = Object.fromEntries(usual.map((port) => [`PORT_${port}`, String(port + 1000)]))

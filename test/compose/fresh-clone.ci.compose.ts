@@ -29,7 +29,7 @@ before(async () => {
 
 after(() => compose?.down())
 
-test('a clone made under umask 077 takes a delete and an AddTrack, behind a proxy that refuses everything', async () => {
+test('Compose clusters from a clone made under umask 077 serve a delete and an AddTrack, behind a proxy that refuses everything', async () => {
   assert.equal(await docker('exec', 'grpc-node1', 'printenv', 'http_proxy'), PROXY)
   const curl = (...words: readonly string[]) => command('curl', '--noproxy', '*', '-sS', ...words)
   const isReady = () =>

@@ -42,7 +42,7 @@ before(async () => {
 
 after(() => compose?.down())
 
-test('with Docker alone, a backup is restored, and the ordinary start gives both clusters', async () => {
+test('a backup can be restored with Docker alone, and both clusters then start normally', async () => {
   await shell(`docker compose exec -T http-node1 votelab backup > ${pictures}`)
   await shell(`docker compose exec -T raft-node1 votelab backup > ${music}`)
   assert.match(await command('tar', 'tf', pictures), /^kept\.txt$/m)
@@ -73,7 +73,7 @@ test('the commands that doctor prints repair a participant whose volume was empt
   assert.equal(await shell(`${curl} 'localhost:5001/download/kept.txt?node=grpc-node2'`), 'kept')
 })
 
-test('the music survives the deletion of all its files, and no loss is advised', async () => {
+test('if all files of the running music nodes are deleted, doctor’s advice recovers the queue without loss', async () => {
   for (const node of MUSIC) await shell(`docker exec ${node} sh -c 'rm -r /data/*'`)
   const advised = async (line: string) => {
     const report = await shell(`${line} < /dev/null 2>&1 || true`)

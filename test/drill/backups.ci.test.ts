@@ -55,7 +55,7 @@ before(async () => {
 })
 after(() => at[Symbol.asyncDispose]())
 
-test('a backup behind the banner of npm is restored into another folder while the clusters run', async () => {
+test('a backup that starts with npm’s banner is restored into another folder while the clusters run', async () => {
   await writeFile(file('bannered'), '\n> votelab@1.0.0 backup\n> node cli/program.mjs backup -\n\n')
   assert.match((await redirected(file('bannered'))).text, /is verified/)
   const practice = file('practice')
@@ -68,7 +68,7 @@ test('a backup behind the banner of npm is restored into another folder while th
   assert.deepEqual(await missing(at, 'raft', ['one']), [])
 })
 
-test('a backup needs only its own size, and a full target is not blamed on the clusters', {
+test('a backup needs no disk space beyond its own size, and a full target disk is not blamed on the clusters', {
   skip,
 }, async () => {
   await using disk = await mountDisk(6)
@@ -91,7 +91,7 @@ test('a backup needs only its own size, and a full target is not blamed on the c
   }
 })
 
-test('of two overlapping backups with one name only one stays, and a killed one is named by the next', async () => {
+test('of two concurrent backups to one file only one succeeds, and leftovers of a killed backup are reported', async () => {
   await at.order('pause', ['http-node1'])
   const killed = await waiting('killed.tar')
   killed.child.kill('SIGKILL')
@@ -126,7 +126,7 @@ test('a backup names the participant that it could not read', async () => {
   })
 })
 
-test('a picture without a sound copy is named, and the printed command saves the rest', async () => {
+test('backup reports a picture that has no intact copy, and prints a command that backs up the rest', async () => {
   for (const name of await readdir(at.data, { recursive: true })) {
     const path = join(at.data, name)
     if ((await stat(path).catch(() => null))?.size !== LARGE_BYTES) continue
@@ -145,7 +145,7 @@ test('a picture without a sound copy is named, and the printed command saves the
   assert.match(said, /holds 2 pictures.*Not in the backup: "large"/s)
 })
 
-test('the commands still reach the nodes after the secret in their data folder was deleted', async () => {
+test('operator commands still reach the nodes after the secret in their data folder was deleted', async () => {
   await rm(join(at.data, 'control-raft'))
   assert.match(await at.succeed('nodes'), /raft-node1 +running/)
 })

@@ -93,7 +93,7 @@ test('restore refuses nodes that run, disks with data, and files that are no who
   assert.deepEqual(await readdir(at.data), ['ports.json'])
 })
 
-test('no node starts after an interrupted restore; repeated, it gives the whole clusters', async () => {
+test('no node starts after an interrupted restore, and running it again restores both clusters completely', async () => {
   const both = await readFile(file('both.tar'))
   const { child, done } = at.spawn(['restore', '-'])
   child.stdin.write(both.subarray(0, both.lastIndexOf('music.gz') + 512))
@@ -127,7 +127,7 @@ test('--yes does not consent to data loss', async () => {
   await at.stop()
 })
 
-test('in a container, an unpacked backup comes through standard input, and commands are those of Docker', async () => {
+test('in a container, an uncompressed backup is read from standard input, and suggested commands use Docker', async () => {
   const env = {
     STARTED_BY: 'compose',
     DATA_DIR: file('volume'),

@@ -35,7 +35,7 @@ async function lose(at: Installation, ...nodes: readonly string[]): Promise<void
   for (const node of nodes) await rm(join(at.data, node), { recursive: true })
 }
 
-test('with certificates, all four commands work, and one that expires is renewed', async () => {
+test('doctor, repair, backup and restore work with TLS, and an expiring certificate is renewed', async () => {
   await using at = await Installation.create()
   await at.protect()
   await at.start()
@@ -78,7 +78,7 @@ const EARLY = [
   ['grpc-node1', 'grpc-node2', 'grpc-node3'],
 ]
 for (const early of sampleOf(EARLY, 3)) {
-  test(`if all disks are lost, doctor names the backup although ${early.join(', ')} run again`, async () => {
+  test(`if all disks are lost, doctor advises restoring the backup, even if ${early.join(', ')} have restarted empty`, async () => {
     await using at = await Installation.create()
     await at.start()
     for (const cluster of CLUSTERS) await write(at, cluster, 'one')
@@ -113,7 +113,7 @@ test('doctor reports full disks in both clusters until there is space', {
   await reports(at)
 })
 
-test('a transaction in doubt is named with its picture, and ends when the coordinator is started', async () => {
+test('doctor reports an in-doubt transaction with its picture, and starting the coordinator resolves it', async () => {
   await using at = await Installation.create()
   Object.assign(at.settings, { VOTE_TIMEOUT_MS: '60000', LOG_LEVEL: 'info' })
   const yesVotes = () => at.transcript.join('').split(' sends RPC VoteCommit ').length - 1

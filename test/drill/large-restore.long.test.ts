@@ -51,7 +51,7 @@ async function writeMusic(path: string): Promise<void> {
   await pipeline(Readable.from(encodeSnapshot(snapshot)), createWriteStream(path))
 }
 
-test('a restore of 10,000 pictures and 100,000 songs takes less memory than the file has bytes', {
+test('a restore of 10,000 pictures and 100,000 songs uses less memory than the size of the backup', {
   skip: needsLinux || needsThorough,
 }, async (context) => {
   await using at = await Installation.create()

@@ -131,7 +131,7 @@ test('if doctor does not read late-mounted disks, the repair guard still prevent
   await assertWhole(at)
 })
 
-test('consent does not cover a disk that came after the plan was shown', async () => {
+test('consent to a repair does not cover a disk that was mounted after the plan was shown', async () => {
   await using at = await Installation.create()
   const mount = await startUnmounted(at)
   await untilIdle(at)

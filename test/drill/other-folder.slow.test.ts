@@ -91,7 +91,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     assert((await at.doctor('--data', join(at.folder, 'link'))).healthy)
   })
 
-  test('in a renamed folder, doctor advises a restart, and a save under the old path sets nothing aside', async () => {
+  test('if the data folder is renamed under running nodes, doctor advises a restart, and saving their state moves no data aside', async () => {
     const renamed = join(at.folder, 'renamed')
     const inventory = seenFrom(renamed, await inventoryOf(at, 'raft'))
     await untilIdle(at)
@@ -113,7 +113,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     await assertWhole()
   })
 
-  test('doctor lists a folder of old content only if it has any', async () => {
+  test('doctor lists a folder of set-aside data only if it is not empty', async () => {
     const kept = join(at.data, 'raft-node1/before-repair-1')
     await mkdir(join(kept, 'data-1'), { recursive: true })
     await writeFile(join(kept, 'current'), 'data-1')
@@ -152,7 +152,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     }
   })
 
-  test('after a deletion, repair counts the songs that it has saved, and no picture without a file', async () => {
+  test('after data folders are deleted, repair reports the songs it saved, and counts no picture whose file is gone', async () => {
     await untilIdle(at)
     const lose = (node: string): Promise<void> => rm(join(at.data, node), { recursive: true })
     for (const node of MUSIC_NODES) await lose(node)

@@ -46,7 +46,7 @@ before(async () => {
 })
 after(() => at[Symbol.asyncDispose]())
 
-test('a backup that was gzipped with the banner of npm is taken, and --dry-run reads a pipe to its end', async () => {
+test('restore accepts a backup gzipped together with npm’s banner, and --dry-run reads a pipe to its end', async () => {
   const data = await elsewhere(join(at.folder, 'practice'))
   const banner = Buffer.from('\n> votelab@1.0.0 backup\n> node cli/program.mjs backup -\n\n')
   for (const only of [[], ['--cluster', '2pc'], ['--cluster', 'raft']]) {
@@ -60,7 +60,7 @@ test('a backup that was gzipped with the banner of npm is taken, and --dry-run r
   }
 })
 
-test('a restore without room says how much it needs, and doctor says why one has failed', {
+test('a restore without enough space says how much it needs, and doctor says why a restore has failed', {
   skip: (await whyNoDisks()) ?? false,
 }, async () => {
   await using disk = await mountDisk(12)
@@ -83,7 +83,9 @@ test('a restore without room says how much it needs, and doctor says why one has
   assert.match((await at.run(['doctor', ...data])).text, why)
 })
 
-test('no control character of a name reaches the terminal', { skip: needsShell }, async () => {
+test('operator commands print no control character from a name to the terminal', {
+  skip: needsShell,
+}, async () => {
   const name = 'a\x1b[31m\n\r\u009b\u202eb'
   const commands = [
     ['backup', name],
@@ -101,7 +103,7 @@ test('no control character of a name reaches the terminal', { skip: needsShell }
   }
 })
 
-test('plain doctor names pictures whose files are gone, or that a download has found damaged', async () => {
+test('doctor without --verify reports pictures whose files are missing, or that a download found damaged', async () => {
   const filesOf = async (node: string) => {
     const folder = join(at.data, node, 'pictures')
     return (await readdir(folder)).map((name) => join(folder, name))
@@ -131,7 +133,7 @@ test('after certificates are created while nodes run, doctor advises only a rest
   )
 })
 
-test('what root repairs or restores belongs to the user of the cluster', {
+test('files that root repairs or restores are owned by the cluster’s user', {
   skip: process.getuid?.() !== 0 && 'this needs root',
 }, async () => {
   await at.stop()

@@ -11,6 +11,7 @@ describe('the Raft cluster under a lasting fault', {
     ['leader', 'packets to its peer port are dropped'],
     ['follower', 'links of 128 kbit/s'],
   ] as const) {
-    test(`${role}: ${fault}`, () => checkCell(fault, role, 3))
+    test(`Raft nodes report readiness correctly under a lasting fault of the ${role}: ${fault}`, () =>
+      checkCell(fault, role, 3))
   }
 })

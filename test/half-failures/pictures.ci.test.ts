@@ -14,6 +14,7 @@ describe('the 2PC cluster under a lasting fault', {
     [COORDINATOR, 'forced writes hang'],
     ['grpc-node3', 'a link of 128 kbit/s'],
   ] as const) {
-    test(`${node}: ${fault}`, () => checkCell(fault, node, env))
+    test(`the 2PC cluster reports readiness correctly under a lasting fault of ${node}: ${fault}`, () =>
+      checkCell(fault, node, env))
   }
 })

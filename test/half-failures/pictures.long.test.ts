@@ -11,7 +11,8 @@ describe('the 2PC cluster under a lasting fault', { skip: needsSlowDisk, concurr
   const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[]
   const cells = faults.flatMap((fault) => ROLES.map((node) => [fault, node] as const))
   for (const [fault, node] of sampleOf(cells, 4))
-    test(`${node}: ${fault}`, () => checkCell(fault, node))
+    test(`the 2PC cluster reports readiness correctly under a lasting fault of ${node}: ${fault}`, () =>
+      checkCell(fault, node))
 
   // They fill the kernel's buffers, a chunk takes over a minute, and the clients hear nothing for over two minutes.
   test('24 uploads at once all commit over a link of 600 kbit/s', {
@@ -28,7 +29,7 @@ describe('the 2PC cluster under a lasting fault', { skip: needsSlowDisk, concurr
       assert.equal(status, 200, JSON.stringify(body))
   })
 
-  test('past the deadline of an upload, the answer says who was too slow, and nothing is left', async () => {
+  test('an upload that misses its deadline reports which side was too slow, and leaves no data behind', async () => {
     const {
       cluster: started,
       parts,
@@ -52,7 +53,7 @@ describe('the 2PC cluster under a lasting fault', { skip: needsSlowDisk, concurr
     assert.match(String(body['error']), why)
   })
 
-  test('an abort by a late vote names the participant and the setting', async () => {
+  test('an abort caused by a vote timeout names the late participant and the timeout setting', async () => {
     const { cluster: started, parts } = await startWith('grpc-node2')
     await using cluster = started
     await cluster.ready()

@@ -35,7 +35,7 @@ describe('no mutation can be switched on in production', () => {
   })
   after(() => rm(app, { recursive: true, force: true }))
 
-  test('the build holds no test, no mutation, no loader hook', () => {
+  test('the production build contains no test, mutation or loader hook', () => {
     const compiled = files.filter(({ path }) => path.endsWith('.js'))
     assert(compiled.length > 100, `only ${compiled.length} files`)
     const ids = mutations.map(({ id }) => id)
@@ -70,7 +70,7 @@ describe('no mutation can be switched on in production', () => {
     }
   })
 
-  test('the image is made of the build and of nothing else', async () => {
+  test('the Docker image contains only the production build, its protos and its dependencies', async () => {
     const dockerfile = await readFile(join(root, 'Dockerfile'), 'utf8')
     const stages = dockerfile.split(/^FROM /m)
     const copied = (stages.at(-1) ?? '').split('\n').filter((line) => /^(COPY|ADD) /.test(line))

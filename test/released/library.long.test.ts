@@ -75,7 +75,7 @@ async function mixedCluster(context: TestContext, release: string) {
 }
 
 for (const release of RELEASES) {
-  test(`votelab/raft is upgraded from ${release} and downgraded node by node, and the builds read each other`, {
+  test(`votelab/raft is upgraded from ${release} and downgraded node by node, and each build reads the other’s data`, {
     skip,
   }, async (context) => {
     const { released, folder, peers, nodes, node, open, work, snapshots, closeAll } =
@@ -124,7 +124,7 @@ for (const release of RELEASES) {
 
 for (const isUpgraded of [false, true]) {
   for (const hasSnapshots of [false, true]) {
-    test(`a leader of this build frees a node that c5c72d9b left without members: ${isUpgraded ? 'upgraded' : 'not upgraded'}, ${hasSnapshots ? 'after' : 'before'} a snapshot`, {
+    test(`a leader of this build recovers a node that release c5c72d9b left without a configuration: ${isUpgraded ? 'upgraded' : 'not upgraded'}, ${hasSnapshots ? 'after' : 'before'} a snapshot`, {
       skip,
       timeout: 300_000,
     }, async (context) => {

@@ -58,7 +58,7 @@ for (const commit of RELEASES) {
   })
 }
 
-test('PlayTrack waits for the last older node, also as a retry, and PlayNext works meanwhile', {
+test('during an upgrade, PlayTrack and its retries wait until all nodes support it, and PlayNext keeps working', {
   skip,
 }, async () => {
   await using cluster = await RaftCluster.create({ size: 3, env: LONG_TIMEOUTS })

@@ -57,7 +57,7 @@ describe('a whole class at once', { skip: needsNamespaces || needsSlowDisk }, ()
     assert.equal(Number(headers.get('content-length')), photo.length)
   })
 
-  test('100 phones that watch get under 10 kB for every five votes, and a program gets plain text', async (context) => {
+  test('each of 100 watching phones receives under 10 kB per five votes, and a non-browser client gets plain text', async (context) => {
     const watch = async ({ agent }: Room['teacher'], encoding: string) => {
       const options = { dispatcher: agent, headers: { 'accept-encoding': encoding } }
       const { body } = await request(`${GUESTS}/events?cluster=1`, options)

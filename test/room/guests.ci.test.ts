@@ -36,7 +36,7 @@ describe('a room', { skip: needsNamespaces }, () => {
     return answer.statusCode
   }
 
-  test('start names the address, and only the supervisor listens there, whatever HOST says', async () => {
+  test('in room mode, npm start prints the room’s address, and only the supervisor listens on it, whatever HOST says', async () => {
     assert.ok(room.output.includes(`upload and like at ${GUESTS} without a password`), room.output)
     for (const port of [18081, 5001, 50051, 50061, 15151, 15160, 15161]) {
       await assert.rejects(room.phones.connect(LAPTOP, port), /ECONNREFUSED/)
@@ -72,7 +72,7 @@ describe('a room', { skip: needsNamespaces }, () => {
     assert.deepEqual(body.details, ['ACK', 'ACK', 'ACK'])
   })
 
-  test('no answer shows a key, the secret of the nodes or their pages', async () => {
+  test('no response to a guest reveals a key, the nodes’ secret or their page URLs', async () => {
     const query = '?only=coordinator&requests=true'
     const own = await room.teacher.ask(`/pictures/participants${query}`)
     assert.match(JSON.stringify(own.body), /key-of-the-teacher/)
@@ -82,7 +82,7 @@ describe('a room', { skip: needsNamespaces }, () => {
     }
   })
 
-  test('both listeners refuse a foreign Host and a foreign Origin', async () => {
+  test('the guest and teacher listeners both reject a foreign Host and a foreign Origin', async () => {
     for (const [caller, url] of [
       [guest, GUESTS],
       [room.teacher, TEACHER],
@@ -116,7 +116,7 @@ describe('a room', { skip: needsNamespaces }, () => {
     }
   })
 
-  test('the teacher starts nodes while all are dead, and what a guest has added is there', async () => {
+  test('the teacher can restart nodes while all are dead, and what a guest added is preserved', async () => {
     const command = (word: string, ids: readonly number[]) =>
       Promise.all(ids.map((id) => room.teacher.ask(`/nodes/${id}/${word}`, { method: 'POST' })))
     assert.equal((await guest.call('queue/AddTrack', { id: 'a', title: 'A' })).body.code, 'APPLIED')

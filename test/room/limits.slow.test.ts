@@ -73,7 +73,7 @@ describe('the limits of a room', { skip: needsNamespaces }, () => {
     ['each with its own address', (at: number) => PHONES[at]],
     ['behind one address', () => PHONES[0]],
   ] as const) {
-    test(`100 phones at once notice no limit, ${where}`, async (context) => {
+    test(`100 concurrent phones hit no guest limit, ${where}`, async (context) => {
       const end = new AbortController()
       context.after(() => end.abort())
       const photo = Buffer.concat([plain(1), randomBytes(MIB)])
@@ -112,7 +112,7 @@ describe('the limits of a room', { skip: needsNamespaces }, () => {
     await visit(room.guest(PHONES[1]), 'meanwhile.png', plain(2), end.signal)
   })
 
-  test('a guest adds its share of songs and no more, and the next guest still can', async () => {
+  test('a guest cannot exceed its song quota, and other guests can still add songs', async () => {
     const add = (guest: Caller, count: number) =>
       guest.call('queue/AddTracks', {
         tracks: Array.from({ length: count }, () => ({ id: randomUUID(), title: 'A' })),
@@ -123,7 +123,7 @@ describe('the limits of a room', { skip: needsNamespaces }, () => {
     assert.equal((await add(next, 500)).status, 200)
   })
 
-  test('a guest uploads its share of bytes and no more, and the next guest still can', async () => {
+  test('a guest cannot exceed its upload quota, and other guests can still upload', async () => {
     const [greedy, next] = [room.guest(PHONES[100]), room.guest(PHONES[2])]
     const photo = Buffer.alloc(30 * MIB)
     const began = performance.now()

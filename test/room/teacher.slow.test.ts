@@ -31,7 +31,9 @@ async function answers(caller: Caller, headers = {}): Promise<void> {
   await eventually('the queue can be read', read)
 }
 
-test('if the port is taken, start says so and goes on', { skip }, async (context) => {
+test('if the gateway’s port is in use, npm start reports it and still starts the cluster', {
+  skip,
+}, async (context) => {
   using machine = await Machine.start()
   const squat = `require('net').createServer().listen(18080, () => console.log('listens'))`
   await run(context, machine, ['-e', squat]).says('listens')
@@ -41,7 +43,7 @@ test('if the port is taken, start says so and goes on', { skip }, async (context
   assert.ok(!start.output().includes('\x1b'))
 })
 
-test('with HOST the gateway stays on loopback, and still kills, pauses and starts', {
+test('with HOST set, the gateway stays on loopback, and can still kill, pause and start nodes', {
   skip,
 }, async (context) => {
   using machine = await Machine.start()
@@ -63,7 +65,7 @@ test('with HOST the gateway stays on loopback, and still kills, pauses and start
   await teacher.agent.destroy()
 })
 
-test('with certificates the gateway uses TLS and wants the token, and there is no room', {
+test('with certificates, the gateway uses TLS and requires the token, and room mode is unavailable', {
   skip,
 }, async (context) => {
   using machine = await Machine.start()

@@ -72,7 +72,7 @@ async function followDoctor(node: string): Promise<void> {
   assert.fail(`the advice has no end:\n${shell.transcript.slice(-5000)}`)
 }
 
-test('a job has the exit code of its command, opens no network, and is removed', async () => {
+test('a Swarm job returns its command’s exit code, opens no network, and is removed afterwards', async () => {
   const run = `operating/swarm.sh run music_raft-node3 sh -c 'test "$API_TOKEN" && ls /data && exit 7'`
   const { code, output } = await shell.run(run)
   assert.equal(code, 7, output)
@@ -83,7 +83,7 @@ test('a job has the exit code of its command, opens no network, and is removed',
   assert.equal(await shell.succeed(services), SERVICES.replaceAll('music_', 'test-music_'))
 })
 
-test('a repair that ends after any of its commands is finished by the advice of doctor beside that node', async () => {
+test('in Docker Swarm, doctor’s advice completes a repair that was interrupted after any of its commands', async () => {
   const commands = swarm.repair('raft-node2', 'repair raft-node2')
   for (let count = 1; count <= commands.length; count++) {
     await shell.succeed(swarm.stop(['raft-node2']))
@@ -99,7 +99,7 @@ test('a repair that ends after any of its commands is finished by the advice of 
   }
 })
 
-test('the job of a command that was killed is replaced by the next one', async () => {
+test('a Swarm job left by a killed command is replaced by the next job', async () => {
   const kill = new AbortController()
   const killed = shell.run('operating/swarm.sh run music_raft-node3 sleep 600', kill.signal)
   const exists = async () =>
@@ -122,7 +122,7 @@ test('a node’s service command is restored after the advice of an earlier rele
   await followDoctor('raft-node1')
 })
 
-test('the restore of MACHINES.md brings a backup back', async () => {
+test('the restore procedure in MACHINES.md restores a backup in Docker Swarm', async () => {
   const file = join(folder, 'music.gz')
   await shell.succeed(`${votelab('raft-node3', 'backup')} > ${file}`)
   await shell.succeed(votelab('raft-node1', 'client remove --id kept'))
@@ -132,7 +132,7 @@ test('the restore of MACHINES.md brings a backup back', async () => {
   await followDoctor('raft-node1')
 })
 
-test('with a machine down, doctor names its nodes alone, and a job for them fails', async () => {
+test('with a Swarm machine down, doctor reports only that machine’s nodes, and a job for them fails', async () => {
   await machine('crash', 2)
   try {
     const { code, output } = await shell.run(votelab('raft-node2', 'doctor'))

@@ -102,7 +102,7 @@ test('the clusters survive a machine being partitioned and reconnected', (contex
     () => machine('plug', 1),
   ))
 
-test('nothing is lost, nothing doubled, and no picture is on some participants alone', async () => {
+test('after the machine failures, no write is lost or duplicated, and all participants have the same pictures', async () => {
   await songs.stop()
   await eventually('all music nodes are equal', async () => {
     const nodes = await fetchStatus(cluster.cluster, 2000)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { MemoryDisk } from './memory-disk.ts'
 
-test('after a failed fsync, a crash can take what the file had grown by', async () => {
+test('MemoryDisk: after a failed fsync, a crash can lose the bytes appended to the file', async () => {
   const disk = new MemoryDisk()
   disk.put('/log', Buffer.alloc(100, 1))
   const fd = await disk.open('/log', 'update')

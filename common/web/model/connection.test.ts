@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { causeOfSilence, silenceWords } from './connection.ts'
 
-test('a page blames its server only if no network lies between them', () => {
+test('a disconnected page blames the server only on localhost; elsewhere it also suspects the network', () => {
   const said = (hostname: string, isOnline: boolean) =>
     silenceWords(causeOfSilence(hostname, isOnline), 'Node 1', '')
   assert.equal(said('localhost', true), 'Node 1 does not answer')

@@ -8,7 +8,7 @@ import { ageText, countText, durationText, lengthText } from './time-format.ts'
 const STREAM =
   'retry: 1000\n\nid: a-1\ndata: {"x":1}\n\n: \n\ndata: {"y":2}\ndata: more\n\nid: a-2\r\ndata: z\r\n\r\n'
 
-test('the parser finds the same events wherever the stream is cut', () => {
+test('the server-sent events parser gives the same events however the stream is chunked', () => {
   const expected = [
     { id: 'a-1', data: '{"x":1}' },
     { id: '', data: '{"y":2}\nmore' },
@@ -23,7 +23,7 @@ test('the parser finds the same events wherever the stream is cut', () => {
   }
 })
 
-test('an event that never ends does not fill the memory', () => {
+test('the server-sent events parser uses bounded memory for an event that never ends', () => {
   const parser = new SseParser()
   const much = 'x'.repeat(1024 * 1024)
   assert.throws(() => {
@@ -31,7 +31,7 @@ test('an event that never ends does not fill the memory', () => {
   }, RangeError)
 })
 
-test('the back-off doubles up to a limit, and is random', () => {
+test('a page’s reconnect backoff doubles up to a limit, with jitter', () => {
   const options = { firstMs: 400, mostMs: 5000 }
   assert.deepEqual(
     [1, 2, 3, 4, 5, 50].map((failures) => backOffMs(failures, options, () => 0.5)),
@@ -47,7 +47,7 @@ test('the back-off doubles up to a limit, and is random', () => {
   )
 })
 
-test('durations and counts are written for people', () => {
+test('pages format durations and counts in human-readable form', () => {
   const texts = [0, 999, 1000, 9990, 59_999, 60_000, 200_000, 3_600_000, 90_000_000].map(
     durationText,
   )
@@ -59,7 +59,7 @@ test('durations and counts are written for people', () => {
   assert.deepEqual([7, 1234, 1_234_567].map(countText), ['7', '1\u202f234', '1\u202f234\u202f567'])
 })
 
-test('the clock offset is the minimum of the recent samples', () => {
+test('a page estimates a node’s clock offset as the minimum of the recent samples', () => {
   const offset = new ClockOffset()
   for (let second = 0; second < 10; second += 1) {
     offset.take(second * 1000, second * 1000 + 5000 + (second === 4 ? 3 : 400))

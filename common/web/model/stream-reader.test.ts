@@ -26,7 +26,7 @@ const hello = (sequence: number, resumed = 'fresh', start = 's1') =>
 const snapshot = (sequence: number, value: number, start = 's1', node = 'a') =>
   event(sequence, 'snapshot', { state: { value }, story: [] }, node, start)
 
-test('the state is that of the snapshot or status with the highest sequence', () => {
+test('StreamReader: the state is that of the snapshot or status with the highest sequence', () => {
   const stream = reader()
   stream.take(hello(4), 1)
   stream.take(snapshot(4, 40), 1)
@@ -35,7 +35,7 @@ test('the state is that of the snapshot or status with the highest sequence', ()
   assert.deepEqual(stream.node('a')?.state, { value: 50 })
 })
 
-test('only state events change the state, and older events count as duplicates', () => {
+test('StreamReader: only state events change the state, and older events count as duplicates', () => {
   const stream = reader()
   stream.take(snapshot(4, 40), 1)
   stream.take(event(5, 'plain', { state: { value: 51 } }), 1)
@@ -43,7 +43,7 @@ test('only state events change the state, and older events count as duplicates',
   assert.equal(stream.take(event(3, 'plain'), 1)?.repeated, true)
 })
 
-test('missing sequence numbers are counted as a gap', () => {
+test('StreamReader: missing sequence numbers are counted as a gap', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -53,7 +53,7 @@ test('missing sequence numbers are counted as a gap', () => {
   assert.equal(stream.node('a')?.missed, 3)
 })
 
-test('events left out at the beginning of a stream are no gap, but events left out later are', () => {
+test('StreamReader: events omitted at the start of a stream do not count as a gap, but later omissions do', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)
@@ -65,7 +65,7 @@ test('events left out at the beginning of a stream are no gap, but events left o
   assert.equal(stream.take(event(36, 'plain', {}, 'b'), 1)?.gap, 2)
 })
 
-test('the initial replay of a stream ends with its second status event', () => {
+test('StreamReader: the initial replay of a stream ends with its second status event', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)
@@ -74,7 +74,7 @@ test('the initial replay of a stream ends with its second status event', () => {
   assert.equal(stream.take(event(30, 'rare', {}, 'b'), 1)?.gap, 7)
 })
 
-test('a snapshot in the middle of a stream is a gap if events before it are missing', () => {
+test('StreamReader: a snapshot in the middle of a stream is a gap if events before it are missing', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -83,7 +83,7 @@ test('a snapshot in the middle of a stream is a gap if events before it are miss
   assert.equal(stream.take(event(9, 'plain'), 1)?.gap, 6)
 })
 
-test('a resumed stream begins with a newer state, and then brings the events before it', () => {
+test('StreamReader: after a resume, events older than the new snapshot count as neither duplicates nor a gap', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -99,7 +99,7 @@ test('a resumed stream begins with a newer state, and then brings the events bef
   assert.equal(stream.node('a')?.missed, 0)
 })
 
-test('a resumed stream repeats the last events of other nodes first, and this counts as no gap', () => {
+test('StreamReader: a resumed stream repeats the last events of other nodes first, and this counts as no gap', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(7, 0, 's1', 'b'), 1)
@@ -114,7 +114,7 @@ test('a resumed stream repeats the last events of other nodes first, and this co
   assert.equal(stream.take(event(14, 'plain', {}, 'b'), 1)?.gap, 3)
 })
 
-test('a resumed stream shows how many events were lost', () => {
+test('StreamReader: a resumed stream shows how many events were lost', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(event(2, 'plain'), 1)
@@ -122,7 +122,7 @@ test('a resumed stream shows how many events were lost', () => {
   assert.equal(stream.take(event(9, 'plain'), 1)?.gap, 6)
 })
 
-test('the gap after a report of dropped events is not counted again', () => {
+test('StreamReader: the gap after a report of dropped events is not counted again', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -133,7 +133,7 @@ test('the gap after a report of dropped events is not counted again', () => {
   assert.equal(stream.take(event(11, 'plain'), 1)?.gap, 2)
 })
 
-test('a new incarnation of a process counts as a restart and resets its state', () => {
+test('StreamReader: a new incarnation of a process counts as a restart and resets its state', () => {
   const stream = reader()
   stream.take(snapshot(900, 1), 1)
   const taken = stream.take(snapshot(2, 7, 's2'), 2)
@@ -143,7 +143,7 @@ test('a new incarnation of a process counts as a restart and resets its state', 
   assert.deepEqual([state, restarts, sequence], [{ value: 7 }, 1, 2])
 })
 
-test('an event from an earlier run belongs to the past and is no restart', () => {
+test('StreamReader: an event from an earlier incarnation of a process does not count as a restart', () => {
   const stream = reader()
   stream.take(snapshot(900, 1), 1)
   stream.take(snapshot(2, 7, 's2'), 2)
@@ -154,7 +154,7 @@ test('an event from an earlier run belongs to the past and is no restart', () =>
   assert.equal(stream.node('a')?.restarts, 1)
 })
 
-test('dropped events are counted as the sender reports them', () => {
+test('StreamReader: dropped events are counted as the sender reports them', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(event(1, 'dropped', { count: 40 }), 1)
@@ -163,7 +163,7 @@ test('dropped events are counted as the sender reports them', () => {
   assert.equal(stream.dropped, 42)
 })
 
-test('something that is not an event is ignored', () => {
+test('StreamReader: something that is not an event is ignored', () => {
   const stream = reader()
   for (const value of [null, 1, 'x', [], {}, { node: 'a' }, { ...event(1, 'x'), sequence: '1' }]) {
     assert.equal(stream.take(value, 1), null)
@@ -171,14 +171,14 @@ test('something that is not an event is ignored', () => {
   assert.deepEqual([...stream.nodes], [])
 })
 
-test('a snapshot without a state does not change the known state', () => {
+test('StreamReader: a snapshot without a state does not change the known state', () => {
   const stream = reader()
   stream.take(snapshot(1, 5), 1)
   stream.take(event(2, 'status', { state: null }), 1)
   assert.deepEqual(stream.node('a')?.state, { value: 5 })
 })
 
-test('in whatever order the events of one run come, the state is that of the highest status', () => {
+test('StreamReader: the status with the highest sequence number sets the state, in whatever order events arrive', () => {
   const order = fc.shuffledSubarray([1, 2, 3, 4, 5, 6, 7, 8], { minLength: 1 })
   fc.assert(
     fc.property(order, (sequences) => {

@@ -19,23 +19,23 @@ test('stored recordings replay identically on this build and violate no invarian
 /** grpc-node1 votes yes and is killed. A restarted coordinator tells it the commit, before the handshake. */
 const ofRelease = () => kept('../lab/test/recorded/970b523b.recording')
 
-test('a recording of 970b523b replays to its end, although that release took a commit that this one would wait for', async () => {
+test('lab: a recording of release 970b523b replays to its end, although that release accepted a commit earlier than this build', async () => {
   assert.match(repeated(openCommit(await ofRelease())).why, ALL)
 })
 
-test('a recording of c5c72d9b replays through the hand-overs that its core decided', async () => {
+test('lab: a recording of release c5c72d9b replays through the leadership transfers that its core started', async () => {
   const file = await kept('../lab/test/recorded/c5c72d9b-hand-overs.recording')
   const { why, recording } = repeated(openRaft(file))
   assert.match(why, ALL)
   assert.match(JSON.stringify(recording.events), /diskStalled.*unreachable.*commitStalled/)
 })
 
-test('a recording of c5c72d9b in which a node loses its disk replays to its end', async () => {
+test('lab: a recording of c5c72d9b in which a node loses its disk replays to its end', async () => {
   const file = await kept('../lab/test/recorded/c5c72d9b-lost-disk.recording')
   assert.match(repeated(openRaft(file)).why, ALL)
 })
 
-test('a yes counts although its voter died right after it', async () => {
+test('lab: a replay counts a yes vote even if the participant died right after sending it', async () => {
   const recording = await ofRelease()
   const first = recording.parts.find(({ node }) => node === 'grpc-node1') ?? assert.fail()
   const vote = first.turns.findLastIndex(([, , , outputs]) => outputs.includes('vote commit'))
@@ -44,7 +44,7 @@ test('a yes counts although its voter died right after it', async () => {
   assert.match(repeated(openCommit({ ...recording, parts })).why, ALL)
 })
 
-test('a replay that diverges from the recording reports where and how', async () => {
+test('lab: a replay that diverges from the recording reports where and how', async () => {
   const recording = await kept('leader-killed.recording')
   const isTimeout = ([, , , answer]: Part['turns'][number]) => answer[0] === 'electionTimeout'
   const parts = recording.parts.map((part) => {
@@ -60,7 +60,7 @@ test('a replay that diverges from the recording reports where and how', async ()
   )
 })
 
-test('clocks of machines may differ: nothing arrives before it was sent', async () => {
+test('lab: despite clock skew between recorded nodes, no message is replayed as arriving before it was sent', async () => {
   const recording = await kept('leader-killed.recording')
   const shown = (hours: readonly number[]) => {
     const parts = recording.parts.map((part) => ({
@@ -79,7 +79,7 @@ test('clocks of machines may differ: nothing arrives before it was sent', async 
   assert.ok(Math.abs(other.until - same.until) < 1000)
 })
 
-test('the replay ends where one node’s recording reached its size limit', async () => {
+test('lab: the replay ends where one node’s recording reached its size limit', async () => {
   const recording = await kept('leader-killed.recording')
   const parts = recording.parts.map((part) =>
     part.node === '2' ? { ...part, turns: part.turns.slice(0, 3), isFull: true } : part,
@@ -89,7 +89,7 @@ test('the replay ends where one node’s recording reached its size limit', asyn
   assert.deepEqual(seen.power, [])
 })
 
-test('requests in an older recording are described with the details that it has', () => {
+test('lab: requests in an older recording are captioned with only the details that it recorded', () => {
   const words = new RequestWords()
   const told = (command: string, text = '') => words.of({ command, text })?.what
   assert.equal(told('ADD', 'Hey, Jude'), 'song Hey, Jude')
@@ -104,7 +104,7 @@ test('requests in an older recording are described with the details that it has'
   assert.deepEqual([told('NOOP'), told('CHECK')], [undefined, undefined])
 })
 
-test('a node missing from a recording causes no false invariant violation', async () => {
+test('lab: a node missing from a recording causes no false invariant violation', async () => {
   const recording = await kept('in-doubt.recording')
   const parts = recording.parts.filter(({ node }) => node !== 'grpc-node2')
   assert.equal(parts.length, recording.parts.length - 1)

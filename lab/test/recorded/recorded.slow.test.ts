@@ -29,7 +29,7 @@ async function save(url: string, query = ''): Promise<{ recording: Recording; te
   return { recording: await readRecording(file.stream()), text }
 }
 
-test('five music nodes replay identically: an election, kill -9 of the leader, its restart', async () => {
+test('lab: a recording of five Raft nodes with an election, a leader kill and a restart replays identically', async () => {
   await using cluster = await RaftCluster.start({ env })
   const leader = await cluster.leader()
   for (let i = 0; i < 20; i += 1) await leader.add(`before-${i}`)
@@ -84,7 +84,7 @@ function forkRaft(
   for (const log of logs) assert.deepEqual(log, logs[0])
 }
 
-test('the picture nodes replay identically: a delete that was left in doubt', async () => {
+test('lab: a recording of a 2PC delete that was left in doubt replays identically', async () => {
   await using cluster = await startCrashCluster({ env })
   assert.equal((await cluster.upload('kept.png', 'bytes')).status, 200)
   await arm(cluster, cluster.coordinator, 'after commit')

@@ -29,7 +29,7 @@ function told(recording: Recording) {
   }
 }
 
-test('the chapters name elections, stops and starts, and the recording opens just before the kill', () => {
+test('lab: a recording’s chapters list elections, stops and starts, and it opens just before the kill', () => {
   const { seen, chapters } = told(music)
   const [kill, election] = chapters.filter(({ title }) => /stops|term 2/.test(title))
   assert.deepEqual(
@@ -48,7 +48,7 @@ test('the chapters name elections, stops and starts, and the recording opens jus
   assert.ok(openingOf(chapters) < kill.at && openingOf(chapters) > kill.at - 1_000)
 })
 
-test('the chapters of a 2PC recording name transactions and in-doubt periods', () => {
+test('lab: the chapters of a 2PC recording name transactions and in-doubt periods', () => {
   const titles = chaptersOf(commit, repeated(openCommit(pictures)).recording).map(
     ({ title }) => title,
   )
@@ -58,7 +58,7 @@ test('the chapters of a 2PC recording name transactions and in-doubt periods', (
   )
 })
 
-test('every start and stop of an older recording has the time of its clock, although the replay is stretched', () => {
+test('lab: starts and stops in an older recording show their wall-clock times, although the replay is stretched', () => {
   const { seen } = told(music)
   const [first, second] = music.parts.filter(({ node }) => node === KILLED)
   const [stop, start] = seen.power
@@ -75,7 +75,7 @@ test('every start and stop of an older recording has the time of its clock, alth
   assert.equal(momentWords(seen, end, end + 2500), '+2.5\u00a0s')
 })
 
-test('a stop that nobody noticed is between the last input and the next start', () => {
+test('lab: an unobserved stop in a recording is dated between the node’s last input and its next start', () => {
   const run = openCommit(pictures)
   const { power } = repeated(run).recording
   const restart = pictures.parts.findLast(({ part }) => part === 'coordinator')?.wallTime ?? 0
@@ -84,7 +84,7 @@ test('a stop that nobody noticed is between the last input and the next start', 
   assert.match(lines.join('\n'), /The coordinator stopped between [\d:.]{10} and [\d:.]{10}\./)
 })
 
-test('many transactions in a row are one chapter', () => {
+test('lab: consecutive transactions in a recording are grouped into one chapter', () => {
   const lesson = { ...freePlay.commit, pictures: Array.from({ length: 30 }, (_, n) => `${n}.png`) }
   const run = new Run({ lesson, bug: null, actions: [] }, commit.protocol(lesson, null))
   for (const filename of lesson.pictures) {
@@ -95,7 +95,7 @@ test('many transactions in a row are one chapter', () => {
   assert.equal(chaptersOf(commit, run.world.recording)[0]?.title, '30 transactions, committed')
 })
 
-test('idle time is skipped, but not the time around an event', () => {
+test('lab: playback of a recording skips idle time, but not the time around an event', () => {
   const lines = [1_000, 400_000].map(
     (at) => ({ at, text: '', weight: 'main', rule: null }) as const,
   )
@@ -103,7 +103,7 @@ test('idle time is skipped, but not the time around an event', () => {
   assert.deepEqual(shown, [1_200, 399_200, 399_900, 500_000])
 })
 
-test('a leader missing from a recording is described from its followers: term, songs and stop', () => {
+test('lab: the term, songs and stop of a leader missing from a recording are inferred from its followers', () => {
   const parts = music.parts.filter(({ node }) => node !== KILLED)
   const { seen, lines, story, chapters } = told({ ...music, parts, missing: [KILLED] })
   assert.match(
@@ -121,13 +121,13 @@ test('a leader missing from a recording is described from its followers: term, s
   assert.equal(lookAt(silent?.at ?? assert.fail()), 'Unknown, Not heard')
 })
 
-test('replicas are not counted if the followers are missing from the recording', () => {
+test('lab: replicas are not counted if the followers are missing from the recording', () => {
   const parts = music.parts.filter(({ node }) => node === KILLED)
   const { story } = told({ ...music, parts, missing: ['1', '2', '4', '5'] })
   assert.match(story, /Song Heartbeat is on most disks/)
 })
 
-test('a node whose recording was read from its folder is shown as stopped where that ends', () => {
+test('lab: a node whose recording was read from its folder is shown as stopped where that ends', () => {
   const [first, second] = music.parts.filter(({ node }) => node === KILLED)
   assert(first !== undefined)
   const others = music.parts.filter((part) => part !== first && part !== second)
@@ -135,14 +135,14 @@ test('a node whose recording was read from its folder is shown as stopped where 
   assert.match(story, /Node 3 took song Quorum.*Node 3 stopped/s)
 })
 
-test('the vote of a participant missing from a recording is taken from the coordinator', () => {
+test('lab: the vote of a participant missing from a recording is taken from the coordinator', () => {
   const parts = pictures.parts.filter(({ node }) => node !== 'grpc-node2')
   const run = openCommit({ ...pictures, parts, missing: ['grpc-node2'] })
   assert.equal(repeated(run).recording.moment('n2', run.now)?.health, 'unknown')
   assert.ok(new Lines(commit, run).all().some(({ text }) => text.endsWith('from node 2: yes.')))
 })
 
-test('records name their transaction, and a locked picture is drawn among many', () => {
+test('lab: replayed log records name their transaction, and a locked picture stays visible among many', () => {
   const lesson = { ...freePlay.commit, pictures: ['a.jpg', 'b.jpg', 'c.jpg', 'd.jpg', 'e.jpg'] }
   const run = new Run({ lesson, bug: null, actions: [] }, commit.protocol(lesson, null))
   const { recording } = run.world
@@ -166,7 +166,7 @@ test('records name their transaction, and a locked picture is drawn among many',
   )
 })
 
-test('after one no, the coordinator is shown with its abort, of which it has no record', () => {
+test('lab: after a no vote, the coordinator’s abort is shown although it has no log record', () => {
   const { recording, now } = played(commit, oneNo).world
   assert.deepEqual(
     logLines(recording, 'c', now).map(({ label, types }) => [label, types]),
@@ -174,7 +174,7 @@ test('after one no, the coordinator is shown with its abort, of which it has no 
   )
 })
 
-test('a link can lead to any moment of a long recording, but not far beyond its end', () => {
+test('lab: a link can lead to any moment of a long recording, but not far beyond its end', () => {
   const hours = (count: number) => count * 3_600_000
   const read = (until: number) =>
     readLink(`recording-1/b/-/${until}/${until}.crash.n1`, ['n1'], raft.requestCodec, hours(5))

@@ -42,7 +42,7 @@ function assertStop<T extends Types>(
   assert.ok(seen.clockAt(at) >= from, 'it is not shown dead while it lived')
 }
 
-test('an idle participant stops when it was killed, and not at its last input', async () => {
+test('lab: a replay shows an idle participant stopping when it was killed, not at its last input', async () => {
   await using cluster = await PictureCluster.start({ env })
   const uploaded = await timed(() => cluster.upload('a.png', 'bytes'))
   await sleep(3000)
@@ -71,7 +71,7 @@ test('an idle participant stops when it was killed, and not at its last input', 
   )
 })
 
-test('lists, votes, plays and removals get captions, and the leader stops at the time of the kill', async () => {
+test('lab: a replay captions each kind of queue command, and stops the leader at the time of the kill', async () => {
   await using cluster = await RaftCluster.start({ env })
   const leader = await cluster.leader()
   const tracks = Array.from({ length: 10 }, (_, n) => ({

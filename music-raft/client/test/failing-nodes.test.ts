@@ -55,7 +55,7 @@ async function unplugged(t: TestContext): Promise<string> {
   return `127.0.0.1:${port}`
 }
 
-test('the command ends with its answer, although a socket is still connecting', {
+test('music-queue: a command exits once it has its response, even if another socket is still connecting', {
   skip: needsLinux,
 }, async (t) => {
   const cluster = await FakeCluster.start(1)

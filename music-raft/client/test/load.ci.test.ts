@@ -41,7 +41,7 @@ function rows(count: number): string {
 
 const queued = () => cluster.tracks.map(({ id }) => id)
 
-test('rows are added in their order, some hundred in a request, each request once', async () => {
+test('music-queue load: rows are added in order, in batches of a few hundred, each sent once', async () => {
   await writeFile(file, rows(1300))
   const { code, stdout } = await load()
   assert.deepEqual([code, stdout], [0, '1300 rows: 1300 added, 0 already queued, 0 refused\n'])
@@ -53,7 +53,7 @@ test('rows are added in their order, some hundred in a request, each request onc
   )
 })
 
-test('a request whose answer was lost is repeated, and counts once', async () => {
+test('music-queue load: a request whose answer was lost is repeated, and counts once', async () => {
   await writeFile(file, rows(300))
   cluster.behave = () => (cluster.seen.length === 1 ? { after: status.UNAVAILABLE } : 'serve')
   const { code, stdout } = await load()
@@ -61,7 +61,7 @@ test('a request whose answer was lost is repeated, and counts once', async () =>
   assert.equal(cluster.applied, 300)
 })
 
-test('a load that stops says from which row to go on; what is queued already changes nothing', async () => {
+test('music-queue load: an interrupted load reports the row to resume from, and rows already queued are not added again', async () => {
   await writeFile(file, rows(1300))
   // The response to the third request is lost, and its retry is refused. So no timeout is needed to end the load.
   cluster.behave = ({ requestId }) => {
@@ -79,7 +79,7 @@ test('a load that stops says from which row to go on; what is queued already cha
   assert.deepEqual(queued(), names(0, 1300))
 })
 
-test('a full queue ends a load, and the rest fits once there is room', async () => {
+test('music-queue load: loading stops when the queue is full, and the remaining rows load once there is room', async () => {
   await writeFile(file, rows(500))
   cluster.maxTracks = 250
   const full = await load()
@@ -91,7 +91,7 @@ test('a full queue ends a load, and the rest fits once there is room', async () 
   assert.deepEqual(queued(), names(0, 500))
 })
 
-test('rows that are refused are told by row and line, and the rest is loaded', async () => {
+test('music-queue load: rejected rows are reported by row and line number, and the rest is loaded', async () => {
   await writeFile(
     file,
     '\ufeffTitle , ID,duration\r\n"Two\nlines, ""quoted""",a,5\r\nNo id,,5\r\nLong,b,forever\r\nMore,c,1,2\r\n\r\nZoë,d,\r\n',
@@ -107,7 +107,7 @@ test('rows that are refused are told by row and line, and the rest is loaded', a
   )
 })
 
-test('a header with a different line ending does not merge the rows into one', async () => {
+test('music-queue load: a header with a different line ending does not merge the rows into one', async () => {
   await writeFile(file, 'id,title\r\na,A\nb,B\nc,C\n')
   assert.equal((await load()).stdout, '3 rows: 3 added, 0 already queued, 0 refused\n')
   await writeFile(file, 'id,title\nd,D\r\ne,E\r\n')
@@ -118,7 +118,7 @@ test('a header with a different line ending does not merge the rows into one', a
   )
 })
 
-test('a load first says how it understands the list; a dry run stops there', async () => {
+test('music-queue load: the detected file format is printed first, and a dry run stops there', async () => {
   await writeFile(file, 'Name;Interpret;Album\nBlue;Me;First\n;You;Second\nRed;You;\n')
   const expected = [
     'utf-8, separated by semicolons',
@@ -138,7 +138,7 @@ test('a load first says how it understands the list; a dry run stops there', asy
   assert.deepEqual(queued(), ['Me - Blue', 'You - Red'])
 })
 
-test('a song whose id is queued under another title is named', async () => {
+test('music-queue load: a song is reported if its id is already queued under another title', async () => {
   await writeFile(file, 'id,title,artist\na1,Blue,Me\na1,Red,You\na1,Blue,Me\n')
   const { code, stdout, stderr } = await load()
   assert.deepEqual([code, stdout], [0, '3 rows: 1 added, 1 already queued, 1 refused\n'])
@@ -146,7 +146,7 @@ test('a song whose id is queued under another title is named', async () => {
   assert.deepEqual(names, ['row 2 (line 3) left out: its id a1 is already queued as Blue / Me'])
 })
 
-test('songs whose ids collide with another list’s row numbers are rejected, and the advice queues each once', async () => {
+test('music-queue load: songs whose ids collide with another file’s row numbers are rejected, and the suggested fix queues each once', async () => {
   const numbered = (titles: readonly string[]) =>
     `id,title,artist\n${titles.map((title, at) => `${at + 1},${title},Me\n`).join('')}`
   await writeFile(file, numbered(names(0, 600)))
@@ -171,13 +171,13 @@ test('songs whose ids collide with another list’s row numbers are rejected, an
   assert.deepEqual(cluster.tracks.map(({ title }) => title).sort(), names(0, 1300).sort())
 })
 
-test('a song whose id is taken is not counted as queued when the queue then is full', async () => {
+test('music-queue load: a song with a conflicting id counts as refused, not as queued, also when the queue fills up', async () => {
   await writeFile(file, 'id,title\na,Blue\na,Red\nb,Grey\nc,Tin\n')
   cluster.maxTracks = 2
   assert.equal((await load()).stdout, '3 rows: 2 added, 0 already queued, 1 refused\n')
 })
 
-test('thousands of bad rows take no more than a screen', async () => {
+test('music-queue load: the report of thousands of bad rows fits on one screen', async () => {
   await writeFile(file, `title,duration\n${'Blue,forever\n'.repeat(3000)}`)
   const { stdout, stderr } = await load()
   assert.equal(stdout, '3000 rows: 0 added, 0 already queued, 3000 refused\n')
@@ -186,7 +186,7 @@ test('thousands of bad rows take no more than a screen', async () => {
   assert(stderr.split('\n').length < 30, stderr)
 })
 
-test('a list that cannot be understood is refused, with exit 2', async () => {
+test('music-queue load: a list that cannot be understood is refused, with exit 2', async () => {
   await writeFile(file, 'a1,Blue,Me,225\n')
   const { code, stderr } = await load()
   assert.equal(code, 2)
@@ -194,7 +194,7 @@ test('a list that cannot be understood is refused, with exit 2', async () => {
   assert.equal(cluster.seen.length, 0)
 })
 
-test('a bad quote late in a file costs one row', async () => {
+test('music-queue load: a malformed quote late in a file rejects only its row', async () => {
   await writeFile(file, `${rows(5000)}bad,"a"b,,1\nlast,Last,,1\n`)
   const { code, stdout, stderr } = await load()
   assert.deepEqual([code, stdout], [1, '5002 rows: 5001 added, 0 already queued, 1 refused\n'])
@@ -202,13 +202,13 @@ test('a bad quote late in a file costs one row', async () => {
   assert.deepEqual(queued(), [...names(0, 5000), 'last'])
 })
 
-test('loading a missing file fails', async () => {
+test('music-queue load: loading a missing file fails', async () => {
   const missing = await load()
   assert.equal(missing.code, 1)
   assert.match(missing.stderr, /^music-queue: .*no such file/)
 })
 
-test('pipes are read: standard input, and what a shell makes of <(a command)', {
+test('music-queue load reads from standard input and from process substitution, <(command)', {
   skip: needsShell,
 }, async () => {
   await writeFile(file, rows(700))
@@ -223,7 +223,7 @@ test('pipes are read: standard input, and what a shell makes of <(a command)', {
   assert.deepEqual(queued(), names(0, 700))
 })
 
-test('standard input can be a socket, as for children of Node programs', async () => {
+test('music-queue load: standard input can be a socket, as for children of Node programs', async () => {
   const child = spawn(
     process.execPath,
     [join(import.meta.dirname, '../cli.js'), '-q', 'load', '-'],
@@ -237,7 +237,7 @@ test('standard input can be a socket, as for children of Node programs', async (
   assert.deepEqual(queued(), names(0, 3))
 })
 
-test('seconds that may be meant as milliseconds are loaded with a warning', async () => {
+test('music-queue load: seconds that may be meant as milliseconds are loaded with a warning', async () => {
   await writeFile(file, 'id,title,artist,duration\na,Book,Me,50400\n')
   const { code, stderr } = await load()
   assert.deepEqual([code, cluster.tracks[0]?.duration], [0, 50400])
@@ -246,7 +246,7 @@ test('seconds that may be meant as milliseconds are loaded with a warning', asyn
   assert.doesNotMatch((await load()).stderr, /--durations/)
 })
 
-test('the options suggested by a rejection make the list load', async () => {
+test('music-queue load: the options suggested by a rejection make the list load', async () => {
   await writeFile(file, '7,Me,Blue,225\n8,You,Red,183\n')
   const refused = await load()
   const [, options = ''] = /Say (.*?)(?: or |$)/m.exec(refused.stderr) ?? []

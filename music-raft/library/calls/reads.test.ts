@@ -14,10 +14,10 @@ function lateRead(loop: { isPaused: boolean }): Promise<void> {
   return reading
 }
 
-test('a read whose deadline expired during a pause is retried', async () => {
+test('library: a read is retried if its deadline expired while the node paused for a snapshot', async () => {
   await assert.doesNotReject(lateRead({ isPaused: true }))
 })
 
-test('without a pause, a read fails at its deadline', async () => {
+test('library: a read fails at its deadline if the node did not pause for a snapshot', async () => {
   await assert.rejects(lateRead({ isPaused: false }), Refused)
 })

@@ -31,7 +31,7 @@ function check(value: (state: State) => unknown, changes: object = {}, times = 3
   )
 }
 
-test('the example passes, also with a command that throws', async () => {
+test('checkMachine accepts the example state machine, even with a command that throws', async () => {
   checkMachine(await exampleMachine(), [
     ['put', { key: 'a', value: { b: [1, null] } }],
     ['add', { key: 'a', amount: 1 }],
@@ -40,7 +40,7 @@ test('the example passes, also with a command that throws', async () => {
   ])
 })
 
-test('a state machine with harmless quirks passes the check', () => {
+test('checkMachine: a state machine with harmless quirks passes the check', () => {
   check(() => ({ missing: undefined }))
   check(() => Object.assign(Object.create(null), { a: 1 }))
   check(() => new Date(5).toISOString())
@@ -73,12 +73,12 @@ for (const [what, value, report] of [
   })
 }
 
-test('it finds a field that save leaves out, although no command returns it', () => {
+test('checkMachine detects a field that save() omits, even if no command returns it', () => {
   const save = ({ items }: State) => [{ items: [...items] }]
   assert.throws(() => check(() => 1, { save }), /state\.count is 0 in place of 1/)
 })
 
-test('it finds a private field that save leaves out', () => {
+test('checkMachine detects a private field that save() omits', () => {
   class Tickets {
     #next = 0
     take = () => this.#next++
@@ -93,7 +93,7 @@ test('it finds a private field that save leaves out', () => {
   assert.throws(() => checkMachine(machine, [['take'], ['take']]), /command 2.*save and load/)
 })
 
-test('it finds an initial state that is shared, or random, or no object', () => {
+test('checkMachine finds an initial state that is shared, or random, or no object', () => {
   const shared = { items: new Map(), count: 0 }
   assert.throws(() => check(() => 1, { initial: () => shared }), /a new state each time/)
   const initial = () => ({ ...shared, count: Math.random() })
@@ -101,7 +101,7 @@ test('it finds an initial state that is shared, or random, or no object', () => 
   assert.throws(() => check(() => 1, { initial: () => 0 }), /must return an object/)
 })
 
-test('a machine of the wrong form is refused, with the name of what is wrong', () => {
+test('checkMachine: a machine of the wrong form is refused, with the name of what is wrong', () => {
   for (const [changes, problem] of [
     [{ name: '' }, /name must be/],
     [{ name: 'n'.repeat(101) }, /name must be/],
@@ -116,7 +116,7 @@ test('a machine of the wrong form is refused, with the name of what is wrong', (
   check(() => 1, { name: 'n'.repeat(100) })
 })
 
-test('a command that changes the state and then throws passes with one warning, also after many clean throws', (context) => {
+test('checkMachine: a command that changes the state and then throws passes with one warning, also after many clean throws', (context) => {
   const { mock } = context.mock.method(process, 'emitWarning', () => undefined)
   check(() => assert.fail('before any change'))
   assert.equal(mock.callCount(), 0)

@@ -41,7 +41,7 @@ function registered(of = machine): Replica {
   return replica
 }
 
-test('a batch is applied once, and each result reflects the state right after its command', () => {
+test('Replica: a batch is applied once, and each result reflects the state right after its command', () => {
   const replica = registered()
   const results = ['[["x"]]', '[["x","y"]]']
   assert.deepEqual(apply(replica, notes(2, 'x', 'y')), results)
@@ -49,7 +49,7 @@ test('a batch is applied once, and each result reflects the state right after it
   assert.deepEqual(notesOf(replica), ['x', 'y'])
 })
 
-test('a batch that was given up does not overtake a later one', () => {
+test('Replica: an abandoned batch of commands is not applied after a later batch', () => {
   const replica = registered()
   apply(replica, notes(3, 'later'))
   assert.throws(() => replica.respond(apply(replica, notes(2, 'late'))), {
@@ -58,7 +58,7 @@ test('a batch that was given up does not overtake a later one', () => {
   assert.deepEqual(notesOf(replica), ['later'])
 })
 
-test('after its session has expired, a first attempt has no effect, and a retry is not applied again', () => {
+test('Replica: after its session has expired, a first attempt has no effect, and a retry is not applied again', () => {
   const replica = registered()
   const others = (count: number) => {
     for (let at = 0; at < count; at++) apply(replica, registration(`${count}-${at}`))
@@ -71,7 +71,7 @@ test('after its session has expired, a first attempt has no effect, and a retry 
   assert.deepEqual(notesOf(replica), ['x'])
 })
 
-test('a snapshot restores the point-in-time state and the sessions, however it is chunked', async () => {
+test('Replica: a snapshot restores the point-in-time state and the sessions, however it is chunked', async () => {
   const replica = registered()
   const texts = ['line\nbreak', '€😀\u2028', '\ud800']
   const results = apply(replica, notes(2, ...texts))
@@ -88,7 +88,7 @@ test('a snapshot restores the point-in-time state and the sessions, however it i
   assert.deepEqual(notesOf(other), texts)
 })
 
-test('a damaged snapshot is reported by its checksum, not by the line that cannot be read', async () => {
+test('Replica: a damaged snapshot is reported by its checksum, not by the line that cannot be read', async () => {
   async function* damaged() {
     yield Buffer.from('{"form\n')
     throw new Error('its checksum does not match')
@@ -96,7 +96,7 @@ test('a damaged snapshot is reported by its checksum, not by the line that canno
   await assert.rejects(new Replica(machine).restore(damaged()), /checksum/)
 })
 
-test('the state hash depends on command results, but not on error messages', () => {
+test('Replica: the state hash depends on command results, but not on error messages', () => {
   const hashWith = (note: () => unknown) => {
     const replica = registered({ ...machine, commands: { note } })
     apply(replica, notes(2, 'x'))
@@ -110,14 +110,14 @@ test('the state hash depends on command results, but not on error messages', () 
   assert.equal(throwing('one'), throwing('other'))
 })
 
-test('a batch with a command that the machine lacks is not applied in part', () => {
+test('Replica: a batch with a command that the machine lacks is not applied in part', () => {
   const replica = registered()
   const data = encodeWrites('a', 2, ['["note","x"]', '["toString"]'])
   assert.throws(() => apply(replica, data), /holds the command "toString"/)
   assert.equal(notesOf(replica), undefined)
 })
 
-test('the leader takes only batches that every node can read', () => {
+test('Replica: the leader takes only batches that every node can read', () => {
   const check = (text: string | Uint8Array, command = BATCH) =>
     new Replica(machine).check({
       command,
@@ -136,7 +136,7 @@ test('the leader takes only batches that every node can read', () => {
   }
 })
 
-test('a version that lacks an already applied command logs an error, also from its own snapshots and backups', async () => {
+test('Replica: a state machine version that lacks an applied command logs an error, also after a snapshot or backup', async () => {
   const told: string[] = []
   const rolledBack = async (chunks: Iterable<Uint8Array>): Promise<Replica> => {
     const warnings = new Warnings((text, level) => told.push(`${level} ${text.slice(0, 18)}`))

@@ -85,7 +85,7 @@ for (const [what, list, ...expected] of [
   ['numbered files', m3u('09 Blue.mp3', '10 Red.mp3'), 'Blue /  / 0', 'Red /  / 0'],
   ['numbers after the artist', m3u('Me - First - 01 - Blue.mp3', 'You - 02 - Red.mp3'), ...UNTIMED],
 ] as const) {
-  test(`a list with ${what} is understood`, async () => {
+  test(`playlist import: a list with ${what} is understood`, async () => {
     assert.deepEqual(await songs(list), expected)
   })
 }
@@ -187,7 +187,7 @@ for (const [what, list, said, ...expected] of [
     ...UNTIMED,
   ],
 ] as const) {
-  test(`the suggested options resolve a list with ${what}`, async () => {
+  test(`playlist import: the suggested options make a list with ${what} readable`, async () => {
     const advice = await adviceOn(list)
     assert(advice !== undefined)
     assert.match(adviceText(advice), said)
@@ -197,7 +197,7 @@ for (const [what, list, said, ...expected] of [
   })
 }
 
-test('offsets in a mix and times of day are not read as durations', async () => {
+test('playlist import: start offsets in a DJ mix and times of day are not read as durations', async () => {
   for (const times of [
     ['0:00', '3:45'],
     ['21:10', '20:30'],
@@ -209,7 +209,7 @@ test('offsets in a mix and times of day are not read as durations', async () => 
   }
 })
 
-test('an artist that is a web address is read as it stands, with a warning', async () => {
+test('playlist import: an artist that is a web address is read as it stands, with a warning', async () => {
   for (const address of [
     'https://video.example/watch?v=a',
     'www.video.example',
@@ -231,7 +231,7 @@ test('an artist that is a web address is read as it stands, with a warning', asy
   )
 })
 
-test('explicit options override what is detected in the list', async () => {
+test('playlist import: explicit options override what is detected in the list', async () => {
   const list = 'Party\nid,title,artist,Len,Who\n7,Me,Blue,225,You\n'
   assert.deepEqual(await read(list, { title: 'ARTIST', artist: 2, id: 'who' }), [`You: ${BLUE}`])
   assert.deepEqual(await read(list, { id: 0, artist: 0, duration: 0 }), ['Me: Me /  / 0'])
@@ -246,39 +246,39 @@ test('explicit options override what is detected in the list', async () => {
   }
 })
 
-test('a first line that may be a song is not dropped in silence', async () => {
+test('playlist import: a first line that may be a song is never silently dropped as a header', async () => {
   const advice = await adviceOn('Blue,Me\nRed,You', { title: 1, artist: 2 })
   assert.deepEqual(advice?.fixes, [{ title: 'Blue' }, { heading: false }])
 })
 
-test('a rejection lists the column headings to choose from', async () => {
+test('playlist import: a rejection lists the column headings to choose from', async () => {
   await assert.rejects(open('Kappale,Kesto\nBlue,225'), { headings: ['Kappale', 'Kesto'] })
 })
 
-test('a name that is too long for an id gives its SHA-256', async () => {
+test('playlist import: a song name that is too long for an id is replaced by its SHA-256 in the id', async () => {
   const title = 'é'.repeat(65)
   const id = createHash('sha256').update(title).digest('hex')
   assert.deepEqual(await read(`title\n${title}`), [`${id}: ${title} /  / 0`])
 })
 
-test('a long list with bad quotes in every row is read whole', async () => {
+test('playlist import: a long list with bad quotes in every row is read whole', async () => {
   const rows = await songs(`title,artist\n${'"Say "Hi" now",Me\n'.repeat(5000)}`)
   assert.deepEqual([rows.length, [...new Set(rows)]], [5000, ['Say "Hi" now / Me / 0']])
 })
 
-test('remarks and songs with the words of a heading are no heading', async () => {
+test('playlist import: summary lines and songs that contain column names are not mistaken for the header row', async () => {
   const sums = 'Songs,Total duration\n1,3:45\nTitle,Artist,dur\nBlue,Me,225'
   assert.deepEqual(await songs(sums), [BLUE])
   assert.deepEqual(await songs('Songs\nMe - Blue\nYou - Red'), UNTIMED)
   await assert.rejects(open('Song 1,Artist 1,3:45'), /heading is missing/)
 })
 
-test('one bad duration costs its row, and not the column', async () => {
+test('playlist import: an invalid duration rejects only its row, and the duration column is still used', async () => {
   const [blue, red, grey] = await songs('Title,Artist,dur\nBlue,Me,225\nRed,You,183\nGrey,Me,soon')
   assert.deepEqual([blue, red], [BLUE, RED])
   assert.match(grey ?? '', /^line 4: duration/)
 })
 
-test('no-break spaces may stand around the dash', async () => {
+test('playlist import: no-break spaces are accepted around the dash between artist and title', async () => {
   assert.deepEqual(await songs('Me\u00a0-\u00a0Blue\nYou - Red'), UNTIMED)
 })

@@ -7,7 +7,7 @@ import { open } from './read.ts'
 
 const FILE = join(import.meta.dirname, '../../../../music-raft/lists/test/frozen.jsonl')
 
-test('a list that a release accepts gives the same songs', async () => {
+test('playlist import: a file that an earlier release accepted still gives the same songs', async () => {
   for (const line of readFileSync(FILE, 'utf8').trim().split('\n')) {
     const { name, options, latin1, songs } = JSON.parse(line)
     const read = []

@@ -8,7 +8,7 @@ const FIND_OUT: ListOptions = {}
 /** Each: what it is, the file, and its songs. */
 function understands(cases: readonly (readonly [string, string | Buffer, ...string[]])[]): void {
   for (const [what, content, ...songs] of cases) {
-    test(`a list with ${what} is understood`, async () => {
+    test(`playlist import: a list with ${what} is understood`, async () => {
       assert.deepEqual(await read(content), songs)
     })
   }
@@ -149,7 +149,7 @@ understands([
   ],
 ])
 
-test('a playlist that has nothing but paths gives the names of the files', async () => {
+test('playlist import: in an M3U file with only paths, artist and title come from the file names', async () => {
   const paths = 'C:\\Music\\07 - Me - Blue.mp3\r\n../You - Red.flac\r\n'
   assert.deepEqual(await read(paths, FIND_OUT, 'list.m3u'), [
     'Me - Blue: Blue / Me / 0',
@@ -157,7 +157,7 @@ test('a playlist that has nothing but paths gives the names of the files', async
   ])
 })
 
-test('a bad row costs only that row, and is named with its line', async () => {
+test('playlist import: a bad row is skipped and reported with its line number', async () => {
   const rows = [
     ['a1,Blue,Me,225', 'a1: Blue / Me / 225'],
     ['a2,"Red,Me,183', 'line 3: a quotation mark is missing or in the wrong place'],
@@ -196,12 +196,12 @@ for (const [what, content, message] of [
   ],
   ['that is a stream', '#EXTM3U\n#EXT-X-VERSION:3\n#EXTINF:6,\npart1.ts\n', /parts of a stream/],
 ] as const) {
-  test(`a list ${what} is refused with the reason`, async () => {
+  test(`playlist import: a list ${what} is refused with the reason`, async () => {
     await assert.rejects(read(content), message)
   })
 }
 
-test('the user can name the encoding and the unit', async () => {
+test('playlist import: the user can specify the encoding and the unit of durations', async () => {
   const mac = latin1('title,artist,duration\n\x83t\x8e,Zo\x91,18000\n')
   const said = { encoding: 'macintosh', durations: 'seconds' } as const
   assert.deepEqual(await read(mac, said), ['Zoë - Été: Été / Zoë / 18000'])
@@ -211,7 +211,7 @@ test('the user can name the encoding and the unit', async () => {
   )
 })
 
-test('a long list is read in pieces, wherever they end', async () => {
+test('playlist import: a long file gives the same songs however it is chunked', async () => {
   const count = 20_000
   const row = (n: number) => `"Tïtle ""${n}""\n",Me,${n % 300}\r\n`
   const all = await read(
@@ -275,7 +275,7 @@ understands([
   ['a number in a name', '#EXTM3U\n99 Balloons.mp3\n', '99 Balloons: 99 Balloons /  / 0'],
 ])
 
-test('sums, remarks and doubtful durations are named, and become no songs', async () => {
+test('playlist import: totals, remarks and rows with doubtful durations are reported and skipped', async () => {
   for (const row of [
     'Total time,,3:45',
     'Total,2 songs,408',
@@ -293,7 +293,7 @@ test('sums, remarks and doubtful durations are named, and become no songs', asyn
   assert.match(String(await read('Title,Seconds\nSet,"3,723"\n')), /^line 2: .*thousands/)
 })
 
-test('a list that can be read in two ways is refused, with what decides it', async () => {
+test('playlist import: an ambiguous file is rejected with the option that resolves the ambiguity', async () => {
   for (const [content, message] of [
     [`${HEADING}One,Me,1:00:00\nTwo,Me,1:30:00\n`, /can be hours/],
     [`${HEADING}Blue,Me,4\nRed,Me,3\n`, /--durations minutes/],
@@ -308,7 +308,7 @@ test('a list that can be read in two ways is refused, with what decides it', asy
   }
 })
 
-test('Windows-1252 is recognized when its first letter comes late', async () => {
+test('playlist import: Windows-1252 is detected even if the first non-ASCII letter comes late', async () => {
   const rows = await read(latin1(`${HEADING}${'Blue,Me,225\n'.repeat(6000)}Été,,100\n`))
   assert.equal(rows.at(-1), 'Été: Été /  / 100')
 })
@@ -326,7 +326,7 @@ async function secondsUnder(
   return songs.map((song) => Number(song.split(' / ').at(-1)))
 }
 
-test('under the heading of the queue, valid seconds are seconds, however long', async () => {
+test('playlist import: with the queue’s own column names, durations up to 86,400 are read as seconds', async () => {
   for (const heading of ['id,title,artist,duration', 'id,duration', 'Title, ID ,Duration']) {
     for (const values of [[50400, 61200], [7200, 14400], [86400], [0, 3, 225, 43201]]) {
       assert.deepEqual(await secondsUnder(heading, values), values, heading)
@@ -337,7 +337,7 @@ test('under the heading of the queue, valid seconds are seconds, however long', 
   assert.deepEqual(await secondsUnder('id,duration', [50400, '', 'soon']), [50400, 0, Number.NaN])
 })
 
-test('milliseconds are still found in other lists, by one larger number, and when they are named', async () => {
+test('playlist import: large durations are read as milliseconds under other column names, above 86,400, or on request', async () => {
   for (const heading of ['title,artist,duration', 'id;title;duration', 'id,title,album,duration']) {
     assert.deepEqual(await secondsUnder(heading, [50400, 61200]), [50, 61], heading)
   }

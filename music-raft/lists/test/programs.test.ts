@@ -38,7 +38,7 @@ const EXPORTIFY = {
 }
 
 for (const [language, heading] of Object.entries(EXPORTIFY)) {
-  test(`Exportify in ${language}`, async () => {
+  test(`playlist import: an Exportify file in ${language} is read correctly`, async () => {
     const list = (milliseconds: number) =>
       [heading, `spotify:track:1|Blue|spotify:artist:1|Me|First|Various|1|${milliseconds}`]
         .map((row) => `"${row.replaceAll('|', '","')}"\n`)
@@ -50,14 +50,14 @@ for (const [language, heading] of Object.entries(EXPORTIFY)) {
   })
 }
 
-test('the text export of iTunes and Music', async () => {
+test('playlist import: the text export of iTunes and Apple Music is read correctly', async () => {
   const heading =
     'Name|Artist|Composer|Album|Grouping|Work|Movement Number|Movement Count|Movement Name|Genre|Size|Time|Disc Number|Disc Count|Track Number|Track Count|Year'
   const list = `${heading}\rBlue|Me|Her|First||||||Jazz|5400000|225|1|1|4|12|2004\r`
   assert.deepEqual(await songs(utf16(list.replaceAll('|', '\t'))), [BLUE])
 })
 
-test('the M3U export of iTunes and Music has the title first, in every entry', async () => {
+test('playlist import: the M3U export of iTunes and Music has the title first, in every entry', async () => {
   const list = [
     '#EXTM3U',
     '#EXTINF:225,Blue - Me',
@@ -73,13 +73,13 @@ test('the M3U export of iTunes and Music has the title first, in every entry', a
   assert.deepEqual((await open(list)).decision.warnings, [])
 })
 
-test('the text export of rekordbox', async () => {
+test('playlist import: the text export of rekordbox is read correctly', async () => {
   const list = `#|Artwork|Track Title|Artist|Album|Genre|BPM|Rating|Time|Key|Date Added
 1||Blue|Me|First|House|124.00|     |03:45|8A|2026-01-02\n`
   assert.deepEqual(await songs(utf16(list.replaceAll('|', '\t'))), [BLUE])
 })
 
-test('the session row of a Serato history is skipped and reported', async () => {
+test('playlist import: the session row of a Serato history is skipped and reported', async () => {
   const played = 'Blue,Me,21:00:10,21:03:55,00:03:45,1,\nRed,You,21:03:40,21:06:43,00:03:03,2,\n'
   for (const session of [
     'Party,DJ Ann,"4.5.2024, 21:00:02 CEST","4.5.2024, 23:00:02 CEST",02:00:00,,',
@@ -94,7 +94,7 @@ test('the session row of a Serato history is skipped and reported', async () => 
   assert.deepEqual(await songs(noSession), ['Intro /  / 60', BLUE, RED])
 })
 
-test('the history of Serato as text', async () => {
+test('playlist import: a Serato history exported as text is read correctly', async () => {
   const list = `name      artist    start time               playtime
 -----------------------------------------------------
 Party               5.1.2024, 20.00.00 CET   00:06:48
@@ -107,7 +107,7 @@ A very long name Me 20.06.48 CET             00:03:03\n`
   assert.match(long ?? '', /^line 7: .*Export the list as CSV/)
 })
 
-test('the library and the uploads of YouTube Music, from Google Takeout', async () => {
+test('playlist import: YouTube Music’s library and uploads from Google Takeout are read correctly', async () => {
   for (const heading of [
     'Video ID,Song Title,Album Title,Artist Name 1,Artist Name 2',
     'Song URL,Song Title,Album Title,Artist Names',

@@ -13,7 +13,7 @@ const entry = (name: string, path: string) => `#EXTINF:200,${name}\n${path}.mp3\
 const turned = (title: string) => entry(`${title} - Me`, `/Me/First/01 ${title}`)
 const OPEN = entry('Left - Right', 'track')
 
-test('file paths switch a playlist to title-first only if most show that order and none contradicts it', async () => {
+test('playlist import: entries are read as "title - artist" only if most file paths show that order and none contradicts it', async () => {
   const [blue, red, grey] = [turned('Blue'), turned('Red'), turned('Grey')]
   for (const [list, last] of [
     [blue + red, 'Left / Right / 200'],
@@ -28,12 +28,12 @@ test('file paths switch a playlist to title-first only if most show that order a
   }
 })
 
-test('an entry’s own evidence of artist and title order counts even late in the list', async () => {
+test('playlist import: an entry that shows its own artist-title order is read that way, even late in the file', async () => {
   const read = await songs(OPEN.repeat(3000) + turned('Blue'))
   assert.deepEqual(read.slice(-2), ['Right / Left / 200', 'Blue / Me / 200'])
 })
 
-test('repeated names do not swap artist and title, but cause a warning', async () => {
+test('playlist import: repeated names do not swap artist and title, but cause a warning', async () => {
   const names = ['Ann', 'Bob', 'Cid', 'Dee'].map((artist) => `${artist} - Bells`)
   for (const list of [names.join('\n'), names.map((name) => entry(name, 'track')).join('')]) {
     assert.match((await songs(list))[0] ?? '', /^Bells \/ Ann/)
@@ -66,7 +66,7 @@ for (const [forms, written, kept, isInDoubt] of [
   ['file', '03 |||', '|||', false],
   ['line tags', '03 |||', '03 |||', true],
 ] as const) {
-  test(`the leading numbers ${written} in song names become ${kept}`, async () => {
+  test(`playlist import: the leading numbers ${written} in song names become ${kept}`, async () => {
     const names = written.split('|').map((number) => `${number}Larks - Blue`)
     const lists: Record<string, string[]> = {
       file: names.map((name) => `${name}.mp3`),
@@ -82,7 +82,7 @@ for (const [forms, written, kept, isInDoubt] of [
   })
 }
 
-test('a leading number stays in the name if the file path repeats it', async () => {
+test('playlist import: a leading number stays in the name if the file path repeats it', async () => {
   const ofITunes = (title: string) => entry(`${title} - Me`, `/Me/First/06 ${title}`)
   for (const titles of [
     ['21', '22'],
@@ -95,7 +95,7 @@ test('a leading number stays in the name if the file path repeats it', async () 
   assert.deepEqual(await songs(paths), ['Blue / 2 Owls / 0', 'Red / 3 Larks / 0', 'Grey /  / 0'])
 })
 
-test('a number after the artist stays in the title, unless it is zero-padded or sequential', async () => {
+test('playlist import: a number after the artist stays in the title, unless it is zero-padded or sequential', async () => {
   assert.deepEqual(await songs('Me - 22 - Live.mp3'), ['22 - Live / Me / 0'])
   assert.match(await warnings('Me - 22 - Live.mp3'), /the number in "Me - 22 - Live"/)
   for (const list of ['Me - 04 - Blue.mp3', 'Me - 11 - Blue.mp3\nMe - First - 12 - Blue.mp3']) {
@@ -103,7 +103,7 @@ test('a number after the artist stays in the title, unless it is zero-padded or 
   }
 })
 
-test('an exact heading beats a similar one, unless its values mean something else', async () => {
+test('playlist import: an exact column name is preferred to a similar one, unless its values do not fit', async () => {
   for (const [list, doubt] of [
     ['Title,Lead Singer,Album Artist,Length\nBlue,Ann,Me,225', /artist .* may be "Lead Singer"/],
     ['Len,Title,Artist,Time\n4,Blue,Me,3:45', /duration .* may be "Len"/],
@@ -119,7 +119,7 @@ test('an exact heading beats a similar one, unless its values mean something els
   }
 })
 
-test('a heading that only resembles a duration heading needs plausible song lengths as values', async () => {
+test('playlist import: a heading that only resembles a duration heading needs plausible song lengths as values', async () => {
   for (const [value, seconds, doubt] of [
     [19, 0, /^no column was found for the duration.* Say --duration-column 0/],
     [20, 20, /a guess/],
@@ -132,7 +132,7 @@ test('a heading that only resembles a duration heading needs plausible song leng
   }
 })
 
-test('a duration that a program marks as missing is an empty one', async () => {
+test('playlist import: an exporter’s placeholder for a missing duration is read as no duration', async () => {
   for (const heading of ['id,title,duration', 'x,Title,dur', 'x,Title,Kesto']) {
     for (const missing of [
       'NULL',
@@ -152,7 +152,7 @@ test('a duration that a program marks as missing is an empty one', async () => {
   }
 })
 
-test('the tags of VirtualDJ name a song, unless #EXTINF or the file says more', async () => {
+test('playlist import: VirtualDJ tags supply artist and title, unless #EXTINF or the file name has more', async () => {
   const list = [
     '#EXTVDJ:<artist>40 - Me</artist><title>07 Blue</title><remix>Live</remix><songlength>5.123</songlength>',
     'netsearch://dz1',
@@ -171,7 +171,7 @@ test('the tags of VirtualDJ name a song, unless #EXTINF or the file says more', 
   ])
 })
 
-test('the session of Serato is found by its ruled lines, or by a date in any spelling', async () => {
+test('playlist import: Serato’s session row is recognized by its separator lines, or by a date in any format', async () => {
   const ruled = (...rows: string[]) => rows.join('\n---------\n')
   for (const list of [
     ruled('name    artist', 'Party', 'Blue    Me\nRed     You'),
@@ -188,7 +188,7 @@ test('the session of Serato is found by its ruled lines, or by a date in any spe
   assert.equal((await songs(grid)).length, 3)
 })
 
-test('the first encoding that a refusal offers is the one that reads best', async () => {
+test('playlist import: when the encoding is unknown, the error suggests the most plausible one first', async () => {
   for (const [bytes, title] of [
     ['Dvo\xf8\xe1k', 'Dvořák'],
     ['Ma\xb3gorzata', 'Małgorzata'],
@@ -201,7 +201,7 @@ test('the first encoding that a refusal offers is the one that reads best', asyn
   }
 })
 
-test('ids are recognized as row numbers if they increase by one from 0 or 1', async () => {
+test('playlist import: ids are recognized as row numbers if they increase by one from 0 or 1', async () => {
   const countsRows = async (ids: string) =>
     (await open(`id,title\n${ids.replaceAll(' ', ',Blue\n')},Blue`)).decision.countsRows
   for (const ids of ['1', '0 1', '001 002', '3 1 2', '1 2 1 2', '1 2 3 4 5 7', '1 2 Total']) {
@@ -212,7 +212,7 @@ test('ids are recognized as row numbers if they increase by one from 0 or 1', as
   }
 })
 
-test('tracks are the same song unless their titles or their artists differ', () => {
+test('playlist import: tracks are the same song unless their titles or their artists differ', () => {
   const same = (title: string, artist: string) =>
     isSameSong({ title: 'Été', artist: 'Me' }, { title, artist })
   assert(same('e\u0301té', 'ME') && same('Été', '') && same('', '') && same('Me - Été', ''))

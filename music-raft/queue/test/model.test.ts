@@ -50,7 +50,7 @@ test('two replicas are the same at every index, also when one began from a snaps
   )
 })
 
-test('a snapshot stays as it was while commands go on', () => {
+test('a queue snapshot is unaffected by commands applied after it was taken', () => {
   fc.assert(
     fc.property(histories, histories, (before, after) => {
       const machine = new QueueMachine()

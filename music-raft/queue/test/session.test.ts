@@ -11,7 +11,7 @@ const by = (n: number, requestId: number, maxSessions = 10_000) => ({
   maxSessions,
 })
 
-test('a repeated request takes effect once and gets the first answer', () => {
+test('client sessions: a repeated request takes effect once and gets the first answer', () => {
   const replica = new Replica()
   const first = replica.do(ADD('a'), by(1, 7))
   replica.do(ADD('b'))
@@ -22,7 +22,7 @@ test('a repeated request takes effect once and gets the first answer', () => {
   assert.deepEqual([again.position, again.total], [1, 1], 'as it was applied')
 })
 
-test('several tracks at once are one request: repeated, each gets its first answer', () => {
+test('client sessions: a retried batch of tracks returns the original result for each track', () => {
   const replica = new Replica()
   replica.do(ADD('b'))
   const first = replica.do(ADDS(['a', 'b']), by(1, 7))
@@ -34,7 +34,7 @@ test('several tracks at once are one request: repeated, each gets its first answ
   assert.equal(replica.do(ADDS(['a']), by(1, 7)).code, 'REQUEST_ID_REUSED')
 })
 
-test('votes, plays, removals and rejected requests are all deduplicated', () => {
+test('client sessions: votes, plays, removals and rejected requests are all deduplicated', () => {
   const replica = new Replica()
   for (const id of ['a', 'b', 'c']) replica.do(ADD(id))
   for (const [requestId, operation] of [
@@ -56,7 +56,7 @@ test('votes, plays, removals and rejected requests are all deduplicated', () => 
   assert.deepEqual(replica.played(), ['b', 'c'])
 })
 
-test('a play repeated after the track left the history still names it', () => {
+test('client sessions: a retried play returns its track even after the track has left the history', () => {
   const replica = new Replica()
   for (const id of ['a', 'b']) replica.do(ADD(id))
   const first = replica.do(PLAY(1), by(1, 1))
@@ -66,7 +66,7 @@ test('a play repeated after the track left the history still names it', () => {
   assert.equal(first.track?.id, 'a')
 })
 
-test('a retry accepted by a node with other bounds is still the same request', () => {
+test('client sessions: a retry is deduplicated even if it comes through a node with different queue limits', () => {
   const replica = new Replica()
   replica.do(ADD('a', { maxTracks: 5 }), by(1, 1, 9))
   assert.equal(replica.do(ADD('a', { maxTracks: 7 }), by(1, 1, 8)).replayed, true)
@@ -74,7 +74,7 @@ test('a retry accepted by a node with other bounds is still the same request', (
   assert.equal(replica.do(PLAY(6), by(1, 2)).replayed, true)
 })
 
-test('an older request id is stale and not applied', () => {
+test('client sessions: an older request id is stale and not applied', () => {
   const replica = new Replica()
   replica.do(ADD('a'), by(1, 7))
   const stale = replica.do(ADD('b'), by(1, 6))
@@ -84,7 +84,7 @@ test('an older request id is stale and not applied', () => {
   assert.equal(replica.do(ADD('b'), by(2, 6)).code, 'OK', 'each client counts for itself')
 })
 
-test('a request id that is reused for a different request is rejected', () => {
+test('client sessions: a request id that is reused for a different request is rejected', () => {
   const replica = new Replica()
   replica.do(ADD('a'), by(1, 7))
   for (const operation of [
@@ -105,7 +105,7 @@ test('a request id that is reused for a different request is rejected', () => {
   assert.deepEqual([replica.ids(), replica.machine.track('a')?.votes], [['a'], 1])
 })
 
-test('without identity a request is applied each time it comes', () => {
+test('client sessions: a request without a client id is applied every time it arrives', () => {
   const replica = new Replica()
   replica.do(ADD('a'))
   replica.do(VOTE('a'))
@@ -134,7 +134,7 @@ test('lowering the session limit evicts the least recently used sessions', () =>
   assert.equal(replica.do(VOTE('x'), by(0, 2, 2)).replayed, true)
 })
 
-test('answers are remembered across snapshot and restart, and age the same afterwards', () => {
+test('client sessions: cached responses survive a snapshot and a restart, and keep their eviction order', () => {
   const replica = new Replica()
   replica.do(ADD('a'))
   const outcomes = [
@@ -178,7 +178,7 @@ test('a retry is not applied if its session may have been evicted; a new request
 
 // Snapshots hold these hashes, and the nodes of a cluster compare them while it is upgraded. So what is added to a
 // request may change its hash only if the client sends it.
-test('a request has the same hash in every build', () => {
+test('client sessions: a request has the same hash in every build', () => {
   const requests = [ADD('a'), ADDS(['a', 'b']), REMOVE('a'), VOTE('a'), PLAY()]
   assert.deepEqual(
     requests.map(digestOf),

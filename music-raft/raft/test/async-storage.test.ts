@@ -29,7 +29,7 @@ test('async_storage_writes: the leader sends while it saves, and counts itself o
   assert.equal(server.status.commitIndex, 2)
 })
 
-test('async_storage_writes: a follower confirms what is saved, not what it was sent', () => {
+test('async_storage_writes: a follower acknowledges only entries that it has persisted', () => {
   const server = new SingleNode(start)
   server.receive('AppendEntries', { from: 2, term: 1, entries: log(1), leaderCommit: 1 })
   const first = take(server)
@@ -72,7 +72,7 @@ test('async_storage_writes_append_aba_race: a completed save of a replaced entry
   assert.deepEqual([a, b, again].map(savedAfter), [0, 0, 1])
 })
 
-test('SaveTracker: confirming a save confirms all earlier ones; an unknown save is an error', () => {
+test('SaveTracker: confirming a save confirms all earlier ones, and confirming an unknown save is an error', () => {
   const hardState = { currentTerm: 0, votedFor: null, recovering: 0 }
   const saves = new SaveTracker(0, hardState)
   for (const last of [1, 2, 3]) saves.take(hardState, last, false)
@@ -120,7 +120,7 @@ test('a candidate does not become leader before its term is persisted, even with
   assert.equal(server.status.role, 'leader')
 })
 
-test('a save batches all steps: one truncation, the resulting entries, the last hard state', () => {
+test('one save batches several steps into one truncation, the resulting entries and the last hard state', () => {
   const server = new SingleNode({ ...start, entries: log(1, 1, 1), currentTerm: 1 })
   server.receive('AppendEntries', {
     from: 2,
@@ -143,7 +143,7 @@ test('a save batches all steps: one truncation, the resulting entries, the last 
   assert.equal(server.node.ready(), null, 'and nothing is owed twice')
 })
 
-test('commitment does not wait for the slowest disk, nor for the leader’s', () => {
+test('an entry commits once a majority has persisted it, without waiting for the slowest disk or the leader’s', () => {
   const cluster = new Cluster({ size: 5 })
   cluster.elect(1)
   for (const id of [1, 5]) cluster.server(id).slowDisk = true

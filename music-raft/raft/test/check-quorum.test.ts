@@ -47,7 +47,7 @@ test('TestLeaderSupersedingWithCheckQuorum: no vote while the leader is heard (Â
   assert(cluster.waitForLeader().status.currentTerm > 1)
 })
 
-test('TestLeaderElectionWithCheckQuorum: a first election needs no waiting', () => {
+test('TestLeaderElectionWithCheckQuorum: CheckQuorum does not delay the first election', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   assert.equal(cluster.leader?.id, 1)
@@ -70,7 +70,7 @@ test('TestFreeStuckCandidateWithCheckQuorum: a higher term in an answer deposes 
   assert.equal(new Set(ids(3).map((id) => cluster.server(id).status.currentTerm)).size, 1)
 })
 
-test('TestNonPromotableVoterWithCheckQuorum: a server outside the configuration only follows', () => {
+test('TestNonPromotableVoterWithCheckQuorum: a server outside the configuration follows the leader and never campaigns', () => {
   const cluster = new Cluster({ voters: [1] })
   cluster.elect(1)
   cluster.add(2, true)
@@ -86,7 +86,7 @@ for (const [name, preVote] of [
   ['TestDisruptiveFollower', false],
   ['TestDisruptiveFollowerPreVote', true],
 ] as const) {
-  test(`${name}: one that cannot hear the leader ${preVote ? 'does not depose it' : 'can'}`, () => {
+  test(`${name}: a follower that cannot hear the leader ${preVote ? 'does not depose it' : 'can depose it'}`, () => {
     const cluster = new Cluster({ size: 3, preVote })
     cluster.elect(1)
     cluster.cut(1, 3)
@@ -98,7 +98,7 @@ for (const [name, preVote] of [
   })
 }
 
-test('TestPreVoteWithCheckQuorum: the others elect, when the leader is gone', () => {
+test('TestPreVoteWithCheckQuorum: the followers elect a new leader when the leader is gone', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.tick(2)
@@ -110,7 +110,7 @@ test('TestPreVoteWithCheckQuorum: the others elect, when the leader is gone', ()
   assert.equal(cluster.waitForLeader().status.currentTerm, 2)
 })
 
-test('a partial partition does not change leaders for ever', () => {
+test('a partial partition does not cause endless leader changes', () => {
   // n1 reaches n2 only by others; n4 and n5 as well: the graph of the Cloudflare outage.
   const cluster = new Cluster({ size: 5 })
   cluster.elect(1)
@@ -126,7 +126,7 @@ test('a partial partition does not change leaders for ever', () => {
   assert.deepEqual([cluster.leader?.id, cluster.leader?.status.currentTerm], [1, 1])
 })
 
-test('a leader whose save is stuck stays until it is told to hand over', () => {
+test('a leader with a stuck disk write keeps leading until it is told to transfer leadership', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.tick(2)

@@ -52,7 +52,7 @@ for (const preVote of [false, true]) {
       }
     })
 
-    test(`TestLeaderCycle${suffix}: each in turn can take over`, () => {
+    test(`TestLeaderCycle${suffix}: each server in turn can be elected leader`, () => {
       const cluster = new Cluster({ size: 3, preVote, checkQuorum: false })
       for (const id of [1, 2, 3, 1]) {
         cluster.elect(id)
@@ -84,7 +84,7 @@ for (const preVote of [false, true]) {
       }
     })
 
-    test(`TestCandidateSelfVoteAfterLostElection${suffix}: the late save of its vote counts nothing`, () => {
+    test(`TestCandidateSelfVoteAfterLostElection${suffix}: a self-vote persisted after the election was lost has no effect`, () => {
       const cluster = new Cluster({ size: 3, preVote })
       const server = cluster.server(1)
       server.slowDisk = true
@@ -314,7 +314,7 @@ test('TestPastElectionTimeout: the timeout fires between its minimum and its max
   }
 })
 
-test('TestStateTransition, TestCampaignWhileLeader: a leader that is asked to campaign stays', () => {
+test('TestStateTransition, TestCampaignWhileLeader: a leader ignores a request to campaign', () => {
   const server = new SingleNode().lead()
   server.drainReady()
   server.step({ kind: 'campaign' })
@@ -322,7 +322,7 @@ test('TestStateTransition, TestCampaignWhileLeader: a leader that is asked to ca
   assert.equal(server.node.ready(), null, 'and owes nothing')
 })
 
-test('votes from other rounds, other terms or non-voters are not counted', () => {
+test('leader election: votes from other rounds, other terms or non-voters are not counted', () => {
   const server = new SingleNode({ voters: ids(5), preVote: false })
   const old = server.step({ kind: 'campaign' }).sent('RequestVote')
   const asked = server.tick(19).sent('RequestVote')
@@ -340,7 +340,7 @@ test('votes from other rounds, other terms or non-voters are not counted', () =>
   assert.equal(server.status.role, 'leader')
 })
 
-test('a vote survives a restart', () => {
+test('votedFor survives a restart', () => {
   const cluster = new Cluster({ size: 3, preVote: false })
   cluster.isolate(1)
   cluster.elect(2)
@@ -359,7 +359,7 @@ test('ticks missed in a pause are not caught up: a paused follower does not camp
   assert.equal(term(cluster, 3), 1)
 })
 
-test('the status says when a server stands for election', () => {
+test('electionTicksLeft counts down to the server’s next campaign', () => {
   const server = new SingleNode()
   const left = () => server.status.electionTicksLeft ?? 0
   server.tick(5)

@@ -29,7 +29,7 @@ function having(cluster: Cluster, kind: 'electionTimeout' | 'leaderSuspected'): 
 
 const leadership = ({ leader }: Cluster) => [leader?.id, leader?.status.currentTerm]
 
-test('after a hint that the leader is down, the lowest id wins, and nobody else campaigns', () => {
+test('after a leader-down hint, the follower with the lowest id is elected, and no other campaigns', () => {
   const cluster = led()
   cluster.crash(3)
   hint(cluster, [1, 2, 4, 5])
@@ -41,7 +41,7 @@ test('after a hint that the leader is down, the lowest id wins, and nobody else 
   assert.deepEqual(having(cluster, 'electionTimeout'), [1])
 })
 
-test('if the first candidate is down too, the second one campaigns one interval later', () => {
+test('in a fast failover, the second candidate campaigns one interval later if the first is down too', () => {
   const cluster = led()
   cluster.crash(3)
   cluster.crash(1)
@@ -66,7 +66,7 @@ test('a leader-down hint does not elect a stale log, and the campaign order skip
   assert.deepEqual(leadership(cluster), [4, 2])
 })
 
-test('a false alarm at a minority does not depose the leader or raise a term', () => {
+test('a false leader-down hint at a minority does not depose the leader or raise a term', () => {
   const cluster = led()
   hint(cluster, [1, 2])
   cluster.tick(300)
@@ -76,7 +76,7 @@ test('a false alarm at a minority does not depose the leader or raise a term', (
   }
 })
 
-test("the leader's next message undoes a false alarm at all followers", () => {
+test('the leader’s next message cancels a false leader-down hint at all followers', () => {
   const cluster = led()
   hint(cluster, [1, 2, 4, 5])
   cluster.propose(3, 'alive')

@@ -43,7 +43,7 @@ describe('probing', () => {
     assert.deepEqual([again?.entries.length, more.length], [0, 0], 'asked again, without entries')
   })
 
-  test('TestProgressResumeByHeartbeatResp, heartbeat_resp_recovers_from_probing: any answer to the probe ends it', () => {
+  test('TestProgressResumeByHeartbeatResp, heartbeat_resp_recovers_from_probing: any response to a probe ends the probing state', () => {
     const server = new SingleNode().lead()
     server.propose().drainReady()
     const [again] = toTwo(server.tick())
@@ -56,7 +56,7 @@ describe('probing', () => {
     )
   })
 
-  test('a probe still succeeds if a heartbeat response confirms its index first', () => {
+  test('log replication: a probe still succeeds if a heartbeat response confirms its index first', () => {
     const server = replicating()
     server.step({ kind: 'unreachable', peer: 2 }).tick()
     const [probe] = toTwo(server)
@@ -66,7 +66,7 @@ describe('probing', () => {
     assert.equal(peer(server).state, 'replicate')
   })
 
-  test('a lost probe is repeated however often reads bring the heartbeat forward', () => {
+  test('log replication: a lost probe is resent even if frequent reads keep resetting the heartbeat timer', () => {
     const server = new SingleNode({ heartbeatTicks: 3, entries: log(1, 1) }).lead().acknowledge(3)
     // What has left for n2 so far is lost; what leaves from now on arrives.
     for (let requestId = 1; requestId <= 12; requestId += 1) {
@@ -86,7 +86,7 @@ describe('probing', () => {
     assert.deepEqual(toTwo(server), [], 'and nothing more is sent before the next beat')
   })
 
-  test('TestMsgAppRespWaitReset: an answer to one follower does not wake the other', () => {
+  test('TestMsgAppRespWaitReset: one follower’s response does not resume sending to another', () => {
     const server = new SingleNode().lead()
     const [first] = toTwo(server)
     assert(first)
@@ -101,7 +101,7 @@ describe('probing', () => {
 })
 
 describe('the in-flight window', () => {
-  test('TestSendAppendForProgressReplicate: each proposal is sent at once', () => {
+  test('TestSendAppendForProgressReplicate: in the replicate state, each proposal is sent at once', () => {
     const server = replicating()
     for (let i = 0; i < 10; i += 1) assert.equal(toTwo(server.propose())[0]?.entries.length, 1)
     assert.equal(peer(server).nextIndex, 12)
@@ -135,7 +135,7 @@ describe('the in-flight window', () => {
     assert.equal(peer(server).inflightMessages, 3)
   })
 
-  test('TestMsgAppFlowControlRecvHeartbeat: a full window still gets heartbeats, and they free nothing', () => {
+  test('TestMsgAppFlowControlRecvHeartbeat: heartbeats are sent despite a full in-flight window, and free no slot in it', () => {
     const server = replicating({ maxInflightMessages: 2 })
     for (let i = 0; i < 3; i += 1) server.propose().drainReady()
     const [beat] = toTwo(server.tick())
@@ -145,7 +145,7 @@ describe('the in-flight window', () => {
     assert.deepEqual(toTwo(server), [])
   })
 
-  test('TestProgressFlowControl: bytes and messages both bound it; one large entry always fits', () => {
+  test('TestProgressFlowControl: the in-flight window limits bytes and messages, but always admits one large entry', () => {
     const size = entry(1, 2, 'ADD', bytes('x'.repeat(1000))).encoded.length
     const server = replicating({
       maxMessageBytes: 2 * size,
@@ -183,13 +183,13 @@ describe('the in-flight window', () => {
     return { server, question }
   }
 
-  test('if the acks of a full window are lost, a probe reopens it after an election timeout', () => {
+  test('log replication: if the acks of a full window are lost, a probe reopens it after an election timeout', () => {
     const { server, question } = overdue()
     server.accept(question)
     assert.deepEqual([peer(server).matchIndex, peer(server).inflightMessages], [3, 0])
   })
 
-  test('if the entries of a full window are lost, they are resent when the probe is rejected', () => {
+  test('log replication: if the entries of a full window are lost, they are resent when the probe is rejected', () => {
     const { server, question } = overdue()
     const { term, sequence } = question
     const rejection = { from: 2, term, sequence, success: false, conflictIndex: 2 }
@@ -200,7 +200,7 @@ describe('the in-flight window', () => {
     )
   })
 
-  test('lost messages in the middle of a pipeline are found and sent again', () => {
+  test('log replication: lost messages in the middle of a pipeline are found and sent again', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
     let lost = 0
@@ -216,7 +216,7 @@ describe('the in-flight window', () => {
     assert.equal(cluster.server(2).commands.length, 10)
   })
 
-  test('entries are sent contiguously, however they are batched', () => {
+  test('log replication: entries are sent contiguously, however they are batched', () => {
     const server = replicating({ maxMessageEntries: 3 })
     for (let i = 0; i < 10; i += 1) server.propose()
     const sent = toTwo(server)

@@ -7,7 +7,7 @@ import { Cluster } from './cluster.ts'
 
 // etcd-io/raft raft_test.go, the group "Log", by name; and RaftLog itself.
 
-test('the log takes contiguous entries of rising terms, and nothing else', () => {
+test('RaftLog accepts only contiguous entries with non-decreasing terms', () => {
   const own = new RaftLog({ index: 0, term: 0 }, log(1, 1, 2))
   assert.throws(() => own.append([entry(2, 5)]), /the log has no gaps/)
   assert.throws(() => own.append([entry(1, 4)]), /terms never fall/)
@@ -41,7 +41,7 @@ test('RaftLog.lastOfTerm and firstOfTerm agree with a plain search', () => {
   }
 })
 
-test('RaftLog.newestTerms tells which entries are of which term', () => {
+test('RaftLog.newestTerms returns the index ranges of the latest terms', () => {
   const own = new RaftLog({ index: 0, term: 0 }, log(1, 1, 3, 3, 3, 6))
   assert.deepEqual(own.newestTerms(9), [
     { term: 1, from: 1, to: 2 },
@@ -86,7 +86,7 @@ test('TestLogReplicationWithReorderedMessage: a delayed AppendEntries truncates 
   )
 })
 
-test('TestFastLogRejection: a long divergence is found a term at a time, not an entry', () => {
+test('TestFastLogRejection: the leader backtracks over a divergent log by term, not by entry', () => {
   const many = (term: Term, count: number) => Array.from({ length: count }, () => term)
   const table: [leader: Term[], follower: Term[], rounds: number][] = [
     [[1, 2, 2, 4, 4, 4, 4], [1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3], 3],
@@ -233,7 +233,7 @@ test('TestCannotCommitWithoutNewTermEntry: entries of old terms stay uncommitted
   assert(cluster.server(2).status.commitIndex >= 4)
 })
 
-test('TestCommitWithoutNewTermEntry: the no-op commits what came before by itself', () => {
+test('TestCommitWithoutNewTermEntry: a new leader’s no-op commits the entries of earlier terms', () => {
   const cluster = new Cluster({ size: 5, checkQuorum: false })
   cluster.elect(1)
   cluster.isolate(1, 2)
@@ -282,7 +282,7 @@ test('TestSingleNodeCommit: a single node commits an entry once it is on disk', 
   assert.equal(cluster.server(1).status.commitIndex, 2)
 })
 
-test('TestProposal: commits only with a majority; TestProposalByProxy: a follower names the leader', () => {
+test('TestProposal, TestProposalByProxy: a proposal commits only with a majority, and a follower redirects to the leader', () => {
   for (const [dead, commits] of [
     [[], true],
     [[3], true],

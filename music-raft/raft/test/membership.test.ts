@@ -28,7 +28,7 @@ function withLearner(): Cluster {
 }
 
 describe('computing a single-server configuration change', () => {
-  test('TestAddLearner, TestAddNode, TestRemoveNode, TestRemoveLearner: every change of every server', () => {
+  test('TestAddLearner, TestAddNode, TestRemoveNode, TestRemoveLearner: each membership change gives the expected configuration or error', () => {
     const old = configuration([1, 2, 3], [4])
     const table = [
       [{ kind: 'addLearner', member: member(5) }, configuration([1, 2, 3], [4, 5])],
@@ -136,7 +136,7 @@ describe('membership changes', () => {
     assert.deepEqual(cluster.server(1).commands, ['ADD a'])
   })
 
-  test('a removed server is told, so that it need not campaign; then it is forgotten', () => {
+  test('the leader tells a removed server of its removal, and then stops tracking it', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
     cluster.change(1, { kind: 'remove', id: 3 })
@@ -154,7 +154,7 @@ describe('membership changes', () => {
     assert.equal(cluster.server(3).status.role, 'follower')
   })
 
-  test('a change is refused if most of the voters that it leaves are down', () => {
+  test('a membership change is rejected if a majority of the resulting voters is down', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
     cluster.tick(11)
@@ -173,7 +173,7 @@ describe('membership changes', () => {
     assert.deepEqual(cluster.server(1).commands, ['ADD a'])
   })
 
-  test('a new leader counts only voters that have answered it', () => {
+  test('for a membership change, a new leader counts as live only voters that have answered it', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.crash(3)
     cluster.elect(1)

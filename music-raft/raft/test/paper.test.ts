@@ -45,11 +45,11 @@ describe('§5.1 terms', () => {
 })
 
 describe('§5.2 elections', () => {
-  test('TestStartAsFollower', () => {
+  test('TestStartAsFollower: a server starts as a follower', () => {
     assert.equal(plainServer().status.role, 'follower')
   })
 
-  test('TestLeaderBcastBeat: an empty AppendEntries to all at each heartbeat', () => {
+  test('TestLeaderBcastBeat: the leader sends an empty AppendEntries to all followers at each heartbeat', () => {
     const server = plainServer({ heartbeatTicks: 3 }).lead().acknowledge(2, 3)
     server.tick(3).drainReady()
     for (let beat = 0; beat < 3; beat += 1) {
@@ -69,7 +69,7 @@ describe('§5.2 elections', () => {
     ['TestFollowerStartElection', 'follower'],
     ['TestCandidateStartNewElection', 'candidate'],
   ] as const) {
-    test(`${name}: silence → next term, a vote for itself, RequestVote to all`, () => {
+    test(`${name}: on an election timeout, a server increments its term, votes for itself and sends RequestVote to all`, () => {
       const server = inRole(role)
       const { currentTerm } = server.status
       server.tick(19)
@@ -141,7 +141,7 @@ describe('§5.2 elections', () => {
     }
   })
 
-  test('TestCandidateFallback: a leader of its own or a later term is followed', () => {
+  test('TestCandidateFallback: a candidate follows a leader of the same or a later term', () => {
     for (const term of [2, 3]) {
       const server = inRole('candidate')
       assert.equal(server.status.currentTerm, 2)
@@ -207,7 +207,7 @@ describe('§5.2 elections', () => {
 })
 
 describe('§5.4 safety', () => {
-  test('TestVoteRequest: carries the last log position, to all (§5.4.1)', () => {
+  test('TestVoteRequest: a candidate sends its last log index and term to all servers (§5.4.1)', () => {
     for (const terms of [[1], [1, 2]]) {
       const server = plainServer({ entries: log(...terms) })
       const asked = server.tick(19).sent('RequestVote')
@@ -219,7 +219,7 @@ describe('§5.4 safety', () => {
     }
   })
 
-  test('TestVoter: no vote for a log behind its own (§5.4.1)', () => {
+  test('TestVoter: a server denies its vote to a candidate with a less up-to-date log (§5.4.1)', () => {
     const table: [own: Term[], lastTerm: Term, lastIndex: number, granted: boolean][] = [
       [[1], 1, 1, true],
       [[1], 1, 2, true],

@@ -45,7 +45,7 @@ test('TestReadOnlyWithLearner: a learner serves reads, but does not count toward
   assert.equal(cluster.answer(1, alone), undefined, 'one of three voters heard it')
 })
 
-test('TestReadOnlyForNewLeader: nothing is read before the own no-op is committed', () => {
+test('TestReadOnlyForNewLeader: a new leader serves no read before its no-op is committed', () => {
   const cluster = new Cluster({ size: 3, checkQuorum: false })
   cluster.elect(1)
   cluster.propose(1, 'a')
@@ -62,7 +62,7 @@ test('TestReadOnlyForNewLeader: nothing is read before the own no-op is committe
   assert(answer?.kind === 'read' && answer.readIndex >= 3, JSON.stringify(answer))
 })
 
-test('TestReadOnlyDuplicateRequest, TestRaftFreesReadOnlyMem: each answered once, nothing is kept', () => {
+test('TestReadOnlyDuplicateRequest, TestRaftFreesReadOnlyMem: each read is answered once and then freed', () => {
   const server = new SingleNode().lead().acknowledge(2, 3)
   for (let i = 0; i < 3; i += 1) server.step({ kind: 'read', requestId: 7 })
   assert.equal(server.status.pendingReads, 3)
@@ -111,7 +111,7 @@ test('a response to a heartbeat sent before a read does not confirm that read', 
   assert.equal(server.drainReady().answers[0]?.kind, 'read')
 })
 
-test('a read is not confirmed by the round of an earlier one, and rounds are batched', () => {
+test('ReadIndex: a read is not confirmed by an earlier read’s heartbeat round, and waiting reads share a round', () => {
   const server = new SingleNode().lead().acknowledge(2, 3)
   server.step({ kind: 'read', requestId: 1 })
   const first = server.sent('AppendEntries')
@@ -204,7 +204,7 @@ test('a ReadIndex response from before a restart matches no request after it', (
   assert.deepEqual(after.server.drainReady().answers, [])
 })
 
-test('pending reads are bounded, with at most one per follower', () => {
+test('ReadIndex: pending reads are bounded, with at most one per follower', () => {
   const server = new SingleNode({ maxPendingReads: 5 })
   for (let requestId = 1; requestId <= 7; requestId += 1) server.step({ kind: 'read', requestId })
   const reasons = server.drainReady().answers.map((a) => a.kind === 'refused' && a.reason)
@@ -230,7 +230,7 @@ test('a read index advances a follower’s commit index only over entries known 
   assert.equal(server.receive('AppendEntries', given).drainReady().answers[0]?.kind, 'read')
 })
 
-test('a thrifty leader asks the followers that confirmed the last read, and all at the next tick', () => {
+test('ReadIndex: a thrifty leader contacts only the quorum of the last read at first, and all followers at the next tick', () => {
   const cluster = new Cluster({ size: 5, thriftyReads: true })
   cluster.elect(1)
   let silent = 0

@@ -28,7 +28,7 @@ test('the openraft FAQ schedule: a wiped voter does not elect a leader that lack
   }
 })
 
-test('a recovering server neither votes nor campaigns, and says so; the flag is on disk at once', () => {
+test('a server recovering from disk loss neither votes nor campaigns, and reports and persists that state', () => {
   const server = new SingleNode({ ...lost })
   const ready = server.drainReady()
   assert(ready.save?.hardState && ready.save.hardState.recovering > 0)
@@ -48,7 +48,7 @@ test('a recovering server neither votes nor campaigns, and says so; the flag is 
   assert.equal(answer?.recovering, ready.save.hardState.recovering)
 })
 
-test('a recovering server is counted in no majority: commitment, leadership, reads', () => {
+test('a server recovering from disk loss counts in no quorum for commits, leadership or reads', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.tick()
@@ -137,7 +137,7 @@ test('a second disk wipe needs a second barrier entry; a restart resumes the rec
   assert.equal(cluster.server(3).status.recovering, false)
 })
 
-test('a server recovers by snapshot too; a recovering learner is not promoted', () => {
+test('a wiped server can recover by snapshot, and a learner is not promoted while it recovers', () => {
   const cluster = new Cluster({ size: 3, trailingEntries: 0 })
   cluster.elect(1)
   cluster.add(4, true)
@@ -175,7 +175,7 @@ test('a wiped voter without a configuration gets the initial members from the le
   assert.equal(cluster.waitForLeader().id, 3)
 })
 
-test('a voter without a configuration gets it by one log entry, which a healthy cluster never appends', () => {
+test('a voter without a configuration receives it in a log entry that a healthy cluster never appends', () => {
   for (const isStuck of [false, true]) {
     const cluster = new Cluster({ size: 3 })
     if (isStuck) cluster.add(3, true)

@@ -50,7 +50,7 @@ describe('mistakes of the original program', () => {
 })
 
 describe('mistakes of well-known programs', () => {
-  test('Figure 8: an old entry on a majority is overwritten, having never been committed', () => {
+  test('Figure 8: an entry of an old term on a majority is not committed, and can be overwritten', () => {
     const cluster = new Cluster({
       size: 5,
       preVote: false,
@@ -79,7 +79,7 @@ describe('mistakes of well-known programs', () => {
     assert.deepEqual(terms(3).slice(0, 2), [1, 3])
   })
 
-  test('two leaders, two removals, four servers: the second leader may not change before its no-op', () => {
+  test('a new leader rejects a membership change before its no-op commits, so two leaders cannot remove each other', () => {
     const cluster = new Cluster({ size: 4, checkQuorum: false })
     cluster.elect(1)
     cluster.isolate(1)
@@ -92,7 +92,7 @@ describe('mistakes of well-known programs', () => {
     assert(second?.kind === 'refused' && second.reason === 'noOwnTermCommit')
   })
 
-  test('a configuration is in force from the log, and rolled back with it', () => {
+  test('a configuration takes effect when it is appended, and is rolled back if its entry is truncated', () => {
     const data = encodeConfiguration(configuration([1, 2, 3, 4]))
     const server = new SingleNode()
     server.receive('AppendEntries', {
@@ -141,7 +141,7 @@ describe('mistakes of well-known programs', () => {
     assert.equal(save, null)
   })
 
-  test('a leader that would overwrite what is committed stops the process', () => {
+  test('a follower stops with an error if a leader would overwrite its committed entries', () => {
     const server = new SingleNode()
     server
       .receive('AppendEntries', { from: 2, term: 1, entries: log(1, 1), leaderCommit: 2 })
@@ -195,7 +195,7 @@ describe('non-members and malformed messages', () => {
     assert.equal(server.status.leaderId, 2)
   })
 
-  test('a second leader in a term is not followed', () => {
+  test('a follower ignores a second leader in the same term', () => {
     const server = new SingleNode().receive('AppendEntries', { from: 2, term: 1 })
     server.receive('AppendEntries', { from: 3, term: 1, entries: log(1) })
     assert.deepEqual([server.status.leaderId, server.status.lastIndex], [2, 0])
@@ -204,7 +204,7 @@ describe('non-members and malformed messages', () => {
     assert.equal(leader.status.role, 'leader')
   })
 
-  test('malformed messages change nothing: every number, every order', () => {
+  test('Raft messages with invalid numbers or misordered entries change no state', () => {
     const server = new SingleNode({ entries: log(1, 1), currentTerm: 1 })
     const before = server.status
     for (const bad of [-1, 0.5, Number.NaN, 2 ** 53]) {

@@ -8,7 +8,7 @@ describe('what a follower is sent', () => {
   const kibOf = (appends: ReturnType<typeof toTwo>) =>
     appends.reduce((sum, { entries }) => sum + entries.length, 0)
 
-  test('the window doubles with each round trip, and is small again after a pause', () => {
+  test('a follower’s replication window doubles with each round trip, and resets after an idle period', () => {
     const server = new SingleNode().lead().acknowledge(2, 3)
     const load = () => {
       for (let i = 0; i < 2000; i += 1) server.propose('ADD', 'x'.repeat(KIB))
@@ -27,7 +27,7 @@ describe('what a follower is sent', () => {
     assert(kibOf(toTwo(server)) < 48)
   })
 
-  test('a thousand reads send only four heartbeats to an unresponsive follower', () => {
+  test('the leader sends an unresponsive follower only four heartbeats during a thousand reads', () => {
     const server = new SingleNode().lead().acknowledge(2, 3)
     const sent = Array.from({ length: 1000 }, (_, requestId) => {
       const appends = server.step({ kind: 'read', requestId }).sent('AppendEntries')

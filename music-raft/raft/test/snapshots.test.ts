@@ -55,7 +55,7 @@ describe('installing a snapshot', () => {
     assert.deepEqual([again.save, again.restore], [null, null])
   })
 
-  test('two snapshots are installed while one is being restored: only the last is restored after it', () => {
+  test('if two snapshots arrive while one is being restored, only the latest is restored next', () => {
     const server = new SingleNode({ voters: [1, 2] })
     /** Everything is saved at once; what is restored is not reported. */
     const restored = () => {
@@ -102,7 +102,7 @@ describe('installing a snapshot', () => {
     assert(reply?.type === 'InstallSnapshotResponse' && reply.installed)
   })
 
-  test('TestRestoreIgnoreSnapshot: a log that holds its last entry commits and keeps its tail (Figure 5.3)', () => {
+  test('TestRestoreIgnoreSnapshot: a follower that has the snapshot’s last entry commits it and keeps later entries (Figure 5.3)', () => {
     const server = new SingleNode({ entries: log(1, 1, 1, 1), currentTerm: 1 })
     const ready = restore(server, at(3), 1).drainReady()
     assert.deepEqual(
@@ -145,7 +145,7 @@ describe('sending a snapshot', () => {
     assert(offered >= 2 && offered <= 4, `${offered} times in 35 ticks`)
   })
 
-  test('TestPendingSnapshotPauseReplication, TestSendAppendForProgressSnapshot: no entries meanwhile, but heartbeats', () => {
+  test('TestPendingSnapshotPauseReplication, TestSendAppendForProgressSnapshot: during a snapshot transfer, the follower gets heartbeats but no entries', () => {
     const cluster = behind()
     cluster.filter = (m) => m.type !== 'InstallSnapshotResponse'
     cluster.restart(3)
@@ -161,7 +161,7 @@ describe('sending a snapshot', () => {
     assert.equal(cluster.server(3).status.leaderId, 1, 'so it does not campaign')
   })
 
-  test('TestSnapshotFailure: a snapshot that cannot be read any more gives way to the latest', () => {
+  test('TestSnapshotFailure: if the snapshot in transfer becomes unreadable, the leader sends its latest one', () => {
     const cluster = behind()
     cluster.filter = (m) => m.type !== 'InstallSnapshotResponse'
     cluster.restart(3)
@@ -229,7 +229,7 @@ describe('sending a snapshot', () => {
     assert.equal(server.status.peers[0]?.state, 'replicate')
   })
 
-  test('slow_follower_after_compaction: within the trailing tail no snapshot is needed', () => {
+  test('slow_follower_after_compaction: a follower within the retained log entries catches up without a snapshot', () => {
     const cluster = behind({ trailingEntries: 50 })
     cluster.restart(3)
     cluster.tick(12)
@@ -245,7 +245,7 @@ describe('sending a snapshot', () => {
     assert(logBytes <= 10 * length)
   })
 
-  test('an unlimited log keeps more trailing entries during a snapshot transfer, but a bounded amount', () => {
+  test('a log without a size limit retains extra entries during a snapshot transfer, up to a bound', () => {
     const { length } = entry(1, 10, 'ADD', bytes('song 10')).encoded
     const keepsAll = (entries: number): boolean => {
       const cluster = behind({ maxLogBytes: 40 * length, limitsLog: false })
@@ -312,7 +312,7 @@ describe('restarting', () => {
     assert.deepEqual(server.commands, cluster.server(1).commands)
   })
 
-  test('TestRawNodeRestartFromSnapshot: from snapshot and the log after it', () => {
+  test('TestRawNodeRestartFromSnapshot: a server restarts from its snapshot and the entries after it', () => {
     const cluster = new Cluster({ size: 3, trailingEntries: 3 })
     cluster.elect(1)
     for (let i = 0; i < 10; i += 1) cluster.propose(1, `${i}`)

@@ -55,7 +55,7 @@ test('the server with the longest log and the lowest term learns the current ter
   assert.equal(cluster.leader?.id, 3, 'n2 lacks an entry, so only n3 can')
 })
 
-test('a vote given in a term that was on disk before is remembered after a crash', () => {
+test('a vote survives a crash even if its term had been persisted before the vote', () => {
   const cluster = watched({ size: 5, ...original })
   for (const server of cluster.servers.values()) {
     server.crash()
@@ -102,7 +102,7 @@ test('two leaders remove each other: the majorities of their configurations alwa
   assert.notEqual(cluster.leader, null)
 })
 
-test('an answer from before a partition does not make a deposed leader’s read current', () => {
+test('a heartbeat response from before a partition does not confirm a deposed leader’s read', () => {
   const cluster = watched({ size: 3, ...original })
   cluster.elect(1)
   cluster.propose(1, 'old')
@@ -125,7 +125,7 @@ test('an answer from before a partition does not make a deposed leader’s read 
 })
 
 for (const preVote of [true, false]) {
-  test(`a leader that is heard in time is not voted against, preVote ${preVote}`, () => {
+  test(`a follower that hears its leader in time grants no vote to another candidate, preVote ${preVote}`, () => {
     const cluster = watched({ size: 3, ...original, preVote })
     cluster.elect(1)
     for (let round = 0; round < 50; round += 1) {

@@ -31,7 +31,7 @@ test('TestLeaderTransferToUpToDateNode: the target takes over at once, without a
   assert.equal(cluster.leader?.id, 1)
 })
 
-test('TestLeaderTransferToUpToDateNodeFromFollower: only the leader can; a follower names it', () => {
+test('TestLeaderTransferToUpToDateNodeFromFollower: a follower rejects a transfer request and names the leader', () => {
   const cluster = elected()
   const requestId = cluster.transfer(2, 2)
   assert.deepEqual(cluster.answer(2, requestId), {
@@ -51,7 +51,7 @@ test('TestLeaderTransferWithCheckQuorum: followers vote for the target although 
   }
 })
 
-test('TestLeaderTransferToSlowFollower: it catches up first', () => {
+test('TestLeaderTransferToSlowFollower: a lagging target catches up before it takes over', () => {
   const cluster = elected()
   cluster.isolate(3)
   cluster.propose(1, 'a')
@@ -76,7 +76,7 @@ test('TestLeaderTransferAfterSnapshot: the target catches up by a snapshot first
   assert.equal(cluster.leader?.id, 3)
 })
 
-test('TestLeaderTransferToSelf, TestLeaderTransferToNonExistingNode, TestTransferNonMember: refused, and work goes on', () => {
+test('TestLeaderTransferToSelf, TestLeaderTransferToNonExistingNode, TestTransferNonMember: an invalid target is rejected, and the leader keeps serving', () => {
   const cluster = elected()
   assert.equal(outcome(cluster, cluster.transfer(1, 1)), 'alreadyLeader')
   assert.equal(outcome(cluster, cluster.transfer(1, 4)), 'unknownServer')
@@ -114,7 +114,7 @@ test('TestLeaderTransferReceiveHigherTermVote: another election aborts the trans
   assert.equal(cluster.server(1).status.transferTarget, null)
 })
 
-test('TestLeaderTransferRemoveNode, TestLeaderTransferDemoteNode: a change is refused while handing over', () => {
+test('TestLeaderTransferRemoveNode, TestLeaderTransferDemoteNode: membership changes are rejected during a transfer', () => {
   for (const kind of ['remove', 'demote'] as const) {
     const cluster = elected()
     cluster.filter = (m) => m.type !== 'TimeoutNow'
@@ -145,7 +145,7 @@ test('TestLeaderTransferBack, TestLeaderTransferSecondTransferToAnotherNode: a l
   )
 })
 
-test('TestLeaderTransferSecondTransferToSameNode: asking again gives no more time', () => {
+test('TestLeaderTransferSecondTransferToSameNode: a repeated request does not extend the transfer’s deadline', () => {
   const cluster = elected()
   cluster.isolate(3)
   cluster.transfer(1, 3)
@@ -155,7 +155,7 @@ test('TestLeaderTransferSecondTransferToSameNode: asking again gives no more tim
   assert.equal(outcome(cluster, again), 'transferTimeout')
 })
 
-test('leadership goes to whoever has most of the log, when no target is named; a lost TimeoutNow is sent again', () => {
+test('leadership transfer: the default target is the most up-to-date follower, and a lost TimeoutNow is resent', () => {
   const cluster = elected()
   cluster.isolate(2)
   cluster.propose(1, 'a')
@@ -170,7 +170,7 @@ test('leadership goes to whoever has most of the log, when no target is named; a
   assert.deepEqual([cluster.leader?.id, lost], [3, 2])
 })
 
-test('a proposal in the log before the transfer is committed by the next leader', () => {
+test('leadership transfer: a proposal in the log before the transfer is committed by the next leader', () => {
   const cluster = elected()
   cluster.step(1, { kind: 'propose', requestId: 1, command: 'ADD', data: bytes('a') })
   cluster.transfer(1, 2)
@@ -180,7 +180,7 @@ test('a proposal in the log before the transfer is committed by the next leader'
   assert.deepEqual(cluster.server(3).commands, ['ADD a'])
 })
 
-test('a transfer to an unreachable target is aborted at once; the status names the next best', () => {
+test('leadership transfer: a transfer to an unreachable target is aborted at once; the status names the next best', () => {
   const cluster = elected()
   cluster.isolate(2)
   cluster.propose(1, 'a')
@@ -195,7 +195,7 @@ test('a transfer to an unreachable target is aborted at once; the status names t
   assert.equal(outcome(cluster, cluster.propose(1, 'b')), 'accepted')
 })
 
-test('a server about to stop begins no election, gives up its own, and hands over', () => {
+test('a server that is shutting down does not campaign, but can still transfer its leadership', () => {
   const cluster = elected()
   cluster.step(1, { kind: 'retire' })
   cluster.step(2, { kind: 'retire' })

@@ -81,7 +81,7 @@ test('without viewers, message and entry events are skipped, but elections are r
   )
 })
 
-test('excess messages are only counted, except votes; applied entries are batched', () => {
+test('RaftEvents only counts messages above its rate limit, except votes, and batches applied entries', () => {
   const { events, clock, look } = watched()
   const { told } = look()
   for (let i = 1; i <= 50; i += 1) {
@@ -118,7 +118,7 @@ test('leaderSince changes only with the leader', () => {
   assert.equal(snapshot.state.leaderSince, 6000)
 })
 
-test('every event has a readable one-line description that no name can forge', () => {
+test('every Raft event has a one-line description, into which user text cannot inject another', () => {
   const { events, clock, look } = watched()
   const { sink } = look()
   events.sent(heartbeat(1))

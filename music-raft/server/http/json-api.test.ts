@@ -131,7 +131,7 @@ test('GetQueue over HTTP emits no event, and has its own default and maximum lim
   assert.equal(seen.length, 0)
 })
 
-test('a refusal says whether it took effect, and whether to ask again', async (t) => {
+test('JSON API: an error response says whether the request took effect, and whether to retry', async (t) => {
   let error: Error = new CodedError('NO_LEADER')
   const fail = () => Promise.reject(error)
   const { post } = await world(t, {
@@ -196,7 +196,7 @@ test('a refusal says whether it took effect, and whether to ask again', async (t
   assert.deepEqual([voted.status, voted.json['code']], [503, 'NO_LEADER'])
 })
 
-test('a malformed request is rejected before it reaches a handler', async (t) => {
+test('JSON API: a malformed request is rejected before it reaches a handler', async (t) => {
   let calls = 0
   const { post, port, seen } = await world(t, {
     PlayNext: async () => {
@@ -224,7 +224,7 @@ test('a malformed request is rejected before it reaches a handler', async (t) =>
   assert.equal(calls, 1)
 })
 
-test('only the served methods have routes', async (t) => {
+test('JSON API: only the served methods have routes', async (t) => {
   const { calls } = await world(t, {})
   for (const path of [
     '/api/queue/AddTrack',
@@ -240,7 +240,7 @@ test('only the served methods have routes', async (t) => {
   }
 })
 
-test('concurrent calls are limited and release their slots; a stalled body times out', async (t) => {
+test('JSON API: concurrent calls are limited and release their slots; a stalled body times out', async (t) => {
   const waiting: (() => void)[] = []
   const { post, port } = await world(t, {
     PlayNext: () => new Promise((resolve) => waiting.push(() => resolve({}))),
@@ -262,7 +262,7 @@ test('concurrent calls are limited and release their slots; a stalled body times
   assert.match(silent.body, /REQUEST_TIMEOUT.*"retryable":true/)
 })
 
-test('handlers are notified when their caller disconnects', async (t) => {
+test('JSON API: handlers are notified when their caller disconnects', async (t) => {
   const ends: string[] = []
   const { port } = await world(t, {
     PlayNext: (_request, call) => {
@@ -285,7 +285,7 @@ test('handlers are notified when their caller disconnects', async (t) => {
   assert.deepEqual(ends, ['called', 'ended'])
 })
 
-test('a stopping node ends the calls in flight and accepts no new ones', async (t) => {
+test('JSON API: a stopping node ends the calls in flight and accepts no new ones', async (t) => {
   const waiting: (() => void)[] = []
   const { calls, post } = await world(t, {
     PlayNext: () => new Promise((resolve) => waiting.push(() => resolve({ id: 'played' }))),

@@ -30,7 +30,7 @@ async function reader(t: TestContext, bounds = BOUNDS) {
 const head = (length: number, type = 'application/json', more = '') =>
   `POST / HTTP/1.1\r\nhost: h\r\ncontent-type: ${type}\r\n${more}content-length: ${length}\r\n\r\n`
 
-test('JSON is read whole, in whatever pieces it comes', async (t) => {
+test('readJson: JSON is read whole, in whatever pieces it comes', async (t) => {
   const { port } = await reader(t)
   const { body } = await saying(port, head(9), '{"a"', ':"b"', '}')
   assert.match(body, /\{"a":"b"\}/)
@@ -39,7 +39,7 @@ test('JSON is read whole, in whatever pieces it comes', async (t) => {
   }
 })
 
-test('a body is refused if its type is not JSON, or if it is no JSON in UTF-8', async (t) => {
+test('readJson: a body is refused if its type is not JSON, or if it is no JSON in UTF-8', async (t) => {
   const { port } = await reader(t)
   const form = 'application/x-www-form-urlencoded'
   const types = ['text/plain', form, 'multipart/form-data; boundary=x', 'application/jsonp', '']
@@ -59,7 +59,7 @@ test('a body is refused if its type is not JSON, or if it is no JSON in UTF-8', 
   socket.destroy()
 })
 
-test('a body that is too large is refused, with or without its length, and the client gets the answer', async (t) => {
+test('readJson: a body that is too large is refused, with or without its length, and the client gets the answer', async (t) => {
   const { port } = await reader(t)
   const text = JSON.stringify('x'.repeat(98))
   assert.match((await saying(port, head(text.length), text)).body, /xxx/)
@@ -71,7 +71,7 @@ test('a body that is too large is refused, with or without its length, and the c
   assert.match(body, /BODY_TOO_LARGE/)
 })
 
-test('it rejects if the body comes too slowly, or if the client is gone', async (t) => {
+test('readJson fails if the body arrives too slowly, or the client disconnects', async (t) => {
   const { port, outcomes } = await reader(t, { maxBytes: 100, timeoutMs: 50 })
   const { body } = await saying(port, head(9), '{"a"')
   assert.match(body, /REQUEST_TIMEOUT/)

@@ -21,7 +21,7 @@ const refused = (message: RegExp) => (error: unknown) => {
   return true
 }
 
-test('a message from JSON is the same as one from gRPC', () => {
+test('ProtoJson: a message from JSON is the same as one from gRPC', () => {
   const nothing = { id: '', title: '', artist: '', votes: 0, duration: 0 }
   assert.deepEqual(track.read({}), nothing)
   assert.deepEqual(track.read({ id: 'a', duration: '7', title: null }), {
@@ -39,7 +39,7 @@ test('a message from JSON is the same as one from gRPC', () => {
   })
 })
 
-test('nested and repeated messages are read from JSON', () => {
+test('ProtoJson: nested and repeated messages are read from JSON', () => {
   const tracks = of(queue, AddTracks.requestType)
   assert.deepEqual(tracks.read({}), { tracks: [] })
   const [one, other] = [{ id: 'a', duration: 7 }, { title: 'B' }].map((each) => track.read(each))
@@ -50,7 +50,7 @@ test('nested and repeated messages are read from JSON', () => {
   assert.throws(() => tracks.read({ tracks: [{ id: 5 }] }), refused(/id must be a string/))
 })
 
-test('wrong fields are refused by their names', () => {
+test('ProtoJson: an invalid field is rejected and named in the error', () => {
   for (const body of [null, [], 'text', 5, true]) {
     assert.throws(() => track.read(body), refused(/must be an object/))
   }
@@ -70,14 +70,14 @@ test('wrong fields are refused by their names', () => {
   assert.throws(() => up.read({ up: 'true' }), refused(/up/))
 })
 
-test('it reads the names of the proto, and those in camelCase, but not both for one field', () => {
+test('ProtoJson reads the names of the proto, and those in camelCase, but not both for one field', () => {
   const member = of(admin, admin.definition.Status.responseType)
   assert.equal(member.read({ commitIndex: 4 })['commitIndex'], 4)
   assert.equal(member.read({ commit_index: '4' })['commitIndex'], 4)
   assert.throws(() => member.read({ commit_index: 4, commitIndex: 4 }), refused(/given once/))
 })
 
-test('it writes every field, 64-bit integers as texts and 32-bit integers as numbers', () => {
+test('ProtoJson writes every field, 64-bit integers as texts and 32-bit integers as numbers', () => {
   const status = of(admin, admin.definition.Status.responseType)
   const member = { id: 2, address: 'h:1', voter: true, matchIndex: 7, lastContactMs: -1 }
   const written = status.write({ id: 1, firstLogIndex: 3, members: [member] }) as object
@@ -134,7 +134,7 @@ test('it writes every field, 64-bit integers as texts and 32-bit integers as num
   })
 })
 
-test('a message round-trips through JSON', () => {
+test('ProtoJson: a message round-trips through JSON', () => {
   const int32 = fc.integer()
   const message = fc.record(
     {
@@ -153,7 +153,7 @@ test('a message round-trips through JSON', () => {
   )
 })
 
-test('an unsupported type is refused at the start, not at the first call', () => {
+test('ProtoJson: an unsupported type is refused at the start, not at the first call', () => {
   const field = { name: 'data', type: 'TYPE_BYTES', typeName: '', label: 'LABEL_OPTIONAL' }
   assert.throws(() => new ProtoJson({ type: { field: [field] } }, {}), /data is of TYPE_BYTES/)
   const nested = { ...field, type: 'TYPE_MESSAGE', typeName: 'Nothing' }

@@ -42,7 +42,7 @@ const longest = Array.from({ length: MAX_TRACKS_AT_ONCE }, (_, i): NewTrack => {
 })
 const largest = commandOf({ kind: 'ADDS', maxTracks: MAX_TRACKS_AT_ONCE, tracks: longest })
 
-test('the smallest command takes few bytes, the largest fits a log entry', () => {
+test('the smallest queue command encodes to a few bytes, and the largest fits into a log entry', () => {
   assert.ok(encodeCommand(commandOf(PLAY(1))).length < 8)
   assert.ok(encodeCommand(largest).length < 1024 * 1024)
 })

@@ -21,7 +21,7 @@ function queueOf(count: number, idLength: number, text: string): QueueMachine {
   return machine
 }
 
-test('a list ends at its bound in bytes, and says whether more tracks follow', async () => {
+test('encodeList stops at its byte limit, and reports whether more tracks follow', async () => {
   const machine = queueOf(1200, 4, 'é') // each track counts as 40 bytes
   const page = async (offset: number, limit: number, maxBytes?: number) => {
     const list = decode(await encodeList(machine.queuePage({ offset, limit }), offset, maxBytes))
@@ -35,7 +35,7 @@ test('a list ends at its bound in bytes, and says whether more tracks follow', a
   assert.deepEqual(await page(100, 2000, 1), ['0100', 1, 1200, true], 'or a reader gets stuck')
 })
 
-test('a list of the longest tracks fits into a message, and into what is reserved for it', async () => {
+test('a list of maximum-size tracks fits into one gRPC message and its reserved memory', async () => {
   const machine = queueOf(4000, MAX_ID_BYTES, 'x'.repeat(MAX_TEXT_BYTES))
   const bytes = await encodeList(machine.queuePage(ALL), 0)
   const { queue, more } = decode(bytes)

@@ -64,7 +64,7 @@ test('an empty node joins no cluster while its peers report two different ones',
   assert.match(found.log, /hears of several clusters, old and new: stop the nodes of all but one/)
 })
 
-test('election entries alone do not delay bootstrap, if every node answers and none has a client command', async () => {
+test('a peer whose log has only election entries does not block bootstrap, once every node has answered', async () => {
   const elected = { ...empty, lastIndex: 1, term: 2 }
   const found = await concludes([elected, empty, empty, null], [elected, empty, empty, empty])
   assert.deepEqual([found.clusterId, found.term], ['', 2])
@@ -118,7 +118,7 @@ async function starts(answer: (id: number, now: number) => PositionInfo | null) 
   return { clusterId, now, answered }
 }
 
-test('while one node does not listen yet, the others are asked only once', async () => {
+test('discoverCluster: while one node does not listen yet, the others are asked only once', async () => {
   const found = await starts((id, now) => (id === 5 && now < 800 ? null : empty))
   assert.deepEqual(found, { clusterId: '', now: 800, answered: 4 })
 })
@@ -128,7 +128,7 @@ test('a node that is down delays bootstrap by the grace period, but does not del
   assert.equal((await starts((id) => (id === 5 ? null : { ...inUse, clusterId: 'a' }))).now, 0)
 })
 
-test('a cluster that another node reports at the end of the grace period is joined', async () => {
+test('discoverCluster: a cluster that another node reports at the end of the grace period is joined', async () => {
   const member = { ...empty, clusterId: 'a' }
   const found = await starts((id, now) => (id === 5 ? null : now < 5000 ? empty : member))
   assert.equal(found.clusterId, 'a')

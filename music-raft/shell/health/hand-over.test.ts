@@ -30,14 +30,14 @@ function firewall(cluster: Cluster, cutOff: readonly NodeId[], targets: readonly
 const leaderAndTerm = ({ leader }: Cluster) => [leader?.id, leader?.status.currentTerm]
 
 describe('a leader that cannot be reached', () => {
-  test('hands over to a follower outside its firewall, although one inside has an equally long log', () => {
+  test('a firewalled leader transfers leadership to a follower outside the firewall, not to an equally current one inside', () => {
     const cluster = led(5)
     firewall(cluster, [3, 4, 5], [1, 2])
     cluster.tick(65)
     assert.deepEqual(leaderAndTerm(cluster), [3, 2])
   })
 
-  test('stays while a majority reaches it, and knows who does not', () => {
+  test('a leader keeps leading while a majority can reach it, and reports the followers that cannot', () => {
     const cluster = led(5)
     firewall(cluster, [4, 5], ids(5))
     cluster.tick(200)
@@ -52,7 +52,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual([cutOff(), cluster.server(4).status.unansweredTicks], [[], 0])
   })
 
-  test('prefers as successor a healthy follower, then one that cannot reach it, then a dead one', () => {
+  test('an unreachable leader prefers a healthy successor, then one that cannot reach it, then a dead one', () => {
     const cluster = led(3)
     firewall(cluster, [2], ids(3))
     cluster.tick(200)
@@ -62,7 +62,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual(cluster.server(1).status.successors, [2, 3])
   })
 
-  test('stays if the others are too few to elect one', () => {
+  test('an unreachable leader keeps leading if the other nodes are too few to elect a successor', () => {
     const cluster = led(3)
     cluster.crash(3)
     firewall(cluster, [2], [1])
@@ -70,7 +70,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual(leaderAndTerm(cluster), [1, 1])
   })
 
-  test('hands over if a node that it does not hear is looking for a leader', () => {
+  test('an unreachable leader transfers leadership if a node that it cannot hear is seeking a leader', () => {
     const cluster = led(3)
     cluster.partition([1], [3])
     firewall(cluster, [2], [1])
@@ -83,7 +83,7 @@ describe('a leader whose entries reach nobody', () => {
   const withoutEntries = (message: Message) =>
     message.type !== 'AppendEntries' || message.from !== 1 || message.entries.length === 0
 
-  test('hands over at the deadline, not before, and lets the others win', () => {
+  test('a leader whose entries reach no follower gives up leadership at the deadline, and not before', () => {
     const cluster = led(3)
     cluster.filter = withoutEntries
     cluster.propose(1, 'stuck')
@@ -93,7 +93,7 @@ describe('a leader whose entries reach nobody', () => {
     assert.deepEqual(leaderAndTerm(cluster), [2, 2])
   })
 
-  test('stays if its only follower is just catching up', () => {
+  test('a leader that cannot commit keeps leading while its only follower is catching up', () => {
     const cluster = led(3)
     cluster.crash(3)
     cluster.filter = withoutEntries
@@ -103,7 +103,7 @@ describe('a leader whose entries reach nobody', () => {
   })
 })
 
-test('a leader stays while the requests of its followers arrive, however late its answers are', () => {
+test('a leader keeps leading while its followers’ requests arrive, however late its responses are', () => {
   const cluster = led(3)
   cluster.filter = ({ type }) => type !== 'ReadIndexResponse'
   for (const id of [2, 3]) cluster.read(id)
@@ -111,7 +111,7 @@ test('a leader stays while the requests of its followers arrive, however late it
   assert.deepEqual(leaderAndTerm(cluster), [1, 1])
 })
 
-test('a leader hands over when one write to its disk is overdue, and not before', () => {
+test('a leader transfers leadership when a write to its disk is overdue, and not before', () => {
   const cluster = led(3)
   cluster.savingTicks.set(1, 47)
   cluster.tick(100)
@@ -141,7 +141,7 @@ describe('backoff, while no leader can commit', () => {
     })
   }
 
-  test('doubles with each term without served work, up to a minute; served work resets it', () => {
+  test('the leadership transfer backoff doubles with each term that serves no request, up to a minute, and resets on success', () => {
     const cluster = led(9)
     assert.deepEqual(termSeconds(cluster, 7), [5, 5, 10, 19, 39, 60, 60])
     cluster.heal()
@@ -150,7 +150,7 @@ describe('backoff, while no leader can commit', () => {
     assert.deepEqual(termSeconds(cluster, 1), [5])
   })
 
-  test('does not delay the hand-over for a hung disk', () => {
+  test('the leadership transfer backoff does not delay a transfer caused by a hung disk', () => {
     const cluster = led(9)
     termSeconds(cluster, 4)
     const leader = cluster.waitForLeader()

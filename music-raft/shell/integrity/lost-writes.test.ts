@@ -107,14 +107,14 @@ test('neither a failover that replaces uncommitted entries nor a stale leader is
   assert.deepEqual([member.identity.lostWrite, errors], [undefined, []])
 })
 
-test('a node that has applied a lost entry stops', async () => {
+test('a node stops if it has applied an entry that the cluster has since lost', async () => {
   const { detector, fatals } = restarted(5)
   assert.equal(detector.admits(append(5, 4, 2, 5)), false)
   await nextTurn()
   assert(fatals[0] instanceof CorruptLog)
 })
 
-test('a node that continues after a lost write does not stop when it applies that index', () => {
+test('a node that keeps running after it detects a lost write does not stop when it applies that index', () => {
   const { detector, member, fatals } = restarted(4)
   assert(detector.admits(append(5, 4, 2, 5)))
   detector.applied(entry(5, 5))
@@ -156,7 +156,7 @@ test('a read index below the commit index proves a lost write, unless the read w
   assert.equal(member.identity.forked, true)
 })
 
-test('a retried ReadIndex is dated by its first attempt, even if an older request was sent in between', () => {
+test('lost-write detection dates a retried ReadIndex by its first attempt, even if an older request was sent in between', () => {
   const { detector } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })

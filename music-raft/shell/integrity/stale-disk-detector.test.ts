@@ -76,7 +76,7 @@ test('a disk that lacks acknowledged entries is detected as rolled back, even af
   assert.equal(await restarted.accepts({ disk: 'a', term: 3, index: 8 }), true)
 })
 
-test('a disk that has been replaced is never accepted again', async () => {
+test('StaleDiskDetector: a disk that has been replaced is never accepted again', async () => {
   const { accepts, again } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
   assert.equal(await accepts({ disk: 'b', term: 2, index: 10 }), true)
@@ -84,14 +84,14 @@ test('a disk that has been replaced is never accepted again', async () => {
   assert.equal(await (await again()).accepts({ disk: 'a', term: 9, index: 9 }), false)
 })
 
-test('a node that may belong to another cluster does not replace a member’s known disk id', async () => {
+test('StaleDiskDetector: a node that may belong to another cluster does not replace a member’s known disk id', async () => {
   const { accepts } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
   assert.equal(await accepts({ disk: 'stranger', term: 1, index: 1 }, false), true)
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
 })
 
-test('saving the peers’ positions leaves the rest of the identity file unchanged', async () => {
+test('StaleDiskDetector: saving the peers’ positions leaves the rest of the identity file unchanged', async () => {
   const { accepts, fileSystem } = await node1()
   const before = (await readIdentity('/node1', fileSystem)) as Identity
   await accepts({ disk: 'a', term: 2, index: 9 })
@@ -99,7 +99,7 @@ test('saving the peers’ positions leaves the rest of the identity file unchang
   assert.deepEqual(await readIdentity('/node1', fileSystem), { ...before, cluster: 'c', heard })
 })
 
-test('an old disk with an unknown id does not get the current disk rejected', async () => {
+test('StaleDiskDetector: an old disk with an unknown id does not get the current disk rejected', async () => {
   const { accepts } = await node1()
   await accepts({ disk: 'right', term: 2, index: 9 })
   await accepts({ disk: 'old', term: 2, index: 3 })
@@ -130,7 +130,7 @@ test('a peer’s acks count for rollback detection even before its disk id is kn
   assert.equal(await accepts({ disk: 'a', term: 1, index: 4 }), true)
 })
 
-test('the only member of a recovered cluster runs the rollback check with the nodes that it awaits', async () => {
+test('StaleDiskDetector: after forced recovery, the sole member checks for disk rollback with the nodes that are to rejoin', async () => {
   const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false, absentAt: 0 }
   const known = { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex: 5 }
   const peers = { position: async (id: number) => (id === 4 ? known : null) }

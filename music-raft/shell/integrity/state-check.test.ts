@@ -30,17 +30,17 @@ test('a diverged state is detected, and only a matching hash from another node c
   assert.equal(compare(2048, 'bb', 3), null)
 })
 
-test('the replay of an older comparison neither clears a divergence nor brings one back', () => {
+test('StateCheck: replaying an older hash comparison neither clears nor restores the diverged flag', () => {
   const stored = { index: 2048, own: 'bb', leader: 'aa' }
   assert.deepEqual(replica('bb', 1, stored).compare(1024, 'bb'), stored)
   assert.equal(replica('bb', 1, { ...stored, leader: 'bb' }).compare(1024, 'aa'), null)
 })
 
-test('a replay that now agrees with the same hash of the leader clears the divergence', () => {
+test('StateCheck: the diverged flag is cleared if a log replay now matches the leader’s hash', () => {
   assert.equal(replica('aa', 1, { index: 2048, own: 'bb', leader: 'aa' }).compare(2048, 'aa'), null)
 })
 
-test('the no-op of a new leader gets a hash only after entry 1,024', () => {
+test('StateCheck: a new leader’s no-op triggers a state hash only after log index 1,024', () => {
   const check = new StateCheck(1, { stateHash: () => 'aa' })
   const latest = [1023, 1025].map((index) => {
     check.applied({ ...add(index, 1, ''), command: NOOP })

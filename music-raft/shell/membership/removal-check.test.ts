@@ -34,7 +34,7 @@ function learner(told: { clusterId: string; absentAt: number }) {
   return { check, world, isRemovedAt }
 }
 
-test('a node asks whether it was removed only while it hears no leader, and a leader overrides the answer', async () => {
+test('a node asks peers whether it was removed only while it hears no leader, and a leader’s message overrides their answer', async () => {
   const { check, world, isRemovedAt } = learner({ clusterId: 'a', absentAt: 8 })
   check.received({ type: 'AppendEntries' })
   assert.deepEqual([await isRemovedAt(999), world.asked], [false, 0])
@@ -46,12 +46,12 @@ test('a node asks whether it was removed only while it hears no leader, and a le
   assert.deepEqual([await asking, world.asked], [false, 2])
 })
 
-test('a removal is ignored if it comes from an older configuration or another cluster', async () => {
+test('a node ignores a notice of its removal from an older configuration or another cluster', async () => {
   assert.equal(await learner({ clusterId: 'a', absentAt: 4 }).isRemovedAt(0), false)
   assert.equal(await learner({ clusterId: 'b', absentAt: 8 }).isRemovedAt(0), false)
 })
 
-test('requests under way end with the removal, except those whose entries are committed', async () => {
+test('when a node is removed, its pending requests fail, except those whose entries are committed', async () => {
   const requests = new PendingRequests<string>(5000, 10)
   const write = (index: number) =>
     requests.open(

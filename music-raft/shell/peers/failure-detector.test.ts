@@ -31,7 +31,7 @@ test('the leader is reported as down only when it fails a probe', async () => {
   assert.deepEqual(inputs, [{ kind: 'peerDown', peer: 1, staggerTicks: 3 }])
 })
 
-test('a failed probe does not count if the leader has opened a new stream meanwhile', async () => {
+test('FailureDetector: a failed probe does not count if the leader has opened a new stream meanwhile', async () => {
   const { detector, inputs, probes, streams } = follower()
   const ended = detector.streamEnded(1)
   streams.add(1)
@@ -40,7 +40,7 @@ test('a failed probe does not count if the leader has opened a new stream meanwh
   assert.deepEqual(inputs, [])
 })
 
-test('only the leader is probed, and only once at a time', () => {
+test('FailureDetector: only the leader is probed, and only once at a time', () => {
   const { detector, probes } = follower()
   for (const peer of [2, 1, 1, 3]) void detector.streamEnded(peer)
   assert.equal(probes.length, 1)

@@ -153,7 +153,7 @@ function granted(message: Request): Response {
   }
 }
 
-test('every message of a stream is answered by its number, and logged as an RPC of its own', async (t) => {
+test('Peer: each message on a stream is matched to its response by number, and logged as a separate RPC', async (t) => {
   const { peer, heard, lines } = await start(t, { core: granted })
   peer.send(heartbeat(1))
   peer.send({ type: 'ReadIndex', from: 1, to: 2, term: 3, sequence: 2 })
@@ -199,7 +199,7 @@ test('writes of one event-loop turn are forwarded in one message, and answered i
   assert.equal(lines.filter((line) => line.includes('sends RPC AddTrack to Node 2')).length, 2)
 })
 
-test('responses of one event-loop turn all arrive, even if they exceed one message', async (t) => {
+test('Peer: responses of one event-loop turn all arrive, even if they exceed one message', async (t) => {
   let apply: () => void = () => undefined
   const applied = new Promise<void>((resolve) => {
     apply = resolve
@@ -295,7 +295,7 @@ test('a node that stops answers the writes under way before it ends their stream
   assert.equal((await answer).response.toString(), 'a')
 })
 
-test('an open stream does not keep a node from stopping', async (t) => {
+test('Peer: an open stream does not keep a node from stopping', async (t) => {
   const { peer, heard, server, stop } = await start(t, { core: granted })
   peer.send(heartbeat(1))
   await eventually('an answer', () => heard.length === 1)
@@ -326,7 +326,7 @@ test('a node without a cluster id adopts that of a leader, not that of a candida
   assert.deepEqual(adopted, ['c1'])
 })
 
-test('polling a peer that does not listen fails at once, and sends no more RPCs until it listens; a probe always does', async (t) => {
+test('polls of a peer that is down fail at once and are rate-limited, but a probe is always sent', async (t) => {
   let now = 0
   t.mock.method(performance, 'now', () => now)
   const port = await freePort()

@@ -75,7 +75,7 @@ test('a snapshot from another cluster is refused, and the sender hears why', asy
   assert.deepEqual(received, [])
 })
 
-test('a sender without a cluster id is accepted only if it is a member', async (t) => {
+test('a Raft message without a cluster id is accepted only from a member', async (t) => {
   const outsider = await start(t)
   outsider.stream.write({ envelope: { clusterId: '', from: 9, to: 1, sequence: 1 } })
   assert.equal(await outsider.ended, status.FAILED_PRECONDITION)

@@ -22,7 +22,7 @@ const responses = fc.record({
   hearsCandidate: fc.boolean(),
 })
 
-test('a response to AppendEntries arrives whole, also to and from the codec of proto-loader', () => {
+test('an AppendEntries response round-trips, and is compatible with proto-loader’s codec', () => {
   const sender = { id: 2, machine: 'queue', logVersion: 1, clusterId: () => 'cluster' }
   const plain = loadService<RaftServiceDefinition>('raft.proto', 'raft.RaftService')
   const codecs = [raftService.definition.AppendEntries, plain.definition.AppendEntries]

@@ -20,7 +20,7 @@ const code = (expected: string) => (error: unknown) =>
   error instanceof CodedError && error.code === expected
 
 describe('pending requests', () => {
-  test('a request succeeds when its entry is applied with the same term', async () => {
+  test('PendingRequests: a request succeeds when its entry is applied with the same term', async () => {
     const { requests, open } = opened()
     const done = open()
     requests.answer(at(1, 5, 2))
@@ -32,7 +32,7 @@ describe('pending requests', () => {
     assert.equal(requests.size, 0)
   })
 
-  test('a request had no effect if another entry is applied at its index', async () => {
+  test('PendingRequests: a request had no effect if another entry is applied at its index', async () => {
     const { requests, open } = opened()
     const done = open()
     requests.answer(at(1, 5, 2))
@@ -50,7 +50,7 @@ describe('pending requests', () => {
     assert.equal((await second).index, 5)
   })
 
-  test('the outcome is unknown if a snapshot covers the request’s index', async () => {
+  test('PendingRequests: the outcome is unknown if a snapshot covers the request’s index', async () => {
     const { requests, open } = opened()
     const [covered, later] = [open(), open()]
     requests.answer(at(1, 5, 2))
@@ -61,7 +61,7 @@ describe('pending requests', () => {
     assert.equal((await later).index, 9)
   })
 
-  test('when its time is up, the outcome of a request is unknown, and a later answer disturbs nothing', async () => {
+  test('PendingRequests: a timed-out request has an unknown outcome, and its late result is ignored', async () => {
     const { requests, open } = opened(10)
     const done = open()
     requests.answer(at(1, 5, 2))
@@ -71,7 +71,7 @@ describe('pending requests', () => {
     assert.equal(requests.size, 0)
   })
 
-  test('requests beyond the pending limit are rejected at once and never submitted', async () => {
+  test('PendingRequests: requests beyond the pending limit are rejected at once and never submitted', async () => {
     const { requests, inputs, open } = opened(1000, 2)
     const waiting = [open(), open()]
     await assert.rejects(open(), code('OVERLOADED'))

@@ -58,7 +58,7 @@ function router(situation: Situation): Router {
   })
 }
 
-test('a write refused during a hand-over that is over by then goes to the next leader at once', async () => {
+test('Router: a write rejected during a leadership transfer is retried at once if the new leader is known', async () => {
   let leader = 1
   let waits = 0
   const handingOver = router({
@@ -75,7 +75,7 @@ test('a write refused during a hand-over that is over by then goes to the next l
   assert.equal(waits, 0, 'no further change comes')
 })
 
-test('a write refused where nobody leads at that moment waits for the next leader', async () => {
+test('Router: a write rejected while there is no leader waits for the next leader', async () => {
   let leader: number | null = 1
   const steppingDown = router({
     leader: () => leader,
@@ -90,7 +90,7 @@ test('a write refused where nobody leads at that moment waits for the next leade
   assert.equal(await steppingDown.route(write, FOREVER), ANSWER)
 })
 
-test('a write whose time is up before it was sent is refused, and not sent any more', async () => {
+test('Router: a write whose time is up before it was sent is refused, and not sent any more', async () => {
   let sent = 0
   const unreached = router({
     leader: () => 2,
@@ -105,7 +105,7 @@ test('a write whose time is up before it was sent is refused, and not sent any m
   assert.equal(sent, 1)
 })
 
-test('a client is told before its deadline that its write was not sent', async () => {
+test('Router: a client is told before its deadline that its write was not sent', async () => {
   const patience: number[] = []
   const unreached = router({
     leader: () => 2,
@@ -119,7 +119,7 @@ test('a client is told before its deadline that its write was not sent', async (
   for (const ms of patience) assert(ms <= 900, `${ms} of 1000 ms`)
 })
 
-test('an idempotent write with an unknown outcome is retried on the next leader; a rejection there leaves it unknown', async () => {
+test('Router: an idempotent write with an unknown outcome is retried on the next leader; a rejection there leaves it unknown', async () => {
   let leader = 2
   const lost = new CodedError('OUTCOME_UNKNOWN')
   const after = (second: () => Promise<ForwardResult>) =>
@@ -139,7 +139,7 @@ test('an idempotent write with an unknown outcome is retried on the next leader;
   await assert.rejects(answering.route(write, FOREVER), lost)
 })
 
-test('a retry carries triedFrom, and fails with SessionExpired once its result is forgotten', async () => {
+test('Router: a retry carries triedFrom, and fails with SessionExpired once its cached result is evicted', async () => {
   const sent: number[] = []
   const forgetful = router({
     leader: () => 2,
@@ -155,7 +155,7 @@ test('a retry carries triedFrom, and fails with SessionExpired once its result i
   assert.deepEqual(sent, [0, 42, 7])
 })
 
-test('a patient write waits for a leader, and is repeated until it is answered or its time is up', async () => {
+test('Router: a write with isPatient waits for a leader, and is retried until it is answered or times out', async () => {
   const patient = { ...write, isIdempotent: true, isPatient: true }
   const errors = ['OUTCOME_UNKNOWN', 'STARTING', 'DISK_FULL', 'NOT_LEADER', 'OUTCOME_UNKNOWN']
   let waits = 0
@@ -174,7 +174,7 @@ test('a patient write waits for a leader, and is repeated until it is answered o
   await assert.rejects(leaderless.route(patient, 150), Refused)
 })
 
-test('a retry uses its own entry kind once all members support it', async () => {
+test('Router: a retry is logged with a dedicated entry kind once all members support that kind', async () => {
   const proposed: string[] = []
   const known = ['ADD']
   const proposer = new Proposer<number>({

@@ -4,7 +4,7 @@ import { createLogger } from '../../../common/process/logger.ts'
 import { eventually } from '../../../test/child.ts'
 import { DiskSpaceMonitor } from './disk-space-monitor.ts'
 
-test('a full disk is noticed, and so is room that comes free', async () => {
+test('DiskSpaceMonitor detects a full disk, and detects when space is freed', async () => {
   const lines: string[] = []
   const destination = { write: (line: string) => lines.push(line) }
   const { log } = createLogger({ node: '1', level: 'info', format: 'pretty', destination })

@@ -45,7 +45,7 @@ test('the disk of a picture node is not mistaken for an empty one', async () => 
   assert.deepEqual(disk.paths, ['/node1/identity.json'])
 })
 
-test('no changed byte of `current` makes a used disk look empty', async () => {
+test('no corrupted byte in the `current` file makes a used disk look empty', async () => {
   const disk = new MemoryDisk()
   await (await open(disk)).storage.close()
   const sound = Buffer.from(disk.bytes('/node1/current'))
@@ -58,14 +58,14 @@ test('no changed byte of `current` makes a used disk look empty', async () => {
   }
 })
 
-test('a repaired disk that has lost `current` is not taken for an empty one', async () => {
+test('a repaired disk that has lost its `current` file is not mistaken for an empty one', async () => {
   const disk = new MemoryDisk()
   await disk.makeDirectory('/node1/data-2')
   disk.put('/node1/data-2/identity.json', Buffer.from('{}'))
   await assert.rejects(open(disk), { name: 'CorruptLog', message: /is missing.*data-2/ })
 })
 
-test('an empty folder that a repair has put in use opens beside the old one', async () => {
+test('after a repair switches to a new, empty data folder, the node uses it although the old one remains', async () => {
   const disk = new MemoryDisk()
   await (await open(disk)).storage.close()
   const folder = await nextDataFolder('/node1', disk)

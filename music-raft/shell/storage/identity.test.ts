@@ -12,7 +12,7 @@ const skip = process.platform !== 'linux' && 'only Linux has /dev/full'
 const initialConfiguration = { voters: [{ id: 3, address: 'three:1' }], learners: [] }
 const identity = { ...emptyDisk(3), hasBegun: true, initialConfiguration }
 
-test('a first start on a full disk waits for room, and needs no other start', {
+test('a node’s first start on a full disk waits for space, and continues without a restart', {
   skip,
 }, async () => {
   const directory = await mkdtemp(join(tmpdir(), 'identity-'))
@@ -27,7 +27,7 @@ test('a first start on a full disk waits for room, and needs no other start', {
   }
 })
 
-test('a process that stops while its disk is full waits no longer, and leaves nothing', {
+test('a node stopped while it waits for space for its identity file gives up and leaves no file', {
   skip,
 }, async () => {
   const directory = await mkdtemp(join(tmpdir(), 'identity-'))

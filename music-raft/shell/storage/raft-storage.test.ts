@@ -82,13 +82,13 @@ for (const kind of ['memory', 'file'] as const) {
       return files(directory)
     }
 
-    test('new storage has no hard state, entries or snapshot', async () => {
+    test('RaftStorage: new storage has no hard state, entries or snapshot', async () => {
       const storage = await open()
       const { hardState, entries, snapshot } = await storage.reopen()
       assert.deepEqual([hardState, entries, snapshot], [null, [], null])
     })
 
-    test('holds hard state and entries, truncates and appends', async () => {
+    test('RaftStorage stores hard state and entries, and truncates and appends to the log', async () => {
       const storage = await open()
       const hardState = { currentTerm: 3, votedFor: 2, recovering: 0 }
       await storage.save(save({ hardState, entries: run(1, 9, 1) }))
@@ -107,14 +107,14 @@ for (const kind of ['memory', 'file'] as const) {
       )
     })
 
-    test('a vote for nobody and a recovery nonce survive', async () => {
+    test('RaftStorage: an empty votedFor and a recovery nonce survive reopening', async () => {
       const storage = await open()
       const hardState = { currentTerm: 7, votedFor: null, recovering: 2 ** 40 + 1 }
       await storage.save(save({ hardState }))
       assert.deepEqual((await storage.reopen()).hardState, hardState)
     })
 
-    test('a snapshot that a leader sent replaces the log', async () => {
+    test('RaftStorage: a snapshot that a leader sent replaces the log', async () => {
       const storage = await open()
       await storage.save(save({ entries: run(1, 3, 1) }))
       const bytes = Buffer.alloc(1000, 7)
@@ -125,7 +125,7 @@ for (const kind of ['memory', 'file'] as const) {
       assert.deepEqual(positions(found.entries), positions(run(21, 22, 1)))
     })
 
-    test('a local snapshot leaves the log intact until the log is released', async () => {
+    test('RaftStorage: a local snapshot leaves the log intact until the log is released', async () => {
       const storage = await open()
       const hardState = { currentTerm: 1, votedFor: 1, recovering: 0 }
       await storage.save(save({ hardState, entries: run(1, 200, 1) }))
@@ -138,7 +138,7 @@ for (const kind of ['memory', 'file'] as const) {
       assert.deepEqual(positions(found.entries.slice(-62)), positions(run(141, 202, 1)))
     })
 
-    test('any sequence of saves is read back correctly', {
+    test('RaftStorage: any sequence of saves is read back correctly', {
       skip: kind === 'memory' && 'the storage in memory is the model itself',
     }, async () => {
       const step = fc.record({
@@ -199,7 +199,7 @@ describe('storage on files', () => {
   const open = (disk: MemoryDisk) =>
     RaftStorage.open({ directory: folder, segmentBytes: SEGMENT_BYTES, fileSystem: disk })
 
-  test('a crash at any disk operation keeps every confirmed save, and leaves no partial save', async () => {
+  test('RaftStorage: a crash at any disk operation keeps every confirmed save, and leaves no partial save', async () => {
     const saves = [
       save({ hardState: { currentTerm: 1, votedFor: 1, recovering: 0 }, entries: run(1, 10, 1) }),
       save({ entries: run(11, 40, 1) }),
@@ -239,7 +239,7 @@ describe('storage on files', () => {
     }
   })
 
-  test('several saves that wait are one forced write', async () => {
+  test('RaftStorage: queued saves are batched into one forced write', async () => {
     const { storage } = await open(new MemoryDisk())
     const before = storage.forcedWrites
     await storage.save([
@@ -251,7 +251,7 @@ describe('storage on files', () => {
     await storage.close()
   })
 
-  test('a save larger than a segment is written in parts', async () => {
+  test('RaftStorage: a save larger than a segment is written in parts', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     await storage.save([save({ entries: run(1, 500, 1) })])
@@ -261,7 +261,7 @@ describe('storage on files', () => {
     await again.close()
   })
 
-  test('a save waits on a full disk, and completes when there is space', async () => {
+  test('RaftStorage: a save waits on a full disk, and completes when there is space', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     disk.limit = SEGMENT_BYTES * 2
@@ -281,7 +281,7 @@ describe('storage on files', () => {
     await again.close()
   })
 
-  test('closing does not wait for a full disk', async () => {
+  test('RaftStorage: closing does not wait for a full disk', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     disk.limit = SEGMENT_BYTES * 2
@@ -292,7 +292,7 @@ describe('storage on files', () => {
     await assert.rejects(saving, DiskFull)
   })
 
-  test('the cluster id is persisted before the next save, and survives log compaction', async () => {
+  test('RaftStorage: the cluster id is persisted before the next save, and survives log compaction', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     storage.adoptCluster('one')
@@ -305,7 +305,7 @@ describe('storage on files', () => {
     await again.close()
   })
 
-  test('the cluster id is persisted before any snapshot, local or received', async () => {
+  test('RaftStorage: the cluster id is persisted before any snapshot, local or received', async () => {
     for (const isOwn of [true, false]) {
       const disk = new MemoryDisk()
       const { storage } = await open(disk)
@@ -326,7 +326,7 @@ describe('storage on files', () => {
     }
   })
 
-  test('a log whose snapshot is gone is refused, and nothing is deleted', async () => {
+  test('RaftStorage: a log whose snapshot is gone is refused, and nothing is deleted', async () => {
     for (const emptied of [false, true]) {
       const disk = new MemoryDisk()
       const { storage } = await open(disk)
@@ -346,7 +346,7 @@ describe('storage on files', () => {
     }
   })
 
-  test('a full disk is freed by the node’s own snapshot, while a save waits for the room', async () => {
+  test('RaftStorage: a local snapshot frees space on a full disk, so that a waiting save completes', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     const hardState = { currentTerm: 1, votedFor: 1, recovering: 0 }
@@ -366,7 +366,7 @@ describe('storage on files', () => {
     await again.close()
   })
 
-  test('a full disk is detected without writing to it', async () => {
+  test('RaftStorage: a full disk is detected without writing to it', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     const saving = storage.save([save({ entries: run(1, 300, 1) })])
@@ -390,7 +390,7 @@ describe('storage on files', () => {
     await storage.close()
   })
 
-  test('entries that leave a gap are never written', async () => {
+  test('RaftStorage: entries that leave a gap are never written', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     await storage.save([save({ entries: run(1, 3, 1) })])
@@ -406,7 +406,7 @@ function stateOf(hardState: HardState | null, entries: readonly Entry[]): string
   return `${vote} ${positions(entries).join(' ')}`
 }
 
-test('a record that this build does not know is of a newer build, and not damage', async () => {
+test('RaftStorage: an unknown record type is reported as coming from a newer build, not as corruption', async () => {
   const fileSystem = new MemoryDisk()
   const options = { directory: '/disk', segmentBytes: SEGMENT_BYTES, fileSystem }
   const log = await RecordLog.open({ ...options, onRecord: () => undefined })
@@ -416,7 +416,7 @@ test('a record that this build does not know is of a newer build, and not damage
   await assert.rejects(RaftStorage.open(options), refused)
 })
 
-test('a full disk does not end a node after a snapshot, where even overwriting needs space', async () => {
+test('RaftStorage: a full disk does not end a node after a snapshot, where even overwriting needs space', async () => {
   const fileSystem = new MemoryDisk()
   const options = { directory: '/disk', segmentBytes: SEGMENT_BYTES, fileSystem }
   const { storage } = await RaftStorage.open(options)

@@ -37,7 +37,7 @@ test('readAhead yields between chunks, and waits for a hung disk no longer than 
   assert(seen.sleptMs > 90 && seen.sleptMs <= 100, `${seen.sleptMs} ms`)
 })
 
-test('readAhead ends the pause exactly once, if the source fails, the disk fails or it is aborted', async () => {
+test('readAhead ends the snapshot pause exactly once on a source error, a disk error or an abort', async () => {
   const failing = source(true)
   await assert.rejects(readAhead(failing.chunks, all, failing.options), /no more/)
   const full = source()

@@ -76,7 +76,7 @@ describe('a snapshot is one file', () => {
     assert.equal(await file.openChecked(snapshot), null)
   })
 
-  test('every changed bit is found, before a peer is sent any of it', async () => {
+  test('SnapshotFile: any flipped bit is detected before the snapshot is sent to a peer', async () => {
     const { disk } = await diskWith(5, Buffer.from('the state of the queue'))
     const { length } = disk.bytes(PATH)
     for (let at = 0; at < length; at += 1) {
@@ -117,7 +117,7 @@ describe('a snapshot is one file', () => {
     assert.equal(disk.openFiles, 0)
   })
 
-  test('a disk that fills up changes nothing and says so', async () => {
+  test('SnapshotFile: a write to a disk that fills up reports it and changes nothing', async () => {
     const { disk, file } = await diskWith(5, Buffer.alloc(1000, 1))
     disk.limit = 2000
     const write = () => file.write(metadata(9, Buffer.of()), [Buffer.alloc(5000, 2)])

@@ -155,7 +155,7 @@ test('the library’s API works with three nodes in one process', async (context
 })
 
 describe('when nodes stop', { concurrency: true }, () => {
-  test('writes take effect once while one leader after the other is closed', async (context) => {
+  test('library: writes take effect once while one leader after the other is closed', async (context) => {
     const cluster = await Cluster.start(context, list, 3)
     for (let round = 0; round < 2; round++) {
       const [leader, writer] = [await cluster.leader(), await cluster.follower()]
@@ -171,7 +171,7 @@ describe('when nodes stop', { concurrency: true }, () => {
     }
   })
 
-  test('close finishes the writes before it, refuses those after it, and frees disk and port', async (context) => {
+  test('library: close() finishes earlier writes, rejects later ones, and releases the disk and the port', async (context) => {
     const cluster = await Cluster.plan(context, list, 1)
     const node = await cluster.open(1)
     await node.ready()
@@ -190,7 +190,7 @@ describe('when nodes stop', { concurrency: true }, () => {
     assert.deepEqual(await (await cluster.open(1)).read((items) => items), ['last'])
   })
 
-  test('without a majority, calls fail in time and say truly whether they may have an effect', async (context) => {
+  test('library: without a majority, calls fail in time and say truly whether they may have an effect', async (context) => {
     const cluster = await Cluster.start(context, list, 3)
     const leader = await cluster.leader()
     const others = cluster.nodes.filter((node) => node !== leader)
@@ -210,7 +210,7 @@ describe('when nodes stop', { concurrency: true }, () => {
     assert.match((await leader.read((items) => items)).join(), /^(maybe,)?again$/)
   })
 
-  test('close ends the calls that wait for a cluster', async (context) => {
+  test('library: close() fails the calls that are waiting for a cluster to form', async (context) => {
     const node = await (await Cluster.plan(context, list, 3)).open(1)
     const calls = [node.ready(), node.write('nothing'), node.read(() => 1)]
     await Promise.all([...calls.map((call) => assert.rejects(call, NO_EFFECT)), node.close()])

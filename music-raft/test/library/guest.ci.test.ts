@@ -16,12 +16,12 @@ describe('the library has no side effects on its host process', {
   concurrency: true,
   timeout: 120_000,
 }, () => {
-  test('it prints nothing, changes nothing, and lets the process end after close', async () => {
+  test('library: a node prints nothing, changes no global state, and lets the process exit after close()', async () => {
     // A server of this project would refuse these settings.
     assert.deepEqual(await run({ TLS_CERT: 'none', LOG_LEVEL: 'loud', HOST: '?' }), [])
   })
 
-  test('a disk that fails ends its node, and not the process', async () => {
+  test('library: a disk failure stops the node, but not the host process', async () => {
     const preload = new URL('../../../test/failing-disk.js', import.meta.url)
     const lines = await run({ DISK: 'fails', NODE_OPTIONS: `--import=${preload}` })
     assert.deepEqual(lines, ['the disk is dead'])

@@ -32,7 +32,7 @@ async function fill(node: NodeOf<typeof list>, writes: number): Promise<void> {
   for (let at = 0; at < writes; at += 1) await node.write('fill', FILLER)
 }
 
-test('random values come back after a snapshot, a restart and a backup', async (context) => {
+test('library: random values come back after a snapshot, a restart and a backup', async (context) => {
   const cluster = await Cluster.start(context, list, 1)
   const samples = Array.from({ length: 300 }, (_, at) => sample(new Random(at + 1, 'value'), 0.2))
   const pushAll = () =>
@@ -53,7 +53,7 @@ test('random values come back after a snapshot, a restart and a backup', async (
   assert.deepEqual(await (await fresh.open(1)).read((items) => items), expected)
 })
 
-test('a Set in a row fails snapshots and backups, and the log keeps it however long it gets', async (context) => {
+test('library: an unserializable Set in the state makes snapshots and backups fail, and the uncompacted log preserves it', async (context) => {
   const cluster = await Cluster.start(context, list, 1)
   const file = join(cluster.folder, 'backup')
   await cluster.node(1).write('pushSet', 'kept')
@@ -68,7 +68,7 @@ test('a Set in a row fails snapshots and backups, and the log keeps it however l
   await cluster.logs(/took a snapshot/)
 })
 
-test('silent mistakes are reported: a Map in the initial state, and a second input argument', async (context) => {
+test('library: a Map in the initial state and a second input argument are reported as mistakes', async (context) => {
   const cluster = await Cluster.plan(
     context,
     { ...list, initial: () => [{ a: new Map() }] } as typeof list,
@@ -81,7 +81,7 @@ test('silent mistakes are reported: a Map in the initial state, and a second inp
   assert.equal(cluster.linesWith(/warn A write of "push" has several inputs/).length, 1)
 })
 
-test('large results all reach their callers, and fill no heap', async () => {
+test('library: large command results all reach their callers without exhausting the heap', async () => {
   const addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
   const env = { NODE_OPTIONS: '--max-old-space-size=128' }
   const child = new Child('host', 'music-raft/test/library/large-results-main.js', env)
@@ -89,7 +89,7 @@ test('large results all reach their callers, and fill no heap', async () => {
   assert.deepEqual(await child.exit, { code: 0, signal: null }, child.lines.join('\n'))
 })
 
-test('the cluster serves while a snapshot or a backup pauses its leader', async (context) => {
+test('library: the cluster serves while a snapshot or a backup pauses its leader', async (context) => {
   /** The `save` of this node goes on until that is changed. */
   let slow = 0
   let isSaving = false
@@ -147,7 +147,7 @@ test('the cluster serves while a snapshot or a backup pauses its leader', async 
   for (const node of cluster.nodes) assert.equal(await node.read((items) => items.length), length)
 })
 
-test('the calls of a sole node outlast a pause that is longer than their timeout', async (context) => {
+test('library: calls on a single-node cluster survive a snapshot pause longer than their timeout', async (context) => {
   let until = 0
   function* save() {
     while (performance.now() < until) {

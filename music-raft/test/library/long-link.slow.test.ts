@@ -80,7 +80,7 @@ async function transfer(
   return { ms: Math.round(performance.now() - began), inFlight: inFlight() }
 }
 
-test('on a long link, a snapshot has several times the default window of HTTP/2 in flight', async (context) => {
+test('on a high-latency link, a snapshot transfer has several default HTTP/2 windows in flight', async (context) => {
   const measured = await transfer(context, current)
   context.diagnostic(`this build: ${JSON.stringify(measured)}`)
   assert(measured.inFlight > 3 * 64 * 1024, `${measured.inFlight} bytes`)

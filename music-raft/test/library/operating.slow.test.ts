@@ -14,7 +14,7 @@ const refusal = (message: RegExp) => ({ name: 'RaftError', code: 'NO_EFFECT', me
 const all = (values: Map<string, unknown>) => Object.fromEntries(values)
 
 describe('running a cluster', { concurrency: 3 }, () => {
-  test('a command that is added later waits until all members have it', async (context) => {
+  test('library: a command added in a new state machine version waits until all members support it', async (context) => {
     const cluster = await Cluster.start(context, machine, 3)
     const commands = {
       ...machine.commands,
@@ -40,7 +40,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     assert.deepEqual(await (await cluster.open(3, newer)).read(all), {})
   })
 
-  test('members are added and removed, and a new one gets the state by a snapshot', async (context) => {
+  test('library: members are added and removed, and a new one gets the state by a snapshot', async (context) => {
     const cluster = await Cluster.start(context, machine, 2)
     const [leader, follower] = [await cluster.leader(), await cluster.follower()]
     const value = 'v'.repeat(900_000)
@@ -73,7 +73,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     await assert.rejects(leader.write('delete', { key: 'n' }), refusal(/no member/))
   })
 
-  test('a backup bootstraps a new cluster with other members', async (context) => {
+  test('library: a backup bootstraps a new cluster with other members', async (context) => {
     const old = await Cluster.start(context, machine, 1)
     await old.node(1).write('put', { key: 'kept', value: ['€'] })
     const file = join(old.folder, 'state.gz')
@@ -95,7 +95,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     for (const node of fresh.nodes) assert.deepEqual(await node.read(all), { kept: ['€'], new: 2 })
   })
 
-  test('a disk is rejected by another state machine, by another node, and when it is already open', async (context) => {
+  test('library: a disk is rejected by another state machine, by another node, and when it is already open', async (context) => {
     const cluster = await Cluster.start(context, machine, 1)
     const options = cluster.options(1)
     await cluster.node(1).write('put', { key: 'a', value: 1 })
@@ -168,7 +168,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     await cluster.logs(/error .*DIVERGED/)
   })
 
-  test('wrong options are refused by their names, and leave nothing open', async (context) => {
+  test('library: an invalid option is rejected and named, and no resource stays open', async (context) => {
     const cluster = await Cluster.plan(context, machine, 1)
     for (const [changes, problem] of [
       [{ id: Number.NaN }, /id is NaN/],

@@ -51,7 +51,7 @@ async function cluster() {
   return { world, workload, leader, first, second, write, read }
 }
 
-test('a node is not ready while one attempt of a write after the other times out', async () => {
+test('library: a node is not ready while successive attempts of a write time out', async () => {
   const { leader, first, write } = await cluster()
   const endpoint = leader.running?.network.transport?.endpoint ?? assert.fail()
   const { forwarded } = endpoint
@@ -63,7 +63,7 @@ test('a node is not ready while one attempt of a write after the other times out
   assert(isReady(first))
 })
 
-test('nodes stay ready while each call waits for two slow batches', async () => {
+test('library: nodes stay ready while each call is delayed by two slow batches of commands', async () => {
   const { leader, first, write } = await cluster()
   const endpoint = leader.running?.network.transport?.endpoint ?? assert.fail()
   const { forwarded } = endpoint
@@ -73,14 +73,14 @@ test('nodes stay ready while each call waits for two slow batches', async () => 
   assert.deepEqual(await write(first, 30_000), [])
 })
 
-test('nodes stay ready while a full disk refuses their writes', async () => {
+test('library: nodes stay ready while a full disk refuses their writes', async () => {
   const { leader, first, write } = await cluster()
   const endpoint = leader.running?.network.transport?.endpoint ?? assert.fail()
   Object.assign(endpoint, { forwarded: async () => ({ code: 'DISK_FULL', detail: '' }) })
   assert.deepEqual(await write(first, 30_000), [])
 })
 
-test('a paused leader is ready under its successor, until its pause is too long', async () => {
+test('library: a leader that pauses for a snapshot hands over and stays ready, until the pause is too long', async () => {
   const { leader, first, write } = await cluster()
   pause(leader)
   await write(first, 1500)
@@ -89,7 +89,7 @@ test('a paused leader is ready under its successor, until its pause is too long'
   assert.deepEqual(await write(first, 2500), [leader.id])
 })
 
-test('a paused leader does not transfer leadership to a follower that is cut off', async () => {
+test('library: a leader that pauses for a snapshot does not transfer leadership to a partitioned follower', async () => {
   const { world, leader, first, second, write } = await cluster()
   first.running?.network.transport?.firewalled(leader.id, 'all')
   for (const { id } of [leader, second]) world.links.block(first.id, id, 'all')
@@ -100,14 +100,14 @@ test('a paused leader does not transfer leadership to a follower that is cut off
   assert(leads(leader))
 })
 
-test('a paused leader answers reads and stays, while it has nothing to apply', async () => {
+test('library: a leader that pauses for a snapshot serves reads and keeps leading while it has nothing to apply', async () => {
   const { leader, read } = await cluster()
   pause(leader)
   assert((await read(leader, 8000)) > 100)
   assert(leads(leader) && isReady(leader))
 })
 
-test('a read that would miss a write waits for the end of a pause, also past its deadline', async () => {
+test('library: a read that would miss a write waits for the snapshot pause to end, even past its deadline', async () => {
   const { world, workload, leader, first, write } = await cluster()
   const resume = first.server?.loop?.pause() ?? assert.fail()
   await write(leader, 100)

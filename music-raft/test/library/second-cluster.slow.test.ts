@@ -27,7 +27,7 @@ async function grown(context: TestContext, founders: number, size: number) {
 }
 
 describe('a node with an empty disk and old peers', { concurrency: true }, () => {
-  test('rejoins the cluster that it once bootstrapped alone, and warns that its peers are outdated', async (context) => {
+  test('a wiped node rejoins the cluster that it once bootstrapped alone, and warns that its peer list is outdated', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.logs(/^1 warn Node 1 has the members 1, 2, 3, but its peers are 1\./)
     await cluster.node(1).close()
@@ -43,7 +43,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await node.write('add', ONE), 3, 'it votes again')
   })
 
-  test('rejoins, even together with the other initial member', async (context) => {
+  test('a wiped node with an outdated peer list rejoins its cluster, even together with the other initial member', async (context) => {
     const { cluster, first } = await grown(context, 2, 5)
     for (const id of [1, 2]) await cluster.wipe(id)
     await cluster.node(3).write('put', { key: 'a leader', value: 'is elected' })
@@ -52,7 +52,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await cluster.node(1).write('add', ONE), 2)
   })
 
-  test('does not bootstrap while a member of the old cluster calls it, even without a majority', async (context) => {
+  test('a wiped node does not bootstrap while a member of its old cluster calls it, even one without a majority', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.wipe(1)
     await cluster.node(3).close()
@@ -64,7 +64,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await node.write('add', ONE), 2)
   })
 
-  test('stops if it has bootstrapped a second cluster while the first was down, and remembers that', async (context) => {
+  test('a wiped node that bootstrapped a second cluster while the first was down stops, also after a restart', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.close()
     await cluster.wipe(1)
@@ -103,7 +103,7 @@ describe('a call from another cluster', { concurrency: true }, () => {
     await called.node(1).write('add', ONE)
   }
 
-  test('does not stop a node that was restored from a backup', async (context) => {
+  test('a call from another cluster does not stop a node that was restored from a backup', async (context) => {
     const old = await Cluster.start(context, machine, 1)
     const file = join(old.folder, 'backup')
     await old.node(1).backup(file)
@@ -113,11 +113,11 @@ describe('a call from another cluster', { concurrency: true }, () => {
     await callFromOutside(context, restored)
   })
 
-  test('does not stop a bootstrap node whose cluster has other members', async (context) => {
+  test('a call from another cluster does not stop a bootstrap node whose cluster has other members', async (context) => {
     await callFromOutside(context, (await grown(context, 1, 2)).cluster)
   })
 
-  test('does not stop the last member of a larger cluster', async (context) => {
+  test('a call from another cluster does not stop the last member of a larger cluster', async (context) => {
     const cluster = await Cluster.start(context, machine, 2)
     await (await cluster.leader()).removeMember(2)
     await callFromOutside(context, cluster)

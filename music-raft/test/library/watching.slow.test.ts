@@ -14,7 +14,7 @@ const STALE = { stale: true }
 const count = (values: Map<string, unknown>) => values.get('n')
 
 describe('what a node tells its program', { concurrency: 3 }, () => {
-  test('onChange follows the last change on every node, whatever other listeners do', async (context) => {
+  test('library: onChange fires after the latest change on every node, whatever other listeners do', async (context) => {
     const cluster = await Cluster.start(context, machine, 3)
     assert.deepEqual(cluster.linesWith(/^\d (warn|error)/), [], 'a start is no trouble')
     const seen = new Map<NodeOf<typeof machine>, unknown>()
@@ -46,7 +46,7 @@ describe('what a node tells its program', { concurrency: 3 }, () => {
     assert.deepEqual(cluster.linesWith(/Applying/), [])
   })
 
-  test('onStatus tells of a new leader, a removal and the end, and of nothing else', async (context) => {
+  test('library: onStatus fires only on a new leader, the node’s removal and its shutdown', async (context) => {
     const cluster = await Cluster.start(context, machine, 3)
     const [leader, follower] = [await cluster.leader(), await cluster.follower()]
     const told = new Map(cluster.nodes.map((node) => [node, [] as RaftStatus[]]))
@@ -69,7 +69,7 @@ describe('what a node tells its program', { concurrency: 3 }, () => {
     await eventually('it has stopped', () => last(leader)?.role === 'stopped')
   })
 
-  test('status has the addresses to which the nodes were moved', async (context) => {
+  test('library: status() reports the new addresses of nodes that have moved', async (context) => {
     const cluster = await Cluster.start(context, machine, 2)
     await cluster.close()
     cluster.peers[2] = `127.0.0.1:${await freePort()}`
@@ -81,7 +81,7 @@ describe('what a node tells its program', { concurrency: 3 }, () => {
     await (await cluster.leader()).addMember(2, cluster.peers[2])
   })
 
-  test('the error of a command has its stack, on any node', async (context) => {
+  test('library: an error thrown by a command reaches the caller with its stack trace, on any node', async (context) => {
     const cluster = await Cluster.start(context, machine, 3)
     await cluster.node(1).write('put', { key: 'n', value: 'text' })
     for (const node of cluster.nodes) {
@@ -93,7 +93,7 @@ describe('what a node tells its program', { concurrency: 3 }, () => {
     }
   })
 
-  test('a loop that repeats a failed call lets timers run', async (context) => {
+  test('library: retrying a failed call in a loop does not starve timers', async (context) => {
     const node = (await Cluster.start(context, machine, 1)).node(1)
     const repeat = async (call: () => Promise<unknown>) => {
       let hasTurned = false
@@ -118,7 +118,7 @@ describe('what a node tells its program', { concurrency: 3 }, () => {
   })
 
   for (const isRestarted of [false, true]) {
-    test(`the only survivor of three nodes backs up all its data${isRestarted ? ', after a restart' : ''}`, async (context) => {
+    test(`library: the only survivor of three nodes backs up all its data${isRestarted ? ', after a restart' : ''}`, async (context) => {
       const cluster = await Cluster.start(context, machine, 3)
       const leader = await cluster.leader()
       const { id } = leader.status()
@@ -140,7 +140,7 @@ describe('what a node tells its program', { concurrency: 3 }, () => {
     })
   }
 
-  test('a node with an empty disk does not overwrite a backup', async (context) => {
+  test('library: a node with an empty disk does not overwrite a backup', async (context) => {
     const cluster = await Cluster.plan(context, machine, 3)
     const node = await cluster.open(1)
     assert.equal(await node.read(count, STALE), undefined)

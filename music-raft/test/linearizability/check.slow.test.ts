@@ -30,20 +30,20 @@ function verdict(...history: QueueOperation[]): string {
   return check(queueModel, history).kind
 }
 
-test('a read that returns less than an earlier read is stale', () => {
+test('linearizability checker: a read that returns less than an earlier read is stale', () => {
   const added = operation(1, [0, 10], add('a'), applied(1, 1))
   const fresh = operation(2, [1, 2], queue, list('a'))
   assert.equal(verdict(added, fresh, operation(3, [3, 4], queue, list())), 'violation')
   assert.equal(verdict(added, fresh, operation(3, [2, 4], queue, list())), 'ok', 'they touch')
 })
 
-test('an acknowledged add that is not seen is a violation, one in flight is not', () => {
+test('linearizability checker: a read may miss an add in flight, but missing an acknowledged one is a violation', () => {
   const missing = operation(2, [5, 6], queue, list())
   assert.equal(verdict(operation(1, [0, 4], add('a'), applied(1, 1)), missing), 'violation')
   assert.equal(verdict(operation(1, [0, 7], add('a'), applied(1, 1)), missing), 'ok')
 })
 
-test('an unknown outcome may take effect later or never, and at most once', () => {
+test('linearizability checker: an unknown outcome may take effect later or never, and at most once', () => {
   const unknown = operation(1, [0, null], add('a'), null)
   const without = operation(2, [10, 11], queue, list())
   const having = operation(2, [20, 21], queue, list('a'))
@@ -60,19 +60,19 @@ test('an unknown outcome may take effect later or never, and at most once', () =
   assert.equal(verdict(unknown, early), 'violation', 'not before it was asked')
 })
 
-test('what failed for certain never takes effect', () => {
+test('linearizability checker: an operation that definitely failed must never take effect', () => {
   const refused = { ...operation(1, [0, 5], add('a'), null), refused: true as const }
   assert.equal(verdict(refused, operation(2, [10, 11], queue, list())), 'ok')
   assert.equal(verdict(refused, operation(2, [10, 11], queue, list('a'))), 'violation')
 })
 
-test('an operation whose response was lost counts as having taken effect', () => {
+test('linearizability checker: an acknowledged operation whose result is not known must have taken effect', () => {
   const answered = operation(1, [0, 5], add('a'), null)
   assert.equal(verdict(answered, operation(2, [10, 11], queue, list())), 'violation')
   assert.equal(verdict(answered, operation(2, [10, 11], queue, list('a'))), 'ok')
 })
 
-test('one request that took effect twice is found: played twice, or counted twice', () => {
+test('the linearizability checker detects a play or a vote that took effect twice', () => {
   const added = operation(1, [0, 1], add('a'), applied(1, 1))
   const first = operation(1, [2, 3], play, one('a'))
   assert.equal(verdict(added, first, operation(2, [4, 5], play, one('a'))), 'violation')
@@ -81,7 +81,7 @@ test('one request that took effect twice is found: played twice, or counted twic
   assert.equal(verdict(added, up, operation(2, [4, 5], queue, twice)), 'violation')
 })
 
-test('the model keeps the arrival order of tracks across upvotes and downvotes', () => {
+test('linearizability checker: the model keeps the arrival order of tracks across upvotes and downvotes', () => {
   const history = [
     operation(1, [0, 1], add('a'), applied(1, 1)),
     operation(1, [2, 3], add('b'), applied(2, 2)),
@@ -92,7 +92,7 @@ test('the model keeps the arrival order of tracks across upvotes and downvotes',
   assert.equal(verdict(...history, operation(1, [8, 9], queue, list('b', 'a'))), 'violation')
 })
 
-test('a violation names the blocked operation, the concurrent ones, and where every linearization ends', () => {
+test('linearizability checker: a violation names the blocked operation, the concurrent ones, and where every linearization ends', () => {
   const history = [
     operation(1, [0, 1], add('a'), applied(1, 1)),
     operation(2, [2, 9], add('b'), applied(2, 2)),
@@ -108,7 +108,7 @@ test('a violation names the blocked operation, the concurrent ones, and where ev
   assert.deepEqual(ends.sort(), ['a', 'a b'])
 })
 
-test('a history that is too hard for its budget is undecided, never guessed', () => {
+test('linearizability checker: a history that is too hard for its budget is undecided, never guessed', () => {
   const adds = Array.from({ length: 12 }, (_, client) =>
     operation(client, [1, 9], add(`${client}`), null),
   )
@@ -140,7 +140,7 @@ function isLinearizable(left: readonly Operation<Write, number>[], state = regis
   })
 }
 
-test('the checker and the definition agree about every short history of a register', () => {
+test('the linearizability checker agrees with the definition on every short history of a register', () => {
   const digit = fc.nat(2)
   const operations = fc.record({
     client: fc.constant(1),

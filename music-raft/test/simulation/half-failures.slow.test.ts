@@ -44,13 +44,13 @@ test('under lasting faults, ready queue nodes serve, and a healthy majority is r
   }
 })
 
-test('a leader whose links answer every read late serves or hands over', async () => {
+test('a leader whose slow links delay every read either serves or transfers leadership', async () => {
   for (const seed of [1878320965, 1851670346]) {
     assert.equal((await runHalfFailures(seed)).failure, null)
   }
 })
 
-test('a follower is not ready while its leader has a backlog that only forwarded writes show', async () => {
+test('a follower is not ready while its forwarded writes are stuck in the leader’s backlog', async () => {
   assert.equal((await runHalfFailures(2005054649)).failure, null)
 })
 

@@ -47,6 +47,6 @@ test('an idle leader keeps leading although its timers come late', async () => {
   assert.equal(leader()?.id, LATE)
 })
 
-test('a repaired cluster settles although every commit needs the node with late timers', async () => {
+test('after its faults are healed, a cluster converges although every commit needs a node whose timers fire late', async () => {
   assert.equal((await runSeed(1801143955)).failure, null)
 })

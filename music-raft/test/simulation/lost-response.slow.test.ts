@@ -48,6 +48,6 @@ test('a lost response: an idempotent write is retried with the next leader, and 
   assert.deepEqual(await voteAcrossFailover(identity), { answer: 'done', votes: 1 })
 })
 
-test('a lost response: any other write is not retried, and its outcome is unknown', async () => {
+test('after a lost response, a non-idempotent write is not retried, and its outcome is unknown', async () => {
   assert.deepEqual(await voteAcrossFailover(null), { answer: 'unknown', votes: 1 })
 })

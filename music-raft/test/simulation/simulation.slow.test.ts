@@ -56,7 +56,7 @@ const worthwhile: Readonly<Record<string, number>> = {
   ...Object.fromEntries(FAULTS.map((fault) => [fault, 5])),
 }
 
-test('simulated clusters by seed are safe under random faults, and live once they are healed', async (context) => {
+test('seeded simulations of Raft are safe under random faults, and live once the faults are healed', async (context) => {
   const totals = new Map<string, number>()
   let minutes = 0
   const run = async (seed: number) => {
@@ -79,7 +79,7 @@ test('simulated clusters by seed are safe under random faults, and live once the
   context.diagnostic(JSON.stringify({ ...figures, ...Object.fromEntries(totals) }))
 })
 
-test('the same seed is the same run, to the last message', async () => {
+test('the Raft simulation is deterministic for a given seed, down to the last message', async () => {
   for (const seed of [8, 9]) {
     const [one, two] = [await runSeed(seed, true), await runSeed(seed, true)]
     assert((one.world.lines?.length ?? 0) > 500, 'there is something to compare')

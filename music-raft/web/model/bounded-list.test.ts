@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { BoundedList } from './bounded-list.ts'
 
-test('Bounded keeps the last items in order', () => {
+test('BoundedList keeps the most recent items in order', () => {
   fc.assert(
     fc.property(fc.array(fc.integer()), fc.integer({ min: 1, max: 9 }), (items, capacity) => {
       const kept = new BoundedList<number>(capacity)

@@ -21,14 +21,14 @@ import {
 } from './test/events.ts'
 import { lineOf } from './words.ts'
 
-test('the view shows the leader, its term, and since when it leads by the page’s clock', () => {
+test('cluster page: the view shows the leader, its term, and since when it leads by the page’s clock', () => {
   const { model, now } = cluster()
   const { leadership, voters, votersHeard, commitIndex } = clusterView(model, now())
   assert.deepEqual(leadership, { kind: 'leader', id: 1, term: 3, since: BEGIN + AHEAD })
   assert.deepEqual([voters, votersHeard, commitIndex], [3, 3, 20])
 })
 
-test('the view follows an election through the states that the nodes report', () => {
+test('cluster page: the view follows an election through the states that the nodes report', () => {
   const { model, tellers, take, now, pass } = cluster()
   pass(500)
   const since = { leaderSince: BEGIN + 500 }
@@ -39,14 +39,14 @@ test('the view follows an election through the states that the nodes report', ()
   assert.deepEqual(leadership, { kind: 'leader', id: 2, term: 4, since: BEGIN + 500 + AHEAD })
 })
 
-test('a leader of an old term is not called the leader', () => {
+test('cluster page: a leader of an old term is not called the leader', () => {
   const { model, tellers, take, now } = cluster()
   take(tellers[1].status(state(2, { role: 'leader', term: 9, leaderId: 2 })))
   const { leadership } = clusterView(model, now())
   assert.deepEqual([leadership.kind, 'id' in leadership && leadership.id], ['leader', 2])
 })
 
-test('a leader that only its followers report is shown as unheard', () => {
+test('cluster page: a leader known only from its followers’ reports is marked as not heard from', () => {
   const { model, tellers, take, now } = cluster()
   const asked = new EventFactory(2)
   asked.sequence = tellers[1].sequence
@@ -70,7 +70,7 @@ test('a leader that only its followers report is shown as unheard', () => {
   assert.equal(clusterView(model, now()).leadership.kind, 'leader')
 })
 
-test('an unreachable node is shown as stale, with the time it was last heard and the reason', () => {
+test('cluster page: an unreachable node is shown as stale, with the time it was last heard and the reason', () => {
   const { model, tellers, take, now, pass } = cluster()
   pass(4000)
   take(peer(tellers[0], 3, false, BEGIN + 1000), tellers[0].status(leader()))
@@ -80,7 +80,7 @@ test('an unreachable node is shown as stale, with the time it was last heard and
   assert.equal(third?.reason, 'node 1 cannot reach it', 'without the error of the socket')
 })
 
-test('a node that died before the page was opened is shown as silent since its death', () => {
+test('cluster page: a node that died before the page was opened is shown as silent since its death', () => {
   const model = new ClusterModel({ kind: 'live', since: BEGIN + AHEAD })
   const teller = new EventFactory(1)
   const known = members([1, 2, 3], 18)
@@ -107,14 +107,14 @@ test('a node that died before the page was opened is shown as silent since its d
   )
 })
 
-test('a new leader is not said to have heard a node that never answered it', () => {
+test('cluster page: a new leader is not said to have heard a node that never answered it', () => {
   const { model, tellers, take, now } = cluster()
   take(tellers[0].status(leader()))
   const { nodes } = clusterView(model, now())
   assert.equal(nodes.find(({ id }) => id === 3)?.leaderContactMs, 'never')
 })
 
-test('without a majority the page says how many answer, how many are needed and whom to start', () => {
+test('cluster page: without a majority the page says how many answer, how many are needed and whom to start', () => {
   const { model, tellers, take, now, pass } = cluster()
   const remedy = (ids: readonly number[]) => {
     take(tellers[0].status(leader({ members: members(ids), membershipIndex: ids.length })))
@@ -139,7 +139,7 @@ test('without a majority the page says how many answer, how many are needed and 
   assert.equal(remedyOf(clusterView(model, now())), '', 'the server of the page itself is silent')
 })
 
-test('a node’s state becomes stale when no events arrive from it', () => {
+test('cluster page: a node’s state becomes stale when no events arrive from it', () => {
   const { model, tellers, take, now, pass } = cluster()
   pass(10_000)
   take(tellers[0].status(leader()))
@@ -147,7 +147,7 @@ test('a node’s state becomes stale when no events arrive from it', () => {
   assert.deepEqual(knowledge, ['live', 'stale', 'stale'])
 })
 
-test('a disconnected page shows neither a leader nor commits', () => {
+test('cluster page: a disconnected page shows neither a leader nor commits', () => {
   const { model, now } = cluster()
   model.connected({ kind: 'lost', before: now(), cause: 'server', reason: 'gone' })
   const { leadership, votersHeard, commitIndex, live } = clusterView(model, now())
@@ -159,7 +159,7 @@ test('a disconnected page shows neither a leader nor commits', () => {
   assert.deepEqual([...model.blind], [{ from: BEGIN, until: BEGIN + 700 }])
 })
 
-test('reachability is reset when the gateway switches to another node', () => {
+test('cluster page: reachability is reset when the gateway switches to another node', () => {
   const { model, tellers, take, now } = cluster()
   take(peer(tellers[0], 3, false, null))
   const { sequence } = tellers[1]
@@ -173,7 +173,7 @@ test('reachability is reset when the gateway switches to another node', () => {
   assert.equal(clusterView(model, now()).nodes.find(({ id }) => id === 3)?.freshness, 'live')
 })
 
-test('a leader that dies together with the page’s node is no longer shown as leader', () => {
+test('cluster page: a leader that dies together with the page’s node is no longer shown as leader', () => {
   const model = new ClusterModel({ kind: 'live', since: BEGIN })
   const [first, asked, next] = [new EventFactory(1), new EventFactory(2), new EventFactory(3)]
   model.take([hello(asked), asked.snapshot(state(2)), first.snapshot(leader())], BEGIN)
@@ -183,14 +183,14 @@ test('a leader that dies together with the page’s node is no longer shown as l
   assert.deepEqual(roles.at(-1), { time: BEGIN, state: 'unheard', term: 0, until: null })
 })
 
-test('a restart ends a node’s role, even if its downtime went unnoticed', () => {
+test('cluster page: a restart ends a node’s role, even if its downtime went unnoticed', () => {
   const { model, take } = cluster()
   take(new EventFactory(1, 'another', BEGIN + 9000).snapshot(state(1)))
   const led = model.roles.segments(1, BEGIN, BEGIN + 9000).find((each) => each.state === 'leader')
   assert.equal(led?.until, BEGIN)
 })
 
-test('a restart is shown, and discards the state of the previous incarnation', () => {
+test('cluster page: a restart is shown, and discards the state of the previous incarnation', () => {
   const { model, take, now } = cluster()
   const again = new EventFactory(2, 'another', BEGIN + 2000)
   take(again.snapshot(state(2, { lastIndex: 3, commitIndex: 0, lastApplied: 0, term: 3 })))
@@ -199,7 +199,7 @@ test('a restart is shown, and discards the state of the previous incarnation', (
   assert.ok(model.history.list.some(({ event }) => event.kind === 'restarted'))
 })
 
-test('replayed events are not added to the history twice', () => {
+test('cluster page: replayed events are not added to the history twice', () => {
   const { model, tellers, take } = cluster()
   const won = tellers[1].tell('becameLeader', { term: 4, index: 21 })
   take(won)
@@ -208,7 +208,7 @@ test('replayed events are not added to the history twice', () => {
   assert.equal(model.history.list.filter(({ event }) => event.kind === 'becameLeader').length, 1)
 })
 
-test('the history is ordered by time, in whatever order the events arrive', () => {
+test('cluster page: the history is ordered by time, in whatever order the events arrive', () => {
   const { model, take } = cluster()
   const [early, late] = [
     new EventFactory(8, 's8', BEGIN - 100),
@@ -222,7 +222,7 @@ test('the history is ordered by time, in whatever order the events arrive', () =
   )
 })
 
-test('the newest membership counts, whoever told it', () => {
+test('cluster page: the newest membership is shown, whichever node reported it', () => {
   const { model, tellers, take, now } = cluster()
   take(tellers[2].status(state(3, { members: members([1, 2, 3, 4]), membershipIndex: 30 })))
   const view = clusterView(model, now())
@@ -230,7 +230,7 @@ test('the newest membership counts, whoever told it', () => {
   assert.equal(view.nodes.find(({ id }) => id === 4)?.freshness, 'never')
 })
 
-test('a non-member is shown while it is heard, and for a minute longer', () => {
+test('cluster page: a non-member is shown until a minute after its last event', () => {
   const { model, tellers, take, now, pass } = cluster()
   take(tellers[0].status(leader({ members: members([1, 2]), membershipIndex: 50 })))
   const ids = () => clusterView(model, now()).nodes.map(({ id }) => id)
@@ -241,7 +241,7 @@ test('a non-member is shown while it is heard, and for a minute longer', () => {
   assert.deepEqual(ids(), [1, 2])
 })
 
-test('a commit is counted once, whoever told of it first', () => {
+test('cluster page: a commit is counted once, whichever node reports it first', () => {
   const { model, tellers, take, pass } = cluster()
   pass(2500)
   take(tellers[0].status(leader({ commitIndex: 25 })))
@@ -251,7 +251,7 @@ test('a commit is counted once, whoever told of it first', () => {
   assert.deepEqual(series.at(2), 5)
 })
 
-test('commits during a gap in the stream are not attributed to any second', () => {
+test('cluster page: commits during a gap in the event stream are left out of the commits per second', () => {
   const { model, tellers, take, pass } = cluster()
   pass(60_000)
   take(tellers[0].status(leader({ commitIndex: 5000 })))
@@ -264,7 +264,7 @@ test('commits during a gap in the stream are not attributed to any second', () =
   )
 })
 
-test('the model’s memory is bounded for any stream of events', () => {
+test('cluster page: the model’s memory is bounded for any stream of events', () => {
   const { model, tellers, take, pass } = cluster()
   for (let round = 0; round < 15_000; round += 1) {
     pass(10)
@@ -292,7 +292,7 @@ test('the model’s memory is bounded for any stream of events', () => {
   assert.ok([...model.blind].length <= 200)
 })
 
-test('every kind of history event has its own description', () => {
+test('cluster page: every kind of history event has its own description', () => {
   const told = { term: 1, index: 1, candidateId: 2, from: 3, peer: 4, id: 5, target: 6 }
   const configuration = { voters: [{ id: 1, address: '' }], learners: [] }
   for (const kind of RAFT_RETAINED_KINDS) {

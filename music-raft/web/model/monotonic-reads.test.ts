@@ -12,7 +12,7 @@ function page() {
   return { confirmed: read(true), stale: read(false) }
 }
 
-test('a stale read is used only if it is at least as new as every earlier read', () => {
+test('queue page: a stale read is used only if it is at least as new as every earlier read', () => {
   const { confirmed, stale } = page()
   assert.ok(confirmed('a', 20) && confirmed('a', 19))
   const used = [0, 19, 20, 21, 20].map((index) => stale('a', index))
@@ -20,19 +20,19 @@ test('a stale read is used only if it is at least as new as every earlier read',
   assert.ok(stale('a', 22, 0), 'the last song was played')
 })
 
-test('the first list of a cluster is shown as empty only if a leader confirms it', () => {
+test('queue page: an empty queue is shown on first load only if a leader confirms it', () => {
   assert.equal(page().stale('a', 0, 0), false)
   assert.equal(page().stale('a', 5, 1), true)
   assert.equal(page().confirmed('a', 1, 0), true)
 })
 
-test('the indexes of a restored cluster are not compared with those of the old one', () => {
+test('queue page: the indexes of a restored cluster are not compared with those of the old one', () => {
   const { confirmed, stale } = page()
   confirmed('a', 20)
   assert.deepEqual([stale('b', 0, 0), stale('b', 3), stale('b', 2)], [false, true, false])
 })
 
-test('a node of an older release replaces a list only with a confirmed one', () => {
+test('queue page: a list from a node of an older release is shown only if the read was linearizable', () => {
   const { confirmed, stale } = page()
   confirmed('a', 20)
   assert.deepEqual([stale('', 0), confirmed('', 0), stale('a', 20)], [false, true, false])

@@ -14,26 +14,26 @@ function choose(said: readonly (number | null | 'silent' | 'locked')[], present:
   return chooseRoute(new Map(probes), 2, present)
 }
 
-test('the page stays with its own node, also during an election, and returns to it', () => {
+test('queue page: the page prefers the node that served it, also during an election, and returns to it after a failover', () => {
   assert.deepEqual(choose([1, 1, 1]), OWN)
   assert.deepEqual(choose(['silent', null, 1]), OWN, 'node 3 still believes in the dead leader')
   assert.deepEqual(choose([null, null, null]), OWN)
   assert.deepEqual(choose([1, 1, 1], other(3)), OWN)
 })
 
-test('the page fails over from a dead node to one with a leader, and then stays there', () => {
+test('queue page: the page fails over from a dead node to one with a leader, and then stays there', () => {
   assert.deepEqual(choose([null, 'silent', 4, 4, 4]), other(3))
   assert.deepEqual(choose([4, 'silent', 4, 4, 4], other(5)), other(5))
   assert.deepEqual(choose([4, 'silent', 4, 4, 'silent'], other(5)), other(1))
   assert.deepEqual(choose([2, 'silent', 2]), other(1), 'before the election any node will do')
 })
 
-test('the page leaves a node that is partitioned from the leader', () => {
+test('queue page: the page leaves a node that is partitioned from the leader', () => {
   assert.deepEqual(choose([3, null, 3]), other(1, true))
   assert.deepEqual(choose([3, 4, 3, 'silent', 3]), other(1, true))
 })
 
-test('if no node serves the page, it knows which ones only need the token', () => {
+test('queue page: if no node serves the page, those that only require the token are identified', () => {
   assert.deepEqual(choose(['silent', 'silent', 'locked']), { kind: 'none', alive: [3] })
   assert.deepEqual(choose(['silent', 'silent', 'silent']), { kind: 'none', alive: [] })
 })

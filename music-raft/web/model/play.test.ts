@@ -28,13 +28,13 @@ async function play(next: string | null, ...answers: (readonly [number, object])
   return steps.join(', ')
 }
 
-test('playing a song that somebody else has just played does not play the next one', async () => {
+test('queue page: playing a song that somebody else has just played does not play the next one', async () => {
   assert.equal(await play('b', [200, { code: 'NOT_QUEUED' }]), 'PlayTrack, noEffect')
   assert.equal(await play('b', UNFINISHED), 'PlayTrack, refused')
   assert.equal(await play(null, UNFINISHED), 'PlayTrack, later')
 })
 
-test('with older nodes the page plays by PlayNext, and says if that took another song', async () => {
+test('queue page: with older nodes, playing falls back to PlayNext, and reports if a different song was played', async () => {
   for (const refusal of [UNFINISHED, OLD_NODE]) {
     assert.equal(await play('a', refusal, [200, { id: 'a' }]), 'PlayTrack, PlayNext, done')
   }
@@ -42,7 +42,7 @@ test('with older nodes the page plays by PlayNext, and says if that took another
   assert.equal(other, 'PlayTrack, PlayNext, done with another song')
 })
 
-test('a PlayNext whose outcome is unknown is repeated as it was', async () => {
+test('queue page: a PlayNext with an unknown outcome is retried unchanged', async () => {
   const steps = await play('a', UNFINISHED, UNKNOWN, [200, { id: 'a' }])
   assert.equal(steps, 'PlayTrack, PlayNext, unknown, PlayNext, done')
 })

@@ -14,12 +14,12 @@ import {
 const NONE: Votes = new Map()
 const part = (total: number, ...ids: string[]) => ({ total, items: ids.map((id) => ({ id })) })
 
-test('a click casts, withdraws or reverses a vote', () => {
+test('queue page: a click casts, withdraws or reverses a vote', () => {
   assert.deepEqual([stepsOf(0, 1), stepsOf(1, 1), stepsOf(-1, 1)], [[1], [-1], [1, 1]])
   assert.deepEqual([stepsOf(0, -1), stepsOf(-1, -1), stepsOf(1, -1)], [[-1], [1], [-1, -1]])
 })
 
-test('withdrawn votes are not stored, and the oldest are evicted at the limit', () => {
+test('queue page: withdrawn votes are not stored, and the oldest are evicted at the limit', () => {
   assert.equal(counted(counted(NONE, 'a', 1, 0), 'a', -1, 0).size, 0)
   const full = new Map(
     Array.from({ length: MAX_REMEMBERED }, (_, at) => [`t${at}`, { count: 1, played: 0 }]),
@@ -28,20 +28,20 @@ test('withdrawn votes are not stored, and the oldest are evicted at the limit', 
   assert.deepEqual([votes.size, votes.has('t0'), votes.has('new')], [MAX_REMEMBERED, false, true])
 })
 
-test('a track is missing only if the whole queue was read', () => {
+test('queue page: a track counts as no longer queued only after the whole queue was read', () => {
   const votes = counted(NONE, 'a', 1, 0)
   assert.deepEqual(notQueued(votes, part(1, 'b')), ['a'])
   assert.deepEqual(notQueued(votes, part(2, 'b')), [])
   assert.deepEqual(notQueued(votes, part(1, 'a')), [])
 })
 
-test('a vote expires only when its track is played after the vote', () => {
+test('queue page: a vote expires only when its track is played after the vote', () => {
   const votes = counted(NONE, 'a', 1, 7)
   assert.deepEqual(playedSince(votes, part(8, 'a', 'b')), [])
   assert.deepEqual(playedSince(votes, part(8, 'b', 'a')), ['a'])
 })
 
-test('stored votes are read back, and whatever else is stored is left out', () => {
+test('queue page: votes are restored from browser storage, and invalid entries are ignored', () => {
   const votes = counted(counted(NONE, '__proto__', 1, 3), '7', -1, 4)
   assert.deepEqual(votesIn(votesText(votes)), votes)
   for (const text of ['', '{', '{}', '[null,1]', '[{"id":"a","count":1e9,"played":0}]']) {

@@ -23,7 +23,7 @@ async function idsOf(queue: Track[], between: () => unknown = () => undefined, e
   return items.map(({ id }) => id)
 }
 
-test('every track is read once and in order, whatever the length of the queue', async () => {
+test('queue page: paging reads every track once and in order, whatever the queue’s length', async () => {
   for (const length of [0, 1, 999, 1000, 1001, 1950, 1951, 20_001, 100_000]) {
     const queue = queueOf(length)
     assert.deepEqual(
@@ -33,7 +33,7 @@ test('every track is read once and in order, whatever the length of the queue', 
   }
 })
 
-test('no track is missed while others are played, or while it is voted to the front', async () => {
+test('queue page: paging misses no track while others are played, or while it is voted to the front', async () => {
   const changes = [
     (queue: Track[]) => queue.splice(0, 50),
     (queue: Track[]) => queue.unshift(...queue.splice(-1)),
@@ -48,7 +48,7 @@ test('no track is missed while others are played, or while it is voted to the fr
   }
 })
 
-test('reading the queue stops once enough tracks are found', async () => {
+test('queue page: reading the queue stops once enough tracks are found', async () => {
   assert.equal((await idsOf(queueOf(5000), undefined, 1000)).length, 1000)
   assert.equal((await idsOf(queueOf(5000), undefined, 1001)).length, 1950)
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseRange, sliceOf } from './byte-range.ts'
 
-test('one range of bytes is understood in each of its forms, and cut to the size', () => {
+test('parseRange accepts every form of a single byte range, and clamps it to the file size', () => {
   const huge = '9'.repeat(400)
   for (const [header, start, end] of [
     ['bytes=0-0', 0, 1],
@@ -21,7 +21,7 @@ test('one range of bytes is understood in each of its forms, and cut to the size
   }
 })
 
-test('any other Range header selects the whole file', () => {
+test('a Range header that is not a single valid byte range selects the whole file', () => {
   const ranges = ['', '-', '5-2', '0-1,3-4', 'a-b', '1.5-2', '1e1-', '--1', '3']
   for (const header of ['', '0-1', 'items=0-1', ...ranges.map((range) => `bytes=${range}`)]) {
     assert.equal(parseRange(header, 10), null, header)
@@ -42,7 +42,7 @@ async function slice(start: number, end: number, failure?: Error) {
   }
 }
 
-test('every range yields its bytes, and stays incomplete if the source fails at its end', async () => {
+test('sliceOf yields the bytes of any range, but never completes if the source fails at its end', async () => {
   const damage = new Error('damaged')
   for (let start = 0; start < 10; start += 1) {
     for (let end = start + 1; end <= 10; end += 1) {

@@ -70,7 +70,7 @@ async function* body(...parts: readonly Buffer[]) {
 
 const large = Buffer.from(Array.from({ length: 600_000 }, (_, index) => index % 251))
 
-test('every receiver gets the header, the same bytes in bounded chunks, then the last message', async () => {
+test('upload fan-out: every receiver gets the header, the same bytes in bounded chunks, then the last message', async () => {
   const receivers = [receiver(), receiver()]
   const fan = fanOut(receivers.map(({ sink }) => sink))
   const { size, sha256 } = await fan.send(body(large, Buffer.from('end')))
@@ -87,7 +87,7 @@ test('every receiver gets the header, the same bytes in bounded chunks, then the
   }
 })
 
-test('when a receiver fails, the others still get everything', async () => {
+test('upload fan-out: when a receiver fails, the others still get everything', async () => {
   const [failing, sound] = [receiver({ highWaterMark: 1 }), receiver()]
   const fan = fanOut([failing.sink, sound.sink])
   failing.stall()
@@ -102,7 +102,7 @@ test('when a receiver fails, the others still get everything', async () => {
   assert.deepEqual(sound.bytes(), large)
 })
 
-test('a slow receiver is given up at the deadline, however fast the others are, and is named', async () => {
+test('upload fan-out: a slow receiver is given up at the deadline, however fast the others are, and is named', async () => {
   const receivers = ['fast', 'slow', 'stuck'].map((name) => receiver({ name }))
   for (const each of receivers.slice(1)) each.stall()
   const fan = fanOut(receivers.map(({ sink }) => sink))
@@ -117,7 +117,7 @@ test('a slow receiver is given up at the deadline, however fast the others are, 
   assert.deepEqual(tooSlow, ['stuck'])
 })
 
-test('a receiver is the bottleneck if the body waits for it, and not if the sender is slow', async () => {
+test('upload fan-out: a receiver is reported as the bottleneck only while the upload mostly waits for it', async () => {
   const [fast, slow] = [receiver(), receiver({ name: 'slow', highWaterMark: 1 })]
   slow.stall()
   const fan = fanOut([fast.sink, slow.sink])
@@ -128,7 +128,7 @@ test('a receiver is the bottleneck if the body waits for it, and not if the send
   await eventually('it has waited only for a small part', () => fan.bottlenecks.length === 0)
 })
 
-test('the body is read at the pace of the slowest receiver', async () => {
+test('upload fan-out: the body is read at the pace of the slowest receiver', async () => {
   const slow = receiver({ highWaterMark: 1 })
   slow.stall()
   let asked = 0
@@ -145,7 +145,7 @@ test('the body is read at the pace of the slowest receiver', async () => {
   assert.equal((await sending).size, 100 * LARGE_CHUNK_BYTES)
 })
 
-test('small pieces of a body are sent together, but do not wait for a client that pauses', async () => {
+test('upload fan-out: small pieces of a body are sent together, but do not wait for a client that pauses', async () => {
   const { sink, got, bytes } = receiver()
   const pausing = async function* () {
     for (let count = 0; count < 100; count += 1) yield Buffer.alloc(10)
@@ -159,7 +159,7 @@ test('small pieces of a body are sent together, but do not wait for a client tha
   )
 })
 
-test('a body that breaks off is an error, and no receiver takes it for complete', async () => {
+test('upload fan-out: a body that breaks off is an error, and no receiver takes it for complete', async () => {
   const broken = async function* () {
     yield Buffer.from('x')
     throw new Error('reset')
@@ -178,7 +178,7 @@ test('a body that breaks off is an error, and no receiver takes it for complete'
   assert.deepEqual([whole.isEnded(), whole.isCancelled()], [true, false])
 })
 
-test('without receivers the bytes are only measured', async () => {
+test('upload fan-out: without receivers, the body is still read and its size is returned', async () => {
   const fan = fanOut([])
   assert.equal((await fan.send(body(large))).size, large.length)
   assert.deepEqual(await fan.finish(60_000), { results: [], tooSlow: [] })

@@ -7,7 +7,7 @@ import { parseIfMatch, refusalOf } from './if-match.ts'
 const hash = (byte: number) => Buffer.alloc(32, byte).toString('hex')
 const tag = (byte: number) => `"${Buffer.alloc(32, byte).toString('base64url')}"`
 
-test('If-Match is * or a list, of which only the strong tags of pictures count', () => {
+test('parseIfMatch accepts * or a list, and keeps only strong picture ETags', () => {
   assert.equal(parseIfMatch(undefined), undefined)
   assert.equal(parseIfMatch('*'), '*')
   const list = `, ${tag(2)} ,,"a,b",\tW/${tag(3)},${tag(1)}, ${tag(2)},`
@@ -22,7 +22,7 @@ test('a malformed If-Match matches nothing, and is never treated as a missing he
   }
 })
 
-test('the number of tags is limited', () => {
+test('the number of ETags in If-Match is limited', () => {
   const tags = Array.from({ length: MAX_IF_MATCH_HASHES }, (_, index) => tag(index))
   assert.equal(parseIfMatch([...tags, '"other"'].join())?.length, MAX_IF_MATCH_HASHES)
   assert.throws(() => parseIfMatch([...tags, tag(255)].join()), { code: 'INVALID_ARGUMENT' })

@@ -67,7 +67,7 @@ async function listing(t: TestContext) {
   return { all, pages }
 }
 
-test('the pages together have each picture once, with all participants that hold it', async (t) => {
+test('paging through listPictures returns each picture once, with all participants that hold it', async (t) => {
   const { all, pages } = await listing(t)
   const { found } = await pages('limit=1000')
   const names = new Set(all.flatMap(({ pictures }) => [...pictures.keys()]))
@@ -81,7 +81,7 @@ test('the pages together have each picture once, with all participants that hold
   }
 })
 
-test('a search goes through all names, a part of them at a time', async (t) => {
+test('a picture search covers all names, scanning a bounded number per request', async (t) => {
   const { all, pages } = await listing(t)
   const names = new Set(all.flatMap(({ pictures }) => [...pictures.keys()]))
   for (const text of ['777', '9.png', '7999', 'nothing']) {

@@ -39,7 +39,7 @@ describe('the idle timeout of an upload', { concurrency: true, timeout: 30_000 }
     ['after its body', 1000],
     ['in the middle of its body', 10_000_000],
   ] as const) {
-    test(`spares a client that waits for a slow participant ${when}`, async (t) => {
+    test(`the upload idle timeout does not disconnect a client that waits for a slow participant ${when}`, async (t) => {
       const body = new FormData()
       body.set('file', new Blob([new Uint8Array(size)]), 'a.gif')
       const response = await fetch(`http://127.0.0.1:${await start(t)}`, { method: 'POST', body })
@@ -47,7 +47,7 @@ describe('the idle timeout of an upload', { concurrency: true, timeout: 30_000 }
     })
   }
 
-  test('closes the connection of a client that stops sending', async (t) => {
+  test('the upload idle timeout disconnects a client that stops sending', async (t) => {
     const socket = connect(await start(t), '127.0.0.1').resume()
     socket.write(
       'POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 1000\r\ncontent-type: multipart/form-data; boundary=b\r\n\r\n' +

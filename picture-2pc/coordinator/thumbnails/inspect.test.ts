@@ -18,7 +18,7 @@ const track = (width: number, height: number) =>
   box('moov', box('trak', box('tkhd', 0, 0, width * 65536, height * 65536)))
 const SEEN: Metadata = { space: 'srgb', autoOrient: { width: 4, height: 3 } }
 
-test('the size of an AVIF is the largest that an image or an animation in it names', () => {
+test('thumbnails: an AVIF’s dimensions are the largest that any image or animation in it declares', () => {
   const still = properties(box('ispe', 0, 40, 30))
   assert.equal(inspect(avif(still), null).pixels, 1200)
   assert.equal(inspect(avif(still, track(9000, 8000)), SEEN).pixels, 72e6)
@@ -26,7 +26,7 @@ test('the size of an AVIF is the largest that an image or an animation in it nam
   assert.equal(inspect(avif(), null).pixels, 0)
 })
 
-test('image features that sharp decodes differently from browsers are reported as unsupported', () => {
+test('thumbnails: image features that the sharp library decodes differently from browsers are reported as unsupported', () => {
   const profile = (space: string, tags = '') => Buffer.from(`${' '.repeat(16)}${space}${tags}`)
   const apng = (...types: readonly string[]) =>
     Buffer.from(`\x89PNG\r\n\x1a\n${types.map((type) => `\0\0\0\0${type}0000`).join('')}`, 'latin1')
@@ -49,17 +49,21 @@ test('image features that sharp decodes differently from browsers are reported a
   }
 })
 
-test('a truncated picture gives the right dimensions or none', NEEDS_SHARP, async () => {
-  const { matched, unmatched } = await oddPictures()
-  const webp = await photo({ width: 96, height: 64, format: 'webp' })
-  for (const [name, picture] of Object.entries({ ...matched, ...unmatched, webp })) {
-    if (name.endsWith('.jpg')) continue
-    for (let length = 0; length < picture.length; length += 1) {
-      assert(
-        [0, 96 * 64].includes(inspect(picture.subarray(0, length), null).pixels),
-        `${name} ${length}`,
-      )
+test(
+  'thumbnails: a truncated picture gives the right dimensions or none',
+  NEEDS_SHARP,
+  async () => {
+    const { matched, unmatched } = await oddPictures()
+    const webp = await photo({ width: 96, height: 64, format: 'webp' })
+    for (const [name, picture] of Object.entries({ ...matched, ...unmatched, webp })) {
+      if (name.endsWith('.jpg')) continue
+      for (let length = 0; length < picture.length; length += 1) {
+        assert(
+          [0, 96 * 64].includes(inspect(picture.subarray(0, length), null).pixels),
+          `${name} ${length}`,
+        )
+      }
+      assert.equal(inspect(picture, null).pixels, 96 * 64, name)
     }
-    assert.equal(inspect(picture, null).pixels, 96 * 64, name)
-  }
-})
+  },
+)

@@ -50,14 +50,14 @@ function ended(pid: number): Promise<void> {
   })
 }
 
-test('a thousand requests for one picture read and decode it once', async (t) => {
+test('thumbnails: a thousand requests for one picture read and decode it once', async (t) => {
   const { thumbnails, make, reads } = setUp(t, { maxWaiting: 0 })
   const all = await Promise.all(Array.from({ length: 1000 }, () => make(gif('a'))))
   assert.deepEqual([new Set(all).size, reads.length], [1, 1])
   assert.equal(thumbnails.cached(hashOf(gif('a'))), all[0])
 })
 
-test('a decoder is used again, and replaced when it has grown or crashed', async (t) => {
+test('thumbnails: a decoder process is reused, and replaced when its memory has grown or it has crashed', async (t) => {
   const { thumbnails, make } = setUp(t)
   const first = pidIn(await make(gif('a')))
   assert.equal(pidIn(await make(gif('grow'))), first)
@@ -67,7 +67,7 @@ test('a decoder is used again, and replaced when it has grown or crashed', async
   pidIn(await make(gif('c')))
 })
 
-test('the original of a picture with known dimensions is served if the decoder declines it or crashes', async (t) => {
+test('thumbnails: the original of a picture with known dimensions is served if the decoder declines it or crashes', async (t) => {
   const { thumbnails, make } = setUp(t)
   const first = pidIn(await make(gif('a')))
   assert.equal(await make(gif('small odd')), 'original')
@@ -79,13 +79,13 @@ test('the original of a picture with known dimensions is served if the decoder d
   assert.match(String(await make(gif('greedy'))), /too much memory/)
 })
 
-test('an idle decoder ends, and the next picture starts another', async (t) => {
+test('thumbnails: an idle decoder ends, and the next picture starts another', async (t) => {
   const { make } = setUp(t, { idleMs: 10 })
   await ended(pidIn(await make(gif('a'))))
   pidIn(await make(gif('b')))
 })
 
-test('a decoder that hangs is killed, and other pictures pass it meanwhile', async (t) => {
+test('thumbnails: a hung decoder is killed, and other pictures are decoded meanwhile', async (t) => {
   const { make } = setUp(t)
   const pid = pidIn(await make(gif('a')))
   t.mock.timers.enable({ apis: ['setTimeout'] })
@@ -97,7 +97,7 @@ test('a decoder that hangs is killed, and other pictures pass it meanwhile', asy
   await ended(pid)
 })
 
-test('the queue is bounded, a job that nobody waits for leaves it, and stopping ends all', async (t) => {
+test('thumbnails: the job queue is bounded, drops abandoned jobs, and ends all jobs on shutdown', async (t) => {
   const { make, reads, stopping } = setUp(t, { decoders: 1, maxWaiting: 1 })
   const pid = pidIn(await make(gif('a')))
   const hanging = make(gif('hang'))
@@ -114,7 +114,7 @@ test('the queue is bounded, a job that nobody waits for leaves it, and stopping 
   await ended(pid)
 })
 
-test('a picture that was replaced or does not arrive is not cached, and frees its permit', async (t) => {
+test('thumbnails: a picture that was replaced or does not arrive is not cached, and frees its permit', async (t) => {
   const { thumbnails, make, reader } = setUp(t, { decoders: 1, readMs: 10 })
   assert.equal(await make(gif('a'), undefined, reader(gif('b'))), 'changed')
   const silent: PictureReader = () => ({ next: () => new Promise(() => undefined) })
@@ -125,7 +125,7 @@ test('a picture that was replaced or does not arrive is not cached, and frees it
   pidIn(await make(gif('a')))
 })
 
-test('if no decoder starts, that is logged once and not tried for each picture', async (t) => {
+test('thumbnails: if no decoder starts, that is logged once and not tried for each picture', async (t) => {
   const { make, warnings, reads } = setUp(t, {}, `${SCRIPTED}.missing`)
   assert.deepEqual([await make(gif('a')), await make(gif('b'))], ['unavailable', 'unavailable'])
   assert.deepEqual([warnings.length, reads.length], [1, 1])

@@ -36,7 +36,7 @@ test('the bytes of a picture are stored in a file with a random name', async () 
   assert.notEqual(again.blob, staged.blob, 'a file is never written twice')
 })
 
-test('at most two syncs run at a time, and senders that pause hold up no other', async () => {
+test('BlobStore: at most two syncs run at a time, and senders that pause hold up no other', async () => {
   const syncs = { now: 0, most: 0 }
   const slow = await BlobStore.open(folder, {
     async watch(kind, work) {
@@ -57,7 +57,7 @@ test('at most two syncs run at a time, and senders that pause hold up no other',
   assert.equal(syncs.most, 2)
 })
 
-test('an oversized, empty or interrupted upload leaves no file', async () => {
+test('BlobStore: an oversized, empty or interrupted upload leaves no file', async () => {
   await assert.rejects(store.receive(chunks('abc', 'de'), 4), { code: 'PICTURE_TOO_LARGE' })
   await assert.rejects(store.receive(chunks(), 4), { code: 'EMPTY_PICTURE' })
   await assert.rejects(store.receive(chunks('', ''), 4), { code: 'EMPTY_PICTURE' })
@@ -69,7 +69,7 @@ test('an oversized, empty or interrupted upload leaves no file', async () => {
   assert.deepEqual(await files(), [])
 })
 
-test('a sweep removes orphaned files, and reports missing ones', async () => {
+test('BlobStore: a sweep removes orphaned files, and reports missing ones', async () => {
   const kept = await store.receive(chunks('kept'), 9)
   await store.receive(chunks('stray'), 9)
   await writeFile(join(folder, 'pictures', 'half'), 'x')
@@ -78,7 +78,7 @@ test('a sweep removes orphaned files, and reports missing ones', async () => {
   assert.deepEqual(await files(), [kept.blob])
 })
 
-test('a file can be removed twice; while it is being read, it stays readable', async () => {
+test('BlobStore: a file can be removed twice; while it is being read, it stays readable', async () => {
   const { blob } = await store.receive(chunks('abcd'), 4)
   const file = await store.read(blob)
   await store.remove(blob)
@@ -102,14 +102,14 @@ async function read(...found: (Picture | undefined)[]): Promise<Buffer> {
   return Buffer.concat(parts)
 }
 
-test('a picture is read back in chunks, whatever its size', async () => {
+test('BlobStore: a picture is read back in chunks, whatever its size', async () => {
   for (const size of [1, 256 * 1024, 256 * 1024 + 1, 600_000]) {
     const bytes = Buffer.alloc(size, size % 255)
     assert.ok((await read(await stored(bytes))).equals(bytes), `${size} bytes`)
   }
 })
 
-test('a picture that is replaced or deleted before its file is open is not damaged', async () => {
+test('BlobStore: a picture replaced or deleted before its file is opened is not reported as damaged', async () => {
   const [before, after] = [await stored(Buffer.from('before')), await stored(Buffer.from('after'))]
   await store.remove(before.blob)
   assert.equal((await read(before, after)).toString(), 'after')
@@ -117,7 +117,7 @@ test('a picture that is replaced or deleted before its file is open is not damag
   await assert.rejects(read(before), { code: 'DAMAGED_PICTURE', detail: 'a.png' })
 })
 
-test('no bytes are returned of a picture whose file is corrupt, truncated or missing', async () => {
+test('BlobStore: no bytes are returned of a picture whose file is corrupt, truncated or missing', async () => {
   const bytes = Buffer.alloc(600_000, 1)
   const damages = [
     (path: string) => writeFile(path, Buffer.concat([bytes.subarray(1), Buffer.from([2])])),
@@ -139,7 +139,7 @@ test('no bytes are returned of a picture whose file is corrupt, truncated or mis
   }
 })
 
-test('removed() waits until all of 1,100 concurrent file removals have finished', async () => {
+test('BlobStore: removed() waits until all of 1,100 concurrent file removals have finished', async () => {
   const names = Array.from({ length: 1100 }, (_, at) => `file${at}`)
   for (const name of names) await writeFile(join(folder, 'pictures', name), '')
   const removals = names.map((name) => store.remove(name))

@@ -51,7 +51,7 @@ test('a stream that ends, fails or is cancelled before its completion message is
   await assert.rejects(sizeOf(cancelled), early)
 })
 
-test('only data of bounded size follows the first message', async () => {
+test('after its header, an upload stream accepts only data chunks of bounded size', async () => {
   const invalid = { code: 'INVALID_ARGUMENT' }
   await assert.rejects(sizeOf(requests([name, name, last])), invalid)
   await assert.rejects(sizeOf(requests([name, {}, last])), invalid)

@@ -17,14 +17,14 @@ function store(state: ParticipantState, filename: string): void {
 
 const all = { after: '', limit: 0, node: 'n1' }
 
-test('without any option it returns all pictures in the order of their names', () => {
+test('PictureList: without any option it returns all pictures in the order of their names', () => {
   const { pictures, more, total } = new PictureList().page(stateOf(['b', 'a']), all)
   assert.deepEqual(Object.keys(pictures), ['a', 'b'])
   assert.deepEqual(pictures['a'], { likes: 2, node: 'n1', size: 1, uploadTime: 3 })
   assert.deepEqual([more, total], [false, 2])
 })
 
-test('a page has no more pictures than fit into a message', () => {
+test('PictureList: a page has no more pictures than fit into a message', () => {
   const state = stateOf(Array.from({ length: 10_500 }, (_, index) => `n${index}`))
   for (const limit of [0, -1, 1_000_000]) {
     const { pictures, more, total } = new PictureList().page(state, { ...all, limit })
@@ -32,7 +32,7 @@ test('a page has no more pictures than fit into a message', () => {
   }
 })
 
-test('the list follows added and removed names; likes do not change its order', () => {
+test('PictureList: the list follows added and removed names; likes do not change its order', () => {
   const list = new PictureList()
   const state = stateOf(['b'])
   assert.deepEqual(Object.keys(list.page(state, all).pictures), ['b'])
@@ -44,7 +44,7 @@ test('the list follows added and removed names; likes do not change its order', 
   assert.deepEqual([Object.keys(pictures), total], [['a'], 1])
 })
 
-test('pages of any size together have every name once, in order', () => {
+test('PictureList: pages of any size together have every name once, in order', () => {
   const odd = fc.constantFrom('__proto__', 'constructor', '10', '9', 'é', '日本', 'a', 'Z', ' ')
   const names = fc.uniqueArray(fc.oneof(odd, fc.string({ minLength: 1, maxLength: 4 })))
   fc.assert(
@@ -64,7 +64,7 @@ test('pages of any size together have every name once, in order', () => {
   )
 })
 
-test('a list that was changed is the same as one that was sorted again', () => {
+test('PictureList: incremental updates give the same order as a full sort', () => {
   const name = fc.constantFrom('a', 'b', 'c', 'ä', 'aa', 'Z', '0', 'b/', 'bb', 'c0')
   const change = fc.record({ name, page: fc.boolean() })
   fc.assert(
@@ -83,7 +83,7 @@ test('a list that was changed is the same as one that was sorted again', () => {
   )
 })
 
-test('after more changes than are remembered, the names are sorted again', () => {
+test('PictureList falls back to a full sort after more changes than it tracks', () => {
   const state = stateOf(['b', 'z'])
   const list = new PictureList()
   list.page(state, all)

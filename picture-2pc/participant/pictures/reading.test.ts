@@ -5,7 +5,7 @@ import { StallDetector } from '../../../common/disk/stall-detector.ts'
 import type { BlobStore } from './blob-store.ts'
 import { readPicture } from './reading.ts'
 
-test('the check of a large picture stops when its caller has gone, and closes the file', async () => {
+test('verifying a large picture stops and closes the file when the caller disconnects', async () => {
   const seen = { reads: 0, closed: false }
   const file = {
     read: async (_buffer: Buffer, _offset: number, bytesRead: number) => {

@@ -36,7 +36,7 @@ function halted() {
   return { body: body(), go }
 }
 
-test('staged bytes are available to a vote only when all have arrived', async () => {
+test('upload staging: staged bytes are available to a vote only when all have arrived', async () => {
   const { body, go } = halted()
   assert.equal(staging.find('t'), null)
   const received = staging.receive('t', body, 10)
@@ -47,7 +47,7 @@ test('staged bytes are available to a vote only when all have arrived', async ()
   assert.equal(staged.size, 4)
 })
 
-test('the bytes for a transaction are accepted only once', async () => {
+test('upload staging: the bytes for a transaction are accepted only once', async () => {
   const { body, go } = halted()
   const received = staging.receive('t', body, 10)
   await assert.rejects(staging.receive('t', chunks('x'), 10), { code: 'INVALID_ARGUMENT' })
@@ -57,12 +57,12 @@ test('the bytes for a transaction are accepted only once', async () => {
   assert.equal(await files(), 1)
 })
 
-test('bytes that could not be stored can be sent again', async () => {
+test('upload staging: bytes that could not be stored can be sent again', async () => {
   await assert.rejects(staging.receive('t', chunks('abc'), 2), { code: 'PICTURE_TOO_LARGE' })
   assert.equal((await staging.receive('t', chunks('ab'), 2)).size, 2)
 })
 
-test('when the transaction is over, its bytes are removed, also those that are still coming', async () => {
+test('upload staging: when the transaction is over, its bytes are removed, also those that are still coming', async () => {
   await staging.receive('t', chunks('ab'), 10)
   staging.drop('t')
   assert.equal(staging.find('t'), null)
@@ -76,7 +76,7 @@ test('when the transaction is over, its bytes are removed, also those that are s
   staging.drop('never heard of')
 })
 
-test('the file of a prepared transaction stays when the other bytes are removed', async () => {
+test('upload staging: the file of a prepared transaction stays when the other bytes are removed', async () => {
   await staging.receive('t', chunks('ab'), 10)
   staging.claim('t')
   staging.drop('t')
@@ -84,7 +84,7 @@ test('the file of a prepared transaction stays when the other bytes are removed'
   assert.equal(await files(), 1)
 })
 
-test('when the call ends, bytes that no vote has used are removed', async () => {
+test('upload staging: when the call ends, bytes that no vote has used are removed', async () => {
   await staging.receive('t', chunks('ab'), 10)
   await staging.withdraw('t', () => Promise.resolve())
   assert.equal(staging.find('t'), null)
@@ -92,7 +92,7 @@ test('when the call ends, bytes that no vote has used are removed', async () => 
   await staging.withdraw('never heard of', () => Promise.resolve())
 })
 
-test('a vote that found the bytes before the call ended can still use them', async () => {
+test('upload staging: a vote that claimed the staged bytes before the upload call ended can still use them', async () => {
   const staged = await staging.receive('t', chunks('ab'), 10)
   assert.deepEqual(staging.find('t'), staged)
   await staging.withdraw('t', async () => {

@@ -34,7 +34,7 @@ test('a checkpoint with long lists is read back as it was written', async () => 
   assert.equal((await readFile(path, 'utf8')).trimEnd().split('\n').length, 2 + 4)
 })
 
-test('a large state is read line by line: the file is never in memory as a whole', async (t) => {
+test('a large checkpoint is read line by line, and is never wholly in memory', async (t) => {
   const pictures = Array.from({ length: 20 }, () => many).flat()
   const text = 'x'.repeat(1000)
   await writeCheckpoint(path, { sequence: 1, state: { pictures, text } })
@@ -49,7 +49,7 @@ test('a large state is read line by line: the file is never in memory as a whole
   assert.ok(largest < size / 20, `${largest} of ${size}`)
 })
 
-test('the process does other work while a large state is written', async () => {
+test('writing a large checkpoint does not block the event loop', async () => {
   let turns = 0
   const timer = setInterval(() => {
     turns += 1
@@ -60,7 +60,7 @@ test('the process does other work while a large state is written', async () => {
   assert.ok(turns >= 10, `${turns} turns`)
 })
 
-test('a file with a right checksum that is no checkpoint is refused', async () => {
+test('readCheckpoint rejects a file that has a valid checksum but is not a checkpoint', async () => {
   const first = '{"sequence":3,"state":{"pictures":[],"name":"x"}}'
   for (const body of [
     ...['', '\n', 'x', 'null', '{}', '{"sequence":-1,"state":{}}', `${first}\nx`, `${first}\n\n`],

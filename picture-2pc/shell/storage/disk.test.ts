@@ -20,7 +20,7 @@ async function begin(disk: MemoryDisk): Promise<void> {
   await begun()
 }
 
-test('a first start that is killed at any step can be repeated', async () => {
+test('openDisk: a first start that is killed at any step can be repeated', async () => {
   const whole = new MemoryDisk()
   await begin(whole)
   assert(whole.operations > 10)
@@ -36,7 +36,7 @@ test('a first start that is killed at any step can be repeated', async () => {
   }
 })
 
-test('a first start goes on when its log has taken the last space', async () => {
+test('openDisk: a first start succeeds even if creating the log uses the last free space', async () => {
   const disk = new MemoryDisk()
   const { wal, markBootstrapped: begun } = await open(disk)
   await wal.append([{ type: 'start' }])
@@ -46,7 +46,7 @@ test('a first start goes on when its log has taken the last space', async () => 
   assert.equal((await open(disk)).records.length, 1)
 })
 
-test('a disk of another node, or of a newer build, is refused as such', async () => {
+test('openDisk: a disk of another node, or of a newer build, is refused as such', async () => {
   const disk = new MemoryDisk()
   await begin(disk)
   await assert.rejects(open(disk, 'b'), { name: 'ConfigError', message: /belongs to a/ })
@@ -56,21 +56,21 @@ test('a disk of another node, or of a newer build, is refused as such', async ()
   await assert.rejects(open(disk), newer)
 })
 
-test('a disk that has lost its log is not taken for a new one', async () => {
+test('openDisk: a disk that has lost its log is not taken for a new one', async () => {
   const disk = new MemoryDisk()
   await begin(disk)
   for (const path of disk.paths) if (path.endsWith('.log')) await disk.remove(path)
   await assert.rejects(open(disk), { name: 'CorruptLog', message: /its log is gone/ })
 })
 
-test('an operation that only a newer build knows stops the start', async () => {
+test('openDisk fails if the log has an operation that only a newer build knows', async () => {
   const disk = new MemoryDisk()
   const { wal } = await open(disk)
   await wal.append([{ type: 'note', transaction: { operation: { kind: 'rename' } } } as Note])
   await assert.rejects(open(disk), { name: 'ConfigError', message: /newer build.*the kind rename/ })
 })
 
-test('the disk of a music node is not taken for an empty one', async () => {
+test('openDisk: the disk of a music node is not taken for an empty one', async () => {
   const disk = new MemoryDisk()
   disk.put('/data/current', Buffer.from('data-1\n'))
   await assert.rejects(open(disk), { name: 'ConfigError', message: /belongs to a music node/ })

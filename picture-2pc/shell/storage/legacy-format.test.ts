@@ -39,7 +39,7 @@ test('a participant restores pictures, in-doubt transactions and commits from a 
   assert.equal(state.prepared.size, 0)
 })
 
-test('a coordinator goes on with the commits in a checkpoint of the first format', () => {
+test('a coordinator resumes the commits in a checkpoint of the first on-disk format', () => {
   const commit = { type: 'commit', transactionId: 'T8', order, ...like, likes: 1, requestKey: null }
   const snapshot = { unfinished: [commit], requests: [commit] }
   const records = [{ type: 'end', transactionId: 'T1' }] as unknown as CoordinatorRecord[]

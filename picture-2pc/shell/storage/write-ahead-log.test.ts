@@ -19,7 +19,7 @@ afterEach(() => rm(folder, { recursive: true, force: true }))
 const open = () => WriteAheadLog.open<Fact, readonly Fact[]>(folder)
 const fact = (text: string) => ({ text })
 
-test('records are read back in order, also without a checkpoint', async () => {
+test('WriteAheadLog: records are read back in order, also without a checkpoint', async () => {
   const { wal, snapshot, records } = await open()
   assert.deepEqual([snapshot, records], [null, []])
   await wal.append([fact('a'), fact('é\n\0🙂')])
@@ -31,7 +31,7 @@ test('records are read back in order, also without a checkpoint', async () => {
   await again.wal.close()
 })
 
-test('more records than fit into one batch are all written', async () => {
+test('WriteAheadLog: more records than fit into one batch are all written', async () => {
   const { wal } = await open()
   const many = Array.from({ length: 300 }, (_, index) => fact(`${index} ${'x'.repeat(10_000)}`))
   await wal.append(many)
@@ -41,7 +41,7 @@ test('more records than fit into one batch are all written', async () => {
   await again.wal.close()
 })
 
-test('a checkpoint takes the place of the records before it, and they are deleted', async () => {
+test('WriteAheadLog: a checkpoint takes the place of the records before it, and they are deleted', async () => {
   const { wal } = await open()
   assert.equal(wal.checkpointDue, false)
   for (let round = 0; round < 6; round++) {
@@ -59,7 +59,7 @@ test('a checkpoint takes the place of the records before it, and they are delete
   await again.wal.close()
 })
 
-test('a checkpoint that found no room is tried again, because the log itself may fill the disk', async () => {
+test('WriteAheadLog: a checkpoint that found no room is tried again, because the log itself may fill the disk', async () => {
   let full = false
   const { wal } = await WriteAheadLog.open<Fact, readonly Fact[]>(folder, {
     fileSystem: {
@@ -84,7 +84,7 @@ test('a checkpoint that found no room is tried again, because the log itself may
   await wal.close()
 })
 
-test('a damaged checkpoint is refused, not ignored', async () => {
+test('WriteAheadLog: a damaged checkpoint is refused, not ignored', async () => {
   const { wal } = await open()
   await wal.append([fact('a')])
   await wal.checkpoint([fact('state')])
@@ -99,7 +99,7 @@ test('a damaged checkpoint is refused, not ignored', async () => {
   }
 })
 
-test('the remains of an interrupted checkpoint are removed', async () => {
+test('WriteAheadLog: the remains of an interrupted checkpoint are removed', async () => {
   const { wal } = await open()
   await wal.append([fact('a')])
   await wal.close()

@@ -21,7 +21,7 @@ test('the model checker’s allowed exceptions match the limits in the manual', 
   assert.deepEqual(named.sort(), Object.keys(LIMITS).sort())
 })
 
-test('without its exception, each documented limit gives a violation with a trace', () => {
+test('the model checker finds a counterexample for each documented limit once its exemption is removed', () => {
   const { violation } = explore(cores, { ...SMALL['a changed disk'], only: ['c:empty'] }, {})
   assert.match(violation ?? '', /^in doubt for ever: n1: T1\n.*c starts on an empty disk/s)
 })

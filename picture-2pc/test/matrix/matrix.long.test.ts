@@ -13,7 +13,7 @@ describe('every moment × role × crash, pause, cut in, cut out, duplicate, reor
   const rows = new Map<string, readonly (readonly Run[])[]>()
   for (const moment of moments) {
     for (const [victim, role] of roles) {
-      test(`${moment.title} × ${role}`, async () => {
+      test(`2PC stays atomic under each fault of the ${role} at this point: ${moment.title}`, async () => {
         const row = await runRow(moment, victim)
         assert.equal(row.length, faults.length)
         rows.set(rowKey(moment, victim), row)

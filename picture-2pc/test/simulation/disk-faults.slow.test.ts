@@ -28,7 +28,7 @@ function notes(count: number): Note[] {
 }
 
 describe('the simulated disk', () => {
-  test('a crash leaves all that was synced, and a save under way wholly or not at all', async () => {
+  test('a crash of the simulated disk keeps all synced data, and all or none of a save in progress', async () => {
     const found = new Set<number>()
     for (let seed = 1; seed <= 300; seed += 1) {
       const disk = await written(12, 4)
@@ -41,7 +41,7 @@ describe('the simulated disk', () => {
     assert.deepEqual([...found].sort(), [12, 4, 5, 6])
   })
 
-  test('whatever byte is damaged, the log is refused or nothing is missing', async () => {
+  test('with any byte of the simulated disk damaged, the log is read completely or rejected', async () => {
     let refused = 0
     for (let seed = 1; seed <= 500; seed += 1) {
       const disk = await written(12, 12)

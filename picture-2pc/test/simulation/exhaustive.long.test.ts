@@ -85,7 +85,7 @@ const MIN_PAIRS = 1000
 describe('one transaction, every place at which something can go wrong', () => {
   for (const [scenario, places] of expected) {
     const { operation, votes } = scenario
-    test(`${operation}, ${votes}: nothing goes wrong`, async () => {
+    test(`${operation}, ${votes}: without faults, 2PC reaches the expected decision`, async () => {
       const { points, decision } = await runSingle(scenario, [])
       assert.equal(decision, votes === 'all yes' ? 'commit' : 'abort')
       assert.deepEqual(
@@ -95,13 +95,13 @@ describe('one transaction, every place at which something can go wrong', () => {
     })
   }
   for (const [scenario, places] of sampleOf(expected, 3)) {
-    test(`${scenario.operation}, ${scenario.votes}: one process fails`, async () => {
+    test(`${scenario.operation}, ${scenario.votes}: 2PC stays correct if one process fails at any step`, async () => {
       const all = places.reduce((sum, count) => sum + count, 0)
       assert.equal(await runSingles(scenario), all * undoubled.length)
     })
   }
   for (const [scenario] of expected) {
-    test(`${scenario.operation}, ${scenario.votes}: the coordinator and a participant fail`, {
+    test(`${scenario.operation}, ${scenario.votes}: 2PC stays correct if the coordinator and a participant fail at any steps`, {
       skip: needsThorough,
     }, async () => {
       assert.ok((await runPairs(scenario)) > MIN_PAIRS)

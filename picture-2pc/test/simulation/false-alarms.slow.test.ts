@@ -9,7 +9,7 @@ const SEEDS = {
 }
 
 for (const [seed, rule] of Object.entries(SEEDS)) {
-  test(`seed ${seed}: ${rule}`, async () => {
+  test(`the 2PC checkers raise no false alarm with seed ${seed}: ${rule}`, async () => {
     assert.deepEqual((await runSeed(Number(seed))).found, [])
   })
 }

@@ -4,7 +4,7 @@ import { runHalfFailures } from './half-failures.ts'
 
 const { SEED, SEEDS = '100' } = process.env
 
-test('under lasting faults, ready means that a transaction commits, and pictures are read', async () => {
+test('under lasting faults, a 2PC cluster that reports ready commits transactions and serves pictures', async () => {
   const seen = new Set<string>()
   const seeds = SEED ? [Number(SEED)] : Array.from({ length: Number(SEEDS) }, (_, at) => at + 1)
   for (const seed of seeds) {

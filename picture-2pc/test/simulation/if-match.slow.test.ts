@@ -5,7 +5,7 @@ import { runSeed } from './run-seed.ts'
 
 const SEEDS = 15
 
-test('clusters whose clients use If-Match: no change commits on another version', async () => {
+test('in simulated clusters, a change with If-Match never commits on a different version of the picture', async () => {
   let refused = 0
   for (let index = 0; index < SEEDS; index += 1) {
     const seed = FIRST_SEED_WITH_IF_MATCH + index

@@ -29,7 +29,7 @@ async function retold(seed: number, found: readonly string[]): Promise<string> {
   return storyOf(world.lines ?? [], found)
 }
 
-test('simulated clusters by seed are safe under random faults, and live once they are healed', async (context) => {
+test('seeded simulations of 2PC are safe under random faults, and live once the faults are healed', async (context) => {
   const repeats = process.env['SEED'] !== undefined
   const totals = new Map<string, number>()
   const failures: string[] = []

@@ -8,7 +8,7 @@ const votes = [
   { node: 'grpc-node3', vote: 'none', reason: 'no answer within 2000 ms' },
 ]
 
-test('the answer to a commit names the nodes that have not acknowledged it yet', () => {
+test('gallery: the answer to a commit names the nodes that have not acknowledged it yet', () => {
   const body = {
     transaction_id: 't',
     status: 'COMMITTED',
@@ -19,7 +19,7 @@ test('the answer to a commit names the nodes that have not acknowledged it yet',
   assert.deepEqual(stateOfAnswer(200, body), state)
 })
 
-test('the answer to an abort has the vote and the reason of each participant', () => {
+test('gallery: the answer to an abort has the vote and the reason of each participant', () => {
   const body = { transaction_id: 't', status: 'ABORTED', success: false, details: [], votes }
   assert.deepEqual(stateOfAnswer(409, body), {
     kind: 'aborted',
@@ -32,7 +32,7 @@ test('the answer to an abort has the vote and the reason of each participant', (
   })
 })
 
-test('an answer without a transaction names the nodes where the change took effect', () => {
+test('gallery: an answer without a transaction names the nodes where the change took effect', () => {
   const one = { success: true, filename: 'a.png', node: 'grpc-node2' }
   assert.deepEqual(stateOfAnswer(200, one), { kind: 'done', nodes: ['grpc-node2'], failed: [] })
   const nodes = [
@@ -46,7 +46,7 @@ test('an answer without a transaction names the nodes where the change took effe
   })
 })
 
-test('a change that took no effect is refused, and one that may have taken effect is unknown', () => {
+test('gallery: a change without effect is shown as refused, and one that may have taken effect as unknown', () => {
   const kind = (status: number, body: unknown) => stateOfAnswer(status, body).kind
   assert.equal(kind(413, { error: 'too large', code: 'PICTURE_TOO_LARGE' }), 'refused')
   assert.equal(kind(503, { error: 'no answer', code: 'UNREACHABLE' }), 'unknown')
@@ -58,7 +58,7 @@ test('a change that took no effect is refused, and one that may have taken effec
   assert.equal(isSettled(stateOfAnswer(502, null)), true)
 })
 
-test('an unrecognized error, or one that may follow a commit, leaves the outcome unknown', () => {
+test('gallery: an unrecognized error, or one that may follow a commit, leaves the outcome unknown', () => {
   for (const code of ['COORDINATOR_FENCED', 'OUTCOME_UNKNOWN', 'UNREACHABLE', 'A_NEW_CODE']) {
     const state = stateOfAnswer(503, { code, error: 'No. (connect ECONNREFUSED 10.0.0.2:50051)' })
     assert.equal(state.kind, 'unknown', code)
@@ -66,7 +66,7 @@ test('an unrecognized error, or one that may follow a commit, leaves the outcome
   }
 })
 
-test('after an unknown outcome, only a commit or an abort of the same key says what happened', () => {
+test('gallery: an unknown outcome is resolved only by a commit or an abort with the same idempotency key', () => {
   const kind = (body: object) => afterUnknown(stateOfAnswer(409, body)).kind
   for (const code of ['STOPPING', 'OVERLOADED', 'DISK_FULL', 'FILE_NOT_FOUND', 'PICTURE_EXISTS']) {
     assert.equal(kind({ code }), 'unknown', code)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { measured } from './benchmark.ts'
 
-test('the rate counts the answers, and the times are the median and the 95th percentile', () => {
+test('the page’s benchmark reports the response rate, and the median and 95th percentile latency', () => {
   // 1 to 100 ms, the largest first. If they were sorted as text, 100 would come before 2.
   const times = Array.from({ length: 100 }, (_, index) => 100 - index)
   assert.deepEqual(measured(times, 7, 2000), {
@@ -21,7 +21,7 @@ test('the rate counts the answers, and the times are the median and the 95th per
   })
 })
 
-test('without any answer the rate is 0', () => {
+test('the page’s benchmark reports a rate of 0 if no request was answered', () => {
   const none = { answered: 0, failed: 5, perSecond: 0, medianMs: 0, slowMs: 0 }
   assert.deepEqual(measured([], 5, 0), none)
   assert.deepEqual(measured([], 5, 100), none)

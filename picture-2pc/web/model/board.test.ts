@@ -16,7 +16,7 @@ function lane(told: FakeCluster, transactionId: string, node: string): string[] 
   )
 }
 
-test('a commit shows votes, decision and acknowledgements in their lanes, in order', () => {
+test('transaction board: a commit shows votes, decision and acknowledgements in their lanes, in order', () => {
   const told = new FakeCluster()
   told.commit('t1')
   const transaction = told.transaction('t1')
@@ -31,7 +31,7 @@ test('a commit shows votes, decision and acknowledgements in their lanes, in ord
   )
 })
 
-test('an abort names the participant that refused, and the reason', () => {
+test('transaction board: an abort names the participant that refused, and the reason', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
@@ -47,7 +47,7 @@ test('an abort names the participant that refused, and the reason', () => {
   assert.deepEqual([vote, reason], ['abort', 'PICTURE_NOT_FOUND'])
 })
 
-test('if the coordinator dies before its decision, the outcome is unknown until a node reports it', () => {
+test('transaction board: if the coordinator dies before its decision, the outcome is unknown until a node reports it', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
@@ -76,7 +76,7 @@ test('if the coordinator dies before its decision, the outcome is unknown until 
   assert.equal(phaseOf(transaction), 'aborted')
 })
 
-test('while the coordinator is dead, the page says which pictures are locked and for how long', () => {
+test('transaction board: while the coordinator is dead, the page says which pictures are locked and for how long', () => {
   const told = new FakeCluster()
   assert.match(lockedWords(told.board, 0), /at \d\d:\d\d:00, no picture was locked/)
   told.begin('t1')
@@ -85,7 +85,7 @@ test('while the coordinator is dead, the page says which pictures are locked and
   assert.match(lockedWords(told.board, 0), /, a\.png was locked\. .* may not decide alone/)
 })
 
-test('the sentence about locks and the cards of the nodes agree, whichever event came last', () => {
+test('transaction board: the lock summary and the node cards agree, whichever event came last', () => {
   const told = new FakeCluster()
   const assertLocked = (count: number) => {
     assert.equal(told.board.nodes.get(ONE)?.locksTotal, count)
@@ -111,7 +111,7 @@ test('the sentence about locks and the cards of the nodes agree, whichever event
   }
 })
 
-test('a commit found on the disk after a restart is delivered again, and its outcome is known', () => {
+test('transaction board: a commit found on the disk after a restart is delivered again, and its outcome is known', () => {
   const told = new FakeCluster()
   told.begin('t1')
   for (const node of PARTICIPANTS) told.vote('t1', node)
@@ -129,7 +129,7 @@ test('a commit found on the disk after a restart is delivered again, and its out
   assert.equal(phaseOf(told.transaction('t1')), 'committed')
 })
 
-test('missing events are shown as a gap only in the lane of their process', () => {
+test('transaction board: missing events are shown as a gap only in the lane of their process', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
@@ -155,7 +155,7 @@ test('missing events are shown as a gap only in the lane of their process', () =
   )
 })
 
-test('a new stream leaves a gap in each lane from the last event before it to the first one after it', () => {
+test('transaction board: after a reconnect without resume, each node’s lane shows a gap for the time without events', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
@@ -172,7 +172,7 @@ test('a new stream leaves a gap in each lane from the last event before it to th
   assert.ok(!lane(told, 't1', ONE).includes('gap'), 'it was not heard again')
 })
 
-test('events that a resumed stream repeats do not count twice', () => {
+test('transaction board: events that a resumed stream repeats do not count twice', () => {
   const told = new FakeCluster()
   told.begin('t1')
   const event = told.say(COORDINATOR, {
@@ -186,7 +186,7 @@ test('events that a resumed stream repeats do not count twice', () => {
   assert.equal(told.transaction('t1').parts.get(ONE)?.failures, 1)
 })
 
-test('events of an earlier incarnation that a resumed stream repeats do not mean a restart', () => {
+test('transaction board: events of an earlier incarnation that a resumed stream repeats do not mean a restart', () => {
   const told = new FakeCluster()
   told.begin('t1')
   const old = told.say(ONE, { kind: 'prepared', transactionId: 't1', filename: 'a.png' })
@@ -197,7 +197,7 @@ test('events of an earlier incarnation that a resumed stream repeats do not mean
   assert.equal(told.board.nodes.get(ONE)?.restarts, 1)
 })
 
-test('a page opened later learns from the states which transactions are open and which pictures are locked', () => {
+test('transaction board: a page opened later learns from the states which transactions are open and which pictures are locked', () => {
   const told = new FakeCluster()
   const open = openTransaction('t1', 400)
   told.status(COORDINATOR, { open: 1, transactions: [open] })
@@ -210,7 +210,7 @@ test('a page opened later learns from the states which transactions are open and
   assert.equal(phaseOf(transaction), 'unknown', 'it is over, and nobody told how')
 })
 
-test('the coordinator’s transaction history is merged with the events and does not replace them', () => {
+test('transaction board: the coordinator’s transaction history is merged with the events and does not replace them', () => {
   const told = new FakeCluster()
   const at = (ms: number) => new Date(ms).toISOString()
   const body = {
@@ -236,7 +236,7 @@ test('the coordinator’s transaction history is merged with the events and does
   assert.equal(summaryOf({ transaction_id: 't1' }), null)
 })
 
-test('if an answer and the stream report the same thing, it is shown once', () => {
+test('transaction board: a step reported by both the HTTP response and the event stream is shown once', () => {
   const told = new FakeCluster()
   const began = new Date(500).toISOString()
   const vote = { node: ONE, vote: 'VoteCommit', voted_at: began }
@@ -259,7 +259,7 @@ test('if an answer and the stream report the same thing, it is shown once', () =
   assert.equal(kinds.filter((each) => each === 'voted').length, 3)
 })
 
-test('a participant that is not heard is marked, and keeps its last known locks', () => {
+test('transaction board: an unreachable participant is marked, and keeps its last known locks', () => {
   const told = new FakeCluster()
   const lock = { transactionId: 't1', filename: 'a.png', coordinator: COORDINATOR }
   told.status(ONE, { locks: [{ ...lock, operation: 'delete', preparedAt: 500 }], locksTotal: 1 })
@@ -268,7 +268,7 @@ test('a participant that is not heard is marked, and keeps its last known locks'
   assert.deepEqual([node?.reachable, node?.reason, node?.locks.length], [false, 'no connection', 1])
 })
 
-test('the memory is bounded, both for many transactions and for one that never ends', () => {
+test('transaction board: the memory is bounded, both for many transactions and for one that never ends', () => {
   const told = new FakeCluster()
   told.begin('open')
   for (let retry = 0; retry < 1000; retry += 1) {
@@ -285,7 +285,7 @@ test('the memory is bounded, both for many transactions and for one that never e
   assert.ok(told.board.transactions.has('t1499'))
 })
 
-test('whatever events are lost, the board never throws and never shows a commit that did not happen', () => {
+test('transaction board: whatever events are lost, the board never throws and never shows a commit that did not happen', () => {
   const steps = fc.array(fc.tuple(fc.nat(9), fc.nat(3)), { minLength: 1, maxLength: 60 })
   fc.assert(
     fc.property(steps, (chosen) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LoadQueue } from './load-queue.ts'
 
-test('loads start in order as permits become free, and one that has left never starts', () => {
+test('LoadQueue starts loads in order as permits become free, and never starts a cancelled one', () => {
   const queue = new LoadQueue(2)
   let started = ''
   const [a, , c] = [...'abcde'].map((name) =>

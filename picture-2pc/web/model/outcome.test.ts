@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { stateOfAnswer } from './answers.ts'
 import { hasFailed, isUnknown, isWorthWaiting, outcomeText } from './outcome.ts'
 
-test('an abort names together the nodes that gave the same reason', () => {
+test('gallery: an abort message groups the participants that gave the same reason', () => {
   const votes = [
     { node: 'a', vote: 'abort', reason: 'PICTURE_NOT_FOUND' },
     { node: 'b', vote: 'commit', reason: '' },
@@ -16,7 +16,7 @@ test('an abort names together the nodes that gave the same reason', () => {
   )
 })
 
-test('only what certainly took no effect counts as failed', () => {
+test('gallery: a change is shown as failed only if it certainly had no effect', () => {
   const on = (code: string) =>
     ({ kind: 'done', nodes: ['a'], failed: [{ node: 'b', code }] }) as const
   for (const state of [{ kind: 'unknown', why: '' } as const, on('UNREACHABLE')]) {
@@ -29,7 +29,7 @@ test('only what certainly took no effect counts as failed', () => {
   assert.equal(hasFailed({ kind: 'waiting' }), false)
 })
 
-test('an upload waits for a node that is away or busy, and not for a name that is taken or a full disk', () => {
+test('gallery: an upload is retried if a node is down or busy, but not if the name is taken or a disk is full', () => {
   const waitsAfter = (...reasons: string[]) => {
     const votes = reasons.map((reason) => ({ node: 'a', vote: 'VoteAbort', reason }))
     return isWorthWaiting(stateOfAnswer(409, { status: 'ABORTED', votes }))

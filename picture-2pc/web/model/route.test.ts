@@ -9,7 +9,7 @@ test('every picture name round-trips through its link', () => {
   }
 })
 
-test('an empty URL fragment opens the protocol view, an unknown one is no route, and a bare % stays in the name', () => {
+test('gallery: an empty URL fragment opens the protocol view, an unknown one is no route, and a bare % stays in the name', () => {
   assert.deepEqual(
     ['', '#main', '#gallery/5%'].map((hash) => routeOf(hash)),
     [HOME, null, { view: 'gallery', picture: '5%' }],

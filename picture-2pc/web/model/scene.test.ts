@@ -6,7 +6,7 @@ import { COORDINATOR, FakeCluster, PARTICIPANTS } from './test/stream.ts'
 
 const [ONE, TWO] = PARTICIPANTS
 
-test('a commit is drawn from left to right: each lane is in order, and no message goes back in time', () => {
+test('2PC diagram: a commit is drawn from left to right, and no message goes back in time', () => {
   const told = new FakeCluster()
   told.commit('t1')
   const scene = sceneOf(told.transaction('t1'), { everything: true })
@@ -26,7 +26,7 @@ test('a commit is drawn from left to right: each lane is in order, and no messag
   assert.equal(scene.ticks[0]?.at, 0)
 })
 
-test('things within one millisecond are still drawn in their order', () => {
+test('2PC diagram: things within one millisecond are still drawn in their order', () => {
   const told = new FakeCluster()
   Object.defineProperty(told, 'time', { get: () => 5000, set: () => undefined })
   told.commit('t1')
@@ -36,7 +36,7 @@ test('things within one millisecond are still drawn in their order', () => {
   assert.ok(width > 10)
 })
 
-test('a long pause is drawn shorter and marked', () => {
+test('2PC diagram: a long pause is drawn shorter and marked', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
@@ -53,7 +53,7 @@ test('a long pause is drawn shorter and marked', () => {
 
 const order = { transactionId: 't1', type: 'GlobalCommit', from: COORDINATOR, to: ONE }
 
-test('a message to a dead process has no arrival, and its repetition has one', () => {
+test('2PC diagram: a message to a dead process is drawn without an arrival, and its retransmission with one', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.message('sent', { ...order, number: 1 })
@@ -65,7 +65,7 @@ test('a message to a dead process has no arrival, and its repetition has one', (
   assert.notEqual(came?.receivedAt, null)
 })
 
-test('a repetition that never arrived is not mistaken for the message that arrived', () => {
+test('2PC diagram: a lost retransmission is not mistaken for the message that arrived', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.message('sent', { ...order, number: 1 })
@@ -76,7 +76,7 @@ test('a repetition that never arrived is not mistaken for the message that arriv
   assert.equal(lost?.receivedAt, null)
 })
 
-test('a participant that asks for the decision is not shown as the coordinator', () => {
+test('2PC diagram: a participant that asks for the decision is not shown as the coordinator', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
@@ -88,7 +88,7 @@ test('a participant that asks for the decision is not shown as the coordinator',
   assert.deepEqual([...parts.keys()], [ONE])
 })
 
-test('a lock whose end was not heard is drawn up to the last known event', () => {
+test('2PC diagram: a lock whose release was not observed is drawn up to the last known event', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
@@ -99,7 +99,7 @@ test('a lock whose end was not heard is drawn up to the last known event', () =>
   assert.deepEqual([locks[0]?.unheardEnd, gaps.length, gaps[0]?.missing], [true, 1, 2])
 })
 
-test('the compact diagram omits records that are not forced', () => {
+test('2PC diagram: the compact diagram omits records that are not forced', () => {
   const told = new FakeCluster()
   told.commit('t1')
   told.say(COORDINATOR, {

@@ -13,7 +13,7 @@ function names(shelf: Shelf): string[] {
   return shelf.pictures.map(({ name }) => name)
 }
 
-test('parts of the list follow each other, and a part that is read again replaces the old one', () => {
+test('gallery: pages of the picture list are appended in order, and a reloaded page replaces the old one', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a', 'b'], 'b'))
   shelf.take('b', page(['c', 'd'], null))
@@ -24,7 +24,7 @@ test('parts of the list follow each other, and a part that is read again replace
   assert.deepEqual(names(shelf), ['b', 'c'])
 })
 
-test('a picture is added, changed and removed at its place, but not beyond the loaded part of the list', () => {
+test('gallery: a picture is added, changed and removed at its place, but not beyond the loaded part of the list', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a', 'm'], 'm'))
   const [found] = page(['f'], null).pictures
@@ -41,7 +41,7 @@ test('a picture is added, changed and removed at its place, but not beyond the l
   assert.deepEqual(names(shelf), ['a', 'm'])
 })
 
-test('if the bytes under a name change, the picture gets a new generation', () => {
+test('gallery: a picture’s generation number changes when its content is replaced', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a'], null))
   assert.equal(shelf.pictures[0]?.generation, 0)
@@ -50,7 +50,7 @@ test('if the bytes under a name change, the picture gets a new generation', () =
   assert.equal(shelf.pictures[0]?.generation, 1)
 })
 
-test('the size and time of old bytes are not shown for new bytes, and a new time means new bytes', () => {
+test('gallery: a replaced picture drops its old size and upload time, and a new upload time counts as a replacement', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a'], null))
   const [found] = page(['a'], null).pictures
@@ -69,7 +69,7 @@ test('the size and time of old bytes are not shown for new bytes, and a new time
   assert.equal(shelf.pictures[0]?.generation, 2, 'a search forgets nothing')
 })
 
-test('after any changes the names are sorted, and each is there once', () => {
+test('gallery: after any changes the names are sorted, and each is there once', () => {
   const name = fc.constantFrom('a', 'b', 'B', 'ä', '😀', '<script>', 'z')
   fc.assert(
     fc.property(fc.array(fc.tuple(name, fc.boolean())), (steps) => {
@@ -87,7 +87,7 @@ test('after any changes the names are sorted, and each is there once', () => {
   )
 })
 
-test('pinned pictures are shown first and once, also beyond the pages that were read', () => {
+test('gallery: pinned pictures are shown first and once, also beyond the pages that were read', () => {
   const shelf = new Shelf()
   const found = (name: string) => ({
     name,
@@ -112,7 +112,7 @@ test('pinned pictures are shown first and once, also beyond the pages that were 
   assert.deepEqual([shown(), shelf.unlisted.length], ['abc', 24])
 })
 
-test('a participant that is behind takes away no picture and no like while the others are silent', () => {
+test('gallery: a lagging participant’s list removes no picture or like while the other participants are unreachable', () => {
   const shelf = new Shelf()
   const after = (body: object, silent: readonly string[]) => {
     shelf.take('', pageOf(body, null, silent))

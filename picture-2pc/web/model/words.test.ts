@@ -10,7 +10,7 @@ function line(node: string, what: Moment['what']) {
   return lineOf({ node, start: 'a', sequence: 1, time: 0, what }, transaction)
 }
 
-test('the sender and the receiver of a message each have a sentence, with the message name of the logs', () => {
+test('gallery: sending and receiving a message each have a description that uses its name from the logs', () => {
   const asked = { type: 'VoteRequest', from: 'http-node1', to: 'grpc-node1', number: 1 }
   const answered = { type: 'VoteAbort', from: 'grpc-node1', to: 'http-node1', number: 1 }
   assert.deepEqual(
@@ -29,12 +29,12 @@ test('the sender and the receiver of a message each have a sentence, with the me
   )
 })
 
-test('a reason that is not a known code is shown as it is', () => {
+test('gallery: a reason that is not a known code is shown as it is', () => {
   assert.equal(reasonWords('no answer within 2000 ms'), 'no answer within 2000 ms')
   assert.notEqual(reasonWords('PICTURE_LOCKED'), 'PICTURE_LOCKED')
 })
 
-test('raw network errors are never shown as a reason', () => {
+test('gallery: raw network errors are never shown as a reason', () => {
   for (const reason of [
     'connect ECONNREFUSED 127.0.0.1:50062',
     'connect EHOSTUNREACH ::1:50062',

@@ -11,7 +11,7 @@ const ENOUGH = 20
 const KINDS_OF_FAULTS = 3
 
 for (const torture of [tortureRaft, tortureTwoPhaseCommit]) {
-  test(`${torture.name}: processes, network and disks fail at random while clients work`, async (t) => {
+  test(`${torture.name}: the guarantees hold while processes, network and disks fail at random under client load`, async (t) => {
     const seed = Number(process.env['SEED'] ?? randomInt(2 ** 31))
     t.diagnostic(`again: SEED=${seed} npm test -- torture`)
     const began = performance.now()

@@ -35,7 +35,7 @@ function standingOf({ library }: Program): { ready: boolean; diverged: boolean }
 const SOUND = { ready: true, diverged: false }
 const DIVERGED = { ready: false, diverged: true }
 
-test('a diverged follower is not made leader by graceful restarts, and an empty disk mends it', async () => {
+test('graceful restarts do not make a diverged follower leader, and wiping its disk repairs it', async () => {
   const { site, wrong, sound } = await diverged('follower')
   wrong.running?.replicated?.observe({ leadershipChanged: () => site.world.fail('it leads') })
   await assert.rejects(
@@ -60,7 +60,7 @@ test('a diverged node stays unready after a snapshot and a restart, unless an ol
   assert.deepEqual(standingOf(wrong), { ready: true, diverged: true })
 })
 
-test('a diverged node that wins an election hands over before the sound ones count as diverged', async () => {
+test('a diverged node that wins an election transfers leadership before healthy nodes are marked as diverged', async () => {
   const { site, wrong, sound } = await diverged('follower')
   const { term } = wrong.library.status()
   wrong.running?.replicated?.campaign()
@@ -70,7 +70,7 @@ test('a diverged node that wins an election hands over before the sound ones cou
 })
 
 for (const hasSnapshots of [false, true]) {
-  test(`if the leader was wrong, the others become ready without a write once it stops, ${hasSnapshots ? 'after' : 'before'} a snapshot`, async () => {
+  test(`once a diverged leader stops, the other nodes become ready without a write, ${hasSnapshots ? 'after' : 'before'} a snapshot`, async () => {
     const { site, wrong, sound } = await diverged('leader')
     for (const member of hasSnapshots ? sound : []) {
       await site.snapshot(member)

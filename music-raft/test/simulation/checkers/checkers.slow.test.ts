@@ -162,7 +162,7 @@ test('the checker detects a decreasing term or commit index', () => {
   assertSees(/n1 committed 6 after 6/, sound, (checks) => checks.observe(1, committed(6), 4))
 })
 
-test('Durability: a disk that lost a term, a vote, an entry that it had confirmed', () => {
+test('Durability: detects a disk that lost a persisted term, vote or entry', () => {
   const hardState = { currentTerm: 3, votedFor: 2, recovering: 0 }
   const entries = [entry(1, 1), entry(3, 2)]
   const sound = (checks: Checks) => {
@@ -197,7 +197,7 @@ test('Durability: detects an acknowledged write that some or all nodes never app
   })
 })
 
-test('Exactly-once: a request that takes effect twice, or although it was refused', () => {
+test('Exactly-once: detects a request that takes effect twice, or despite being rejected', () => {
   const sound = (checks: Checks) => {
     applies(checks, 1, 1)
     applies(checks, 1, 2, { ...done, replayed: true }, 1)

@@ -27,7 +27,7 @@ function node(value: RaftNodeState, matchIndex: number | null = null): NodeView 
 const at = (index: number, more: Partial<RaftNodeState> = {}) =>
   state(2, { lastIndex: index, savedIndex: index, commitIndex: index, lastApplied: index, ...more })
 
-test('the segments of a log bar are contiguous and end at the last index', () => {
+test('cluster page: the segments of a log bar are contiguous and end at the last index', () => {
   const index = fc.nat(1000)
   const any = fc.tuple(index, index, index, index, index)
   fc.assert(
@@ -56,7 +56,7 @@ test('the segments of a log bar are contiguous and end at the last index', () =>
   )
 })
 
-test('the log tail shows the shortest and the longest log on one axis', () => {
+test('cluster page: the log tail shows the shortest and the longest log on one axis', () => {
   const index = fc.integer({ min: 1, max: 5_000_000 })
   fc.assert(
     fc.property(index, index, (one, other) => {
@@ -67,19 +67,19 @@ test('the log tail shows the shortest and the longest log on one axis', () => {
   )
 })
 
-test('the log axis moves in steps, not with every entry', () => {
+test('cluster page: the log axis moves in steps, not with every entry', () => {
   const axes = Array.from({ length: 200 }, (_, more) =>
     JSON.stringify(logAxis([node(at(100_000 + more))], 'tail')),
   )
   assert.ok(new Set(axes).size <= 50, `${new Set(axes).size}`)
 })
 
-test('a node that is 100 entries behind has a visibly shorter log bar', () => {
+test('cluster page: a node that is 100 entries behind has a visibly shorter log bar', () => {
   const axis = logAxis([node(at(1_000_000)), node(at(999_900))], 'tail')
   assert.ok(positionOn(axis, 1_000_000) - positionOn(axis, 999_900) > 0.2)
 })
 
-test('a log is called the same as the leader’s only if it is, to the last entry', () => {
+test('cluster page: a log is called the same as the leader’s only if it is, to the last entry', () => {
   const terms = [
     { term: 1, from: 1, to: 8000 },
     { term: 3, from: 8001, to: 9000 },
@@ -103,7 +103,7 @@ test('a log is called the same as the leader’s only if it is, to the last entr
   assert.deepEqual(compareWithLeader(stale, first), { kind: 'unknown' })
 })
 
-test('segments of roles are in order, and the last one is open', () => {
+test('cluster page: a node’s role timeline is in order, and its last segment is open-ended', () => {
   const roles = new RoleHistory()
   roles.mark(1, { time: 300, state: 'leader', term: 2 })
   roles.mark(1, { time: 100, state: 'follower', term: 1 })

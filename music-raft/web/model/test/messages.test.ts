@@ -22,7 +22,7 @@ function append(number: number, more: Partial<MessageEvent> = {}): MessageEvent 
   }
 }
 
-test('the send and receive events of a message make one arrow, in either order', () => {
+test('message diagram: the send and receive events of a message make one arrow, in either order', () => {
   const log = new MessageLog()
   log.takeMessage(append(1), 100)
   log.takeMessage(append(1, { direction: 'received' }), 103)
@@ -35,20 +35,20 @@ test('the send and receive events of a message make one arrow, in either order',
   ])
 })
 
-test('a request and its answer are different messages', () => {
+test('message diagram: a request and its response are drawn as separate messages', () => {
   const log = new MessageLog()
   log.takeMessage(append(1, { type: 'RequestVote' }), 1)
   log.takeMessage(append(1, { type: 'RequestVoteResponse', from: 2, to: 1, success: false }), 3)
   assert.deepEqual([...log.arrows].map(styleOf), ['election', 'refusal'])
 })
 
-test('a send or receive event alone implies nothing about the other end', () => {
+test('message diagram: a send or receive event alone implies nothing about the other end', () => {
   const log = new MessageLog()
   log.takeMessage(append(1), 100)
   assert.equal(log.arrows.at(0)?.receivedAt, null)
 })
 
-test('a message that nobody received is lost, once it has had the time to arrive', () => {
+test('message diagram: a message that nobody received is lost, once it has had the time to arrive', () => {
   const log = new MessageLog()
   const lost = () => [...diagramOf(log, 0, 5000, ALL).lost].map(({ to }) => to)
   log.takeMessage(append(1, { to: 2 }), 100)
@@ -62,7 +62,7 @@ test('a message that nobody received is lost, once it has had the time to arrive
   assert.deepEqual(lost(), [], 'it may be one of the nine')
 })
 
-test('many messages that nobody received are drawn as lost', () => {
+test('message diagram: many messages that nobody received are drawn as lost', () => {
   const log = new MessageLog()
   const counts = [2, 3].map((peer) => ({
     direction: 'sent' as const,
@@ -80,14 +80,14 @@ test('many messages that nobody received are drawn as lost', () => {
   assert.deepEqual(lost(), [3])
 })
 
-test('few messages are drawn one by one', () => {
+test('message diagram: at low traffic, each message is drawn as its own arrow', () => {
   const log = new MessageLog()
   for (let number = 0; number < 50; number += 1) log.takeMessage(append(number), 1000 + number)
   const { arrows, groups, messages } = diagramOf(log, 1010, 1030, ALL)
   assert.deepEqual([arrows.length, groups.length, messages], [21, 0, 21])
 })
 
-test('many messages are drawn as bundles without omitting any, and votes stay separate', () => {
+test('message diagram: many messages are drawn as bundles without omitting any, and votes stay separate', () => {
   const log = new MessageLog()
   for (let number = 0; number < 5000; number += 1) log.takeMessage(append(number), 1000 + number)
   log.takeMessage(append(9, { type: 'RequestVote' }), 3000)
@@ -104,7 +104,7 @@ test('many messages are drawn as bundles without omitting any, and votes stay se
   )
 })
 
-test('the time slices of the diagram keep their messages as time advances', () => {
+test('message diagram: the time slices of the diagram keep their messages as time advances', () => {
   const log = new MessageLog()
   for (let number = 0; number < 5000; number += 1) log.takeMessage(append(number), 1000 + number)
   const middle = (begin: number) =>
@@ -112,7 +112,7 @@ test('the time slices of the diagram keep their messages as time advances', () =
   assert.deepEqual(middle(1000), middle(1077))
 })
 
-test('aggregated messages are counted once, although sender and receiver both report them', () => {
+test('message diagram: aggregated messages are counted once, although sender and receiver both report them', () => {
   const log = new MessageLog()
   const counts = (direction: 'sent' | 'received', peer: number) => ({
     kind: 'messages' as const,
@@ -130,7 +130,7 @@ test('aggregated messages are counted once, although sender and receiver both re
   ])
 })
 
-test('heartbeats and answers can be left out', () => {
+test('message diagram: heartbeats and answers can be left out', () => {
   const log = new MessageLog()
   log.takeMessage(append(1, { entries: 0 }), 10)
   log.takeMessage(append(1, { type: 'AppendEntriesResponse', from: 2, to: 1, success: true }), 11)
@@ -142,7 +142,7 @@ test('heartbeats and answers can be left out', () => {
   assert.deepEqual(drawn(ALL), ['answer', 'entries', 'heartbeat'])
 })
 
-test('the number of arrows in the diagram is bounded', () => {
+test('message diagram: the number of arrows in the diagram is bounded', () => {
   const log = new MessageLog()
   for (let number = 0; number < 3000; number += 1) {
     log.takeMessage(append(number, { type: 'RequestVote' }), 1000 + number)
@@ -150,13 +150,13 @@ test('the number of arrows in the diagram is bounded', () => {
   assert.ok(diagramOf(log, 1000, 4000, ALL).arrows.length <= MAX_DRAWN)
 })
 
-test('the live diagram ends slightly before the present', () => {
+test('message diagram: the live diagram ends slightly before the present', () => {
   const clock = new ViewClock()
   assert.equal(clock.end(10_000, 0), 10_000 - DELAY_MS)
   assert.equal(clock.span, SPAN_MS)
 })
 
-test('pausing freezes the diagram, and resuming returns to the present', () => {
+test('message diagram: pausing freezes the diagram, and resuming returns to the present', () => {
   const clock = new ViewClock()
   clock.end(10_000, 0)
   clock.pause(true)
@@ -166,7 +166,7 @@ test('pausing freezes the diagram, and resuming returns to the present', () => {
   assert.equal(clock.end(15_000, 0), 15_000 - DELAY_MS)
 })
 
-test('slow motion slows down and zooms in by the same factor, from the moment shown', () => {
+test('message diagram: slow motion slows down and zooms in by the same factor, from the moment shown', () => {
   const clock = new ViewClock()
   clock.setSpeed(0.1)
   assert.equal(clock.span, SPAN_MS / 10)
@@ -176,7 +176,7 @@ test('slow motion slows down and zooms in by the same factor, from the moment sh
   assert.equal(clock.end(12_000, 0), 12_000 - DELAY_MS)
 })
 
-test('slow motion never shows what is forgotten, nor the future', () => {
+test('message diagram: slow motion stays between the oldest retained event and the present', () => {
   const clock = new ViewClock()
   clock.setSpeed(0.01)
   clock.end(10_000, 0)
@@ -185,7 +185,7 @@ test('slow motion never shows what is forgotten, nor the future', () => {
   assert.equal(clock.end(100_000, 0), 100_000 - DELAY_MS)
 })
 
-test('an election is played from its beginning, a hundred times slower', () => {
+test('message diagram: an election is played from its beginning, a hundred times slower', () => {
   const clock = new ViewClock()
   clock.end(60_000, 0)
   clock.playSlowlyFrom(40_000)
@@ -204,7 +204,7 @@ test('an election is played from its beginning, a hundred times slower', () => {
   assert.equal(roles.electionBegan(2, 30), 10)
 })
 
-test('stepping goes to the next message in time, and skips filtered ones', () => {
+test('message diagram: stepping goes to the next message in time, and skips filtered ones', () => {
   const log = new MessageLog()
   log.takeMessage(append(1), 300)
   log.takeMessage(append(2), 100)

@@ -11,7 +11,7 @@ const read = (text: string) =>
 const tracks = (title: string) =>
   Array.from({ length: 600 }, (_, at) => ({ id: `t${at}`, title, artist: '', duration: 1 }))
 
-test('a batch fits into one request, also if JSON makes its texts longer', () => {
+test('playlist import: a batch fits into one request, also if JSON makes its texts longer', () => {
   assert.equal(nextBatch(tracks('short'), NOT_BEGUN).length, MAX_TRACKS_AT_ONCE)
   for (const title of ['é'.repeat(256), '\u0001'.repeat(512)]) {
     const bytes = Buffer.byteLength(JSON.stringify({ tracks: nextBatch(tracks(title), NOT_BEGUN) }))
@@ -19,7 +19,7 @@ test('a batch fits into one request, also if JSON makes its texts longer', () =>
   }
 })
 
-test('a load goes on at the first track that is not known to be queued', () => {
+test('playlist import: an interrupted load resumes at the first track not known to be queued', () => {
   const codes = ['APPLIED', 'ALREADY_QUEUED', 'QUEUE_FULL', 'ALREADY_QUEUED']
   const full = afterBatch(NOT_BEGUN, { state: 'done', message: '', codes })
   assert.deepEqual(full, { added: 1, alreadyQueued: 1, idTaken: 0, problem: 'the queue is full' })
@@ -29,20 +29,20 @@ test('a load goes on at the first track that is not known to be queued', () => {
   assert.notEqual(afterBatch(NOT_BEGUN, { state: 'done', message: '', codes: [] }).problem, '')
 })
 
-test('rows that are no songs are counted, and a list is read up to its limit', async () => {
+test('playlist import: rows that are no songs are counted, and a list is read up to its limit', async () => {
   const list = await read(`id,title,duration\nbad,B,soon\n${'a,A,200\n'.repeat(MAX_ROWS)}`)
   assert.ok(list.kind === 'understood')
   const { tracks, skipped, problems, isCut } = list
   assert.deepEqual([tracks.length, skipped, problems[0]?.line, isCut], [MAX_ROWS - 1, 1, 2, true])
 })
 
-test('a file that cannot be read is refused', async () => {
+test('playlist import: a file that cannot be read is refused', async () => {
   const stream = () => new ReadableStream({ pull: (control) => control.error(new Error('gone')) })
   const list = await readPlaylist({ name: 'folder', stream }, {}, new AbortController().signal)
   assert.equal(list.kind === 'refused' && list.reason, 'the file cannot be read')
 })
 
-test('the reader’s advice names no option of the command line', () => {
+test('playlist import: advice shown on the page mentions no command-line option', () => {
   assert.equal(
     fixWords({ heading: false, title: 2, artist: 0 }),
     'No heading, Title: column 2, Artist: none',

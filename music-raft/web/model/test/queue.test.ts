@@ -21,7 +21,7 @@ test('the outbox sends one write at a time, in order, with increasing request id
   assert.equal(outbox.next()?.requestId, 2)
 })
 
-test('completed writes become uncertain when the cluster is replaced', () => {
+test('queue page: completed writes become uncertain when the cluster is replaced', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.add(ADD)
@@ -33,7 +33,7 @@ test('completed writes become uncertain when the cluster is replaced', () => {
   )
 })
 
-test('a write with an unknown outcome is retried with the same request id until it is resolved', () => {
+test('queue page: a write with an unknown outcome is retried with the same request id until it is resolved', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   for (let attempt = 1; attempt <= 3; attempt += 1) {
@@ -48,7 +48,7 @@ test('a write with an unknown outcome is retried with the same request id until 
   assert.deepEqual([outbox.writes[0]?.state, outbox.writes[0]?.attempts], ['done', 4])
 })
 
-test('an unknown outcome stays unknown when a later attempt has no effect', () => {
+test('queue page: an unknown outcome stays unknown when a later attempt has no effect', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.sent(1)
@@ -60,7 +60,7 @@ test('an unknown outcome stays unknown when a later attempt has no effect', () =
   assert.equal(outbox.writes[0]?.state, 'abandoned', 'never called refused')
 })
 
-test('a write that had no effect is retried, and shown as such', () => {
+test('queue page: a write that had no effect is retried, and shown as such', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.sent(1)
@@ -70,7 +70,7 @@ test('a write that had no effect is retried, and shown as such', () => {
   assert.equal(outbox.next()?.state, 'pending')
 })
 
-test('an abandoned write is reported as having no effect only if no attempt could have had one', () => {
+test('queue page: an abandoned write is reported as having no effect only if no attempt could have had one', () => {
   const outbox = new Outbox()
   for (let times = 0; times < 3; times += 1) outbox.add(ADD)
   outbox.sent(1)
@@ -87,7 +87,7 @@ test('an abandoned write is reported as having no effect only if no attempt coul
   assert.equal(outbox.writes[0]?.state, 'abandoned', 'a late answer changes nothing')
 })
 
-test('the outbox bounds both pending and finished writes', () => {
+test('queue page: the outbox bounds both pending and finished writes', () => {
   const outbox = new Outbox()
   for (let times = 0; times < MAX_OPEN; times += 1) assert.ok(outbox.add(ADD))
   assert.equal(outbox.add(ADD), null)
@@ -97,7 +97,7 @@ test('the outbox bounds both pending and finished writes', () => {
   assert.equal(outbox.writes.length, MAX_SETTLED)
 })
 
-test('HTTP responses are interpreted as docs/HTTP.md specifies', () => {
+test('queue page: HTTP responses are interpreted as docs/HTTP.md specifies', () => {
   const kind = (status: number, body: unknown) => outcomeOf(status, body).kind
   assert.equal(kind(200, { code: 'APPLIED', message: 'Queued by Leader' }), 'done')
   assert.equal(kind(200, { code: 'ALREADY_QUEUED', message: 'there' }), 'noEffect')
@@ -116,7 +116,7 @@ test('HTTP responses are interpreted as docs/HTTP.md specifies', () => {
   assert.equal(kind(500, 'text'), 'unknown')
 })
 
-test('search finds every word, whatever case and accents', () => {
+test('queue page: search finds every word, whatever case and accents', () => {
   const tracks = [
     { id: 'a', title: 'Électrique Été', artist: 'Løvstad' },
     { id: 'b', title: 'Retry', artist: 'Me' },
@@ -133,7 +133,7 @@ test('search finds every word, whatever case and accents', () => {
   assert.deepEqual(found('nothing'), [])
 })
 
-test('form input is parsed into a track, or gives a validation error', async () => {
+test('queue page: form input is parsed into a track, or gives a validation error', async () => {
   const form = { id: ' x ', title: ' <b>T</b> ', artist: '', duration: '3:05' }
   assert.deepEqual(await trackOfForm(form), {
     id: 'x',
@@ -156,7 +156,7 @@ test('form input is parsed into a track, or gives a validation error', async () 
   assert.deepEqual(['', '90', '1:02:03', 'x', '-1'].map(secondsOf), [0, 90, 3723, null, null])
 })
 
-test('result messages contain no track id', () => {
+test('queue page: result messages contain no track id', () => {
   const words = (body: unknown) => outcomeOf(200, body).message
   assert.equal(words({ code: 'APPLIED', message: 'track "0c3" has votes: 4' }), '')
   assert.equal(words({ code: 'ALREADY_QUEUED', message: 'track "0c3"' }), 'it is already queued')
@@ -164,7 +164,7 @@ test('result messages contain no track id', () => {
   assert.equal(words({ id: '' }), 'the queue is empty')
 })
 
-test('no error shows an address or the error of a socket', () => {
+test('queue page: no error shows an address or the error of a socket', () => {
   for (const code of [...Object.keys(catalogue), 'NOTHING_SENT', 'NEW', '']) {
     if (code === 'INVALID_ARGUMENT') continue
     const body = { code, message: 'connect ECONNREFUSED 127.0.0.1:15152' }
@@ -172,7 +172,7 @@ test('no error shows an address or the error of a socket', () => {
   }
 })
 
-test('a change whose answer the cluster has forgotten ends as unknown, and the next one is sent', () => {
+test('queue page: a write whose session has expired ends as unknown, and the next write is sent', () => {
   const expired = { code: 'OUTCOME_UNKNOWN', outcome: 'unknown', retryable: false }
   for (const outcome of [outcomeOf(504, expired), outcomeOf(200, { code: 'STALE_REQUEST' })]) {
     const outbox = new Outbox()
@@ -184,7 +184,7 @@ test('a change whose answer the cluster has forgotten ends as unknown, and the n
   }
 })
 
-test('a song is found under any id, but not by a part of its title', () => {
+test('queue page: the duplicate check finds a song under any id, but not by a part of its title', () => {
   const tracks = [
     { id: '1', title: 'Retry', artist: 'Others' },
     { id: '2', title: 'Retry', artist: 'The  Followers' },
