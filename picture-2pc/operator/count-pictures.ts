@@ -1,4 +1,5 @@
 // A log lists pictures whether their files exist or not. What a repair or a restore reports is counted by the files.
+import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { StorageFailure } from '../../common/disk/storage-errors.ts'
 import type { Inventory } from '../../common/operator/maintenance.ts'
@@ -13,7 +14,8 @@ type Listed = readonly [filename: string, Picture]
 
 /** The number of pictures with a file, on a disk that has just got a new log. Rejects if that cannot be read. */
 export async function countStored(directory: string): Promise<number> {
-  const files = new Set(await readdir(pathOfBlob(directory, '')))
+  const folder = pathOfBlob(directory, '')
+  const files = new Set(existsSync(folder) ? await readdir(folder) : [])
   let stored = 0
   const { snapshot } = await readWal<never, { pictures: readonly Listed[] }>(directory, {
     pictures: ([, { blob }]) => {
