@@ -98,10 +98,10 @@ export class HalfFailures {
     const world = this.#world
     const ready = world.nodes.filter(isReady)
     world.count('nodes not ready', world.nodes.length - ready.length)
+    const readyAt = world.scheduler.now
     let open = ready.length
     const ask = (client: Client, node: NodeProcess, [input, ...rest]: readonly unknown[]): void => {
       if (input === undefined) return void open--
-      const askedAt = world.scheduler.now
       let wasAlwaysReady = true
       node.running?.replicated?.observe({
         ticked: () => {
@@ -110,7 +110,7 @@ export class HalfFailures {
       })
       client.askOnce(node, input, (isServed) => {
         if (isServed) world.count('served by a ready node')
-        else if (planned.electedSince(askedAt - NOTICE_MS) && this.#saysItIsCutOff(node))
+        else if (planned.electedSince(readyAt - NOTICE_MS) && this.#saysItIsCutOff(node))
           world.count('cut off by a transfer')
         else if (!this.#isGradual || (wasAlwaysReady && isReady(node))) {
           world.fail(
