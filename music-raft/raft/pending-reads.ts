@@ -4,7 +4,6 @@ import type { RequestId } from './ready.ts'
 export interface LocalRead {
   readonly requestId: RequestId
   readonly sinceTick: number
-  readonly deadlineTick: number
 }
 
 /** A follower's ReadIndex request. The response echoes its `sequence`. */
@@ -115,13 +114,13 @@ export class PendingReads {
     return taken
   }
 
-  /** Takes all reads that have timed out. */
+  /** Takes all reads that began at this tick or before. */
   takeExpired(tick: number): RequestId[] {
     const expired: RequestId[] = []
     const live = (reads: readonly LocalRead[]) => {
-      if (reads.every((read) => read.deadlineTick > tick)) return reads
-      for (const read of reads) if (read.deadlineTick <= tick) expired.push(read.requestId)
-      return reads.filter((read) => read.deadlineTick > tick)
+      if (reads.every((read) => read.sinceTick > tick)) return reads
+      for (const read of reads) if (read.sinceTick <= tick) expired.push(read.requestId)
+      return reads.filter((read) => read.sinceTick > tick)
     }
     this.#waiting = [...live(this.#waiting)]
     if (this.attempt !== null) this.attempt = { ...this.attempt, locals: live(this.attempt.locals) }

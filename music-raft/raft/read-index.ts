@@ -22,10 +22,7 @@ export function handleRead(state: State, requestId: RequestId): void {
     state.output.refuse(requestId, 'tooManyReads', leaderHint(state))
     return
   }
-  const { readTimeoutTicks, electionTimeoutMaxTicks } = state.options
-  const deadlineTick =
-    state.tick + Math.max(readTimeoutTicks, READ_TIMEOUT_ELECTIONS * electionTimeoutMaxTicks)
-  state.reads.add({ requestId, sinceTick: state.tick, deadlineTick })
+  state.reads.add({ requestId, sinceTick: state.tick })
 }
 
 /**
@@ -140,7 +137,9 @@ function askLeader(state: State, to: NodeId, sequence: number, locals: readonly 
 /** Refuses reads that have waited too long, and retries if no response came. */
 export function tickReads(state: State): void {
   const { reads, tick } = state
-  for (const requestId of reads.takeExpired(tick)) {
+  const { readTimeoutTicks, electionTimeoutMaxTicks } = state.options
+  const timeoutTicks = Math.max(readTimeoutTicks, READ_TIMEOUT_ELECTIONS * electionTimeoutMaxTicks)
+  for (const requestId of reads.takeExpired(tick - timeoutTicks)) {
     state.output.refuse(requestId, 'readTimeout', leaderHint(state))
   }
   const { attempt } = reads

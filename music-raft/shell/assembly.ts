@@ -147,7 +147,7 @@ async function assemble<Outcome>(
   const logger = new EventLogger(log, settings.id, clock, (id) =>
     id === settings.id ? startup.hadEntries : (rollback.positionOf(id)?.index ?? 0) > 0,
   )
-  const check = new DivergenceGuard({ member, machine, identity, log, clock })
+  const check = new DivergenceGuard({ member, machine, identity, log })
 
   // The requests of clients, of other nodes and of operators.
   const proposer = new Proposer({ member, machine, diskSpace, log })
@@ -171,7 +171,7 @@ async function assemble<Outcome>(
   }
   observe(leadership, tracker, new ClusterIdProposer(member, platform.uuid), readiness, logger)
   observe(rollback, lostWrites, diskSpace, check, autoJoin)
-  observe(new LeaderMonitor({ member, diskSpace, log, clock }))
+  observe(new LeaderMonitor({ member, diskSpace, check, log, clock }))
   observe(new RemovalCheck(member, transport, electionTimeoutMs(settings), clock))
   const secondCluster = settings.guardsBootstrap
     ? new SecondClusterGuard({ member, settings, disk, platform, log, fatal })

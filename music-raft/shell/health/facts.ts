@@ -1,3 +1,4 @@
+import { isVoter } from '../../raft/configuration.ts'
 import type { LogIndex } from '../../raft/messages.ts'
 import { quorum } from '../../raft/quorum.ts'
 import type { Status } from '../../raft/status.ts'
@@ -107,7 +108,7 @@ export class FactCollector {
  * read proves little while no majority reaches it.
  */
 function isServed(raft: Status): boolean {
-  const asking = raft.peers.filter(({ hasAsked }) => hasAsked)
+  const asking = raft.peers.filter(({ id, hasAsked }) => hasAsked && isVoter(raft.configuration, id))
   return raft.readIndex !== null && (raft.role !== 'leader' || isMajority(raft, asking.length + 1))
 }
 

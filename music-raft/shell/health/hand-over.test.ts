@@ -3,9 +3,12 @@ import { describe, test } from 'node:test'
 import type { Message, NodeId } from '../../raft/messages.ts'
 import { ids } from '../../raft/test/build.ts'
 import type { Cluster } from '../../raft/test/cluster.ts'
-import { JudgedCluster } from '../test/judged-cluster.ts'
+import { JudgedCluster, SETTINGS } from '../test/judged-cluster.ts'
+import { FactCollector } from './facts.ts'
 import { transferOf } from './hand-over.ts'
 import { troubleOf } from './overdue.ts'
+
+const FIT = { isDiskFull: false, hasDiverged: false, pausedMs: 0 }
 
 /** Node 1 leads, and has served the probe of every node. */
 function led(size: number): JudgedCluster {
@@ -121,11 +124,35 @@ test('a leader transfers leadership when a write to its disk is overdue, and not
   assert.deepEqual(leaderAndTerm(cluster), [2, 2])
 })
 
-test('a leader transfers leadership with a full disk or after a long pause, and not otherwise', () => {
+test('a leader transfers leadership with a full disk, a diverged state or after a long pause, and not otherwise', () => {
   const facts = led(3).facts(1)
-  assert.equal(transferOf(facts, false, 999), null)
-  assert.deepEqual(transferOf(facts, false, 1000)?.except, [])
-  assert.deepEqual(transferOf(facts, true, 0)?.except, [])
+  assert.equal(transferOf(facts, { ...FIT, pausedMs: 999 }), null)
+  for (const unfit of [{ pausedMs: 1000 }, { isDiskFull: true }, { hasDiverged: true }]) {
+    assert.deepEqual(transferOf(facts, { ...FIT, ...unfit })?.except, [])
+  }
+})
+
+test('a paused or diverged leader does not offer leadership to a silent follower', () => {
+  const cluster = led(3)
+  cluster.crash(3)
+  cluster.tick(50)
+  for (const unfit of [{ pausedMs: 1000 }, { hasDiverged: true }]) {
+    assert.deepEqual(transferOf(cluster.facts(1), { ...FIT, ...unfit })?.except, [3])
+  }
+})
+
+test('a read served to a voter resets the leader’s backoff, and one served to a learner does not', () => {
+  const { raft } = led(4).facts(1)
+  const { voters } = raft.configuration
+  const configuration = { voters: voters.slice(0, 3), learners: voters.slice(3) }
+  const backoffAfterReadOf = (id: NodeId) => {
+    const collector = new FactCollector(SETTINGS)
+    for (const currentTerm of [1, 2]) collector.collect({ ...raft, currentTerm, readIndex: null })
+    const peers = raft.peers.map((peer) => ({ ...peer, hasAsked: peer.id === id }))
+    const facts = collector.collect({ ...raft, currentTerm: 3, configuration, peers })
+    return facts.backoffTicks / facts.deadlineTicks
+  }
+  assert.deepEqual([3, 4].map(backoffAfterReadOf), [1, 2])
 })
 
 describe('backoff, while no leader can commit', () => {

@@ -25,17 +25,23 @@ interface Transfer {
   readonly except: readonly NodeId[]
 }
 
-/**
- * A leader with a full disk, or one that pauses for a snapshot (`ReadyLoop.pause`) while writes wait, answers no writes.
- * But it still replicates, so it can make an orderly transfer (§3.10). null: there is no need.
- */
-export function transferOf(facts: Facts, isDiskFull: boolean, pausedMs: number): Transfer | null {
-  if (isDiskFull) return { timeoutMs: 5000, retryMs: 5000, except: [] }
+/** Why a leader that still replicates may be unfit to lead. */
+interface Condition {
+  readonly isDiskFull: boolean
+  readonly hasDiverged: boolean
+  /** For how long it has paused for a snapshot (`ReadyLoop.pause`), if writes wait. */
+  readonly pausedMs: number
+}
+
+/** The orderly transfer (§3.10) that a leader should try. null: there is no need. */
+export function transferOf(facts: Facts, condition: Condition): Transfer | null {
+  if (condition.isDiskFull) return { timeoutMs: 5000, retryMs: 5000, except: [] }
   const { snapshot, peers } = facts.raft
-  if (pausedMs < MAX_PAUSE_MS[(snapshot?.size ?? 0) < LARGE_BYTES ? 'small' : 'large']) return null
-  // A follower in trouble would cost a failed election or a long transfer, and the pause ends by itself.
+  // A transfer blocks writes, and a follower in trouble would cost a failed election or a long transfer.
   const except = peers.filter((peer) => troubleOf(peer, facts) !== null).map(({ id }) => id)
-  return { timeoutMs: 1000, retryMs: 250, except }
+  if (condition.hasDiverged) return { timeoutMs: 3000, retryMs: 3000, except }
+  const maxPauseMs = MAX_PAUSE_MS[(snapshot?.size ?? 0) < LARGE_BYTES ? 'small' : 'large']
+  return condition.pausedMs < maxPauseMs ? null : { timeoutMs: 1000, retryMs: 250, except }
 }
 
 /** What the core of a leader must be told now. `savingTicks`: how long the current write to the disk has taken. */

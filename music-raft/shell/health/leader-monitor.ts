@@ -1,6 +1,7 @@
 import type { Clock } from '../../../common/clock.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import type { NodeId } from '../../raft/messages.ts'
+import type { DivergenceGuard } from '../integrity/divergence.ts'
 import { transferLeadership } from '../leadership.ts'
 import type { LocalMember } from '../local-member.ts'
 import type { Observer } from '../observer.ts'
@@ -10,6 +11,7 @@ import { FOLLOWER_TROUBLES, type FollowerTrouble, troubleOf } from './overdue.ts
 export interface LeaderMonitorDependencies {
   readonly member: LocalMember
   readonly diskSpace: { readonly isFull: boolean }
+  readonly check: Pick<DivergenceGuard, 'divergence' | 'proposeHash'>
   readonly log: Logger
   readonly clock: Clock
 }
@@ -31,19 +33,26 @@ export class LeaderMonitor implements Observer {
     if (loop?.isPaused && leadership.role !== 'leader') requests.covered(log.lastIndex)
   }
 
+  leadershipChanged(): void {
+    this.ticked()
+  }
+
   ticked(): void {
-    const { member, diskSpace, clock } = this.#deps
+    const { member, diskSpace, check, clock } = this.#deps
     const { loop, leadership, requests } = member
     if (loop === null || leadership.role !== 'leader') return
     const facts = member.facts()
     for (const input of leaderInputs(facts, loop.savingTicks)) loop.submit(input)
     for (const peer of facts.raft.peers) this.#logChange(peer.id, troubleOf(peer, facts))
-    const transfer = transferOf(facts, diskSpace.isFull, requests.hasWrites ? loop.pausedForMs : 0)
+    const hasDiverged = check.divergence !== null
+    const pausedMs = requests.hasWrites ? loop.pausedForMs : 0
+    const transfer = transferOf(facts, { isDiskFull: diskSpace.isFull, hasDiverged, pausedMs })
     if (transfer === null || clock.now() < this.#transferAt) return
     this.#transferAt = Number.POSITIVE_INFINITY
     const { timeoutMs, retryMs, except } = transfer
     void transferLeadership(member, leadership, clock, timeoutMs, except).then(() => {
-      this.#transferAt = clock.now() + retryMs
+      this.#transferAt = clock.now() + (leadership.role === 'leader' ? retryMs : 0)
+      if (hasDiverged) check.proposeHash()
     })
   }
 

@@ -1,23 +1,17 @@
-import type { Clock } from '../../../common/clock.ts'
 import type { Logger } from '../../../common/process/logger.ts'
-import type { Entry, LogIndex, Term } from '../../raft/messages.ts'
+import type { Entry, Term } from '../../raft/messages.ts'
 import { CHECK } from '../entry-kinds.ts'
-import { transferLeadership } from '../leadership.ts'
 import type { LocalMember } from '../local-member.ts'
 import type { Observer } from '../observer.ts'
 import type { StateMachine } from '../state-machine.ts'
 import type { IdentityFile } from '../storage/identity-file.ts'
 import { type Comparison, StateCheck } from './state-check.ts'
 
-/** A diverged leader offers its leadership this often, and for at most this long. */
-const OFFER_MS = 3000
-
 export interface DivergenceDependencies {
   readonly member: LocalMember
   readonly machine: Pick<StateMachine<unknown>, 'stateHash'>
   readonly identity: IdentityFile
   readonly log: Logger
-  readonly clock: Clock
 }
 
 /**
@@ -29,9 +23,6 @@ export class DivergenceGuard implements Observer {
   readonly #deps: DivergenceDependencies
   readonly #check: StateCheck
   #isLeader = false
-  #offerAt = Number.NEGATIVE_INFINITY
-  /** A leadership transfer blocks writes, so its target must already have this recently committed entry. */
-  #offerIndex: LogIndex = 0
 
   constructor(deps: DivergenceDependencies) {
     const { member, machine, identity, log } = deps
@@ -55,17 +46,14 @@ export class DivergenceGuard implements Observer {
 
   leadershipChanged(term: Term | null): void {
     this.#isLeader = term !== null
-    if (!this.#isLeader) return
-    this.#offerIndex = this.#deps.member.loop?.lastApplied ?? 0
-    if (this.divergence === null) this.#proposeHash()
-    else void this.#offerLeadership()
+    if (this.divergence === null) this.proposeHash()
   }
 
   applied(entry: Entry): void {
     const check = this.#check
     const { latest, verdict, divergence } = check
     check.applied(entry)
-    if (check.latest !== latest) this.#proposeHash()
+    if (check.latest !== latest) this.proposeHash()
     if (check.verdict === verdict || check.verdict === null) return
     const { member, identity, log } = this.#deps
     identity.update({ diverged: check.divergence !== null, comparison: check.verdict })
@@ -76,24 +64,8 @@ export class DivergenceGuard implements Observer {
     }
   }
 
-  ticked(): void {
-    if (!this.#isLeader || this.divergence === null) return
-    if (this.#deps.clock.now() >= this.#offerAt) void this.#offerLeadership()
-  }
-
-  /** Try the transfer before proposing the hash: after it, correct followers would count as diverged and refuse to lead. */
-  async #offerLeadership(): Promise<void> {
-    const { member, clock } = this.#deps
-    const { peers, commitIndex } = member.raft
-    const behind = peers.filter((peer) => peer.matchIndex < this.#offerIndex).map(({ id }) => id)
-    this.#offerIndex = commitIndex
-    this.#offerAt = Number.POSITIVE_INFINITY
-    await transferLeadership(member, member.leadership, clock, OFFER_MS, behind)
-    this.#offerAt = clock.now() + OFFER_MS
-    this.#proposeHash()
-  }
-
-  #proposeHash(): void {
+  /** A diverged leader first tries a transfer: after its hash, correct followers count as diverged and refuse to lead. */
+  proposeHash(): void {
     const { latest: data } = this.#check
     if (!this.#isLeader || data === null) return
     this.#deps.member.loop?.submit({ kind: 'propose', requestId: 0, command: CHECK, data })
