@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { eventually } from '../../test/child.ts'
 import { freePorts } from '../../test/ports.ts'
 import { Relay } from '../../test/proof/relay.ts'
 import { PictureCluster } from './cluster.ts'
@@ -49,15 +50,18 @@ test('a node running at another node’s address rejects requests addressed to t
   const from = cluster.coordinator.lines.length
   cluster.coordinator.start({ PARTICIPANTS: swapped.join() })
   await cluster.coordinator.line(/serves on port/, { from })
-  const refused = [
-    await cluster.request('DELETE', '/delete/kept.png?node=grpc-node1'),
-    await cluster.upload('new.png', 'bytes', 'grpc-node1'),
-    await cluster.get('/download/kept.png?node=grpc-node2'),
-  ]
-  assert.deepEqual(
-    refused.map(({ status, body }) => [status, body['code']]),
-    Array(3).fill([503, 'WRONG_NODE']),
-  )
+  for (const request of [
+    () => cluster.request('DELETE', '/delete/kept.png?node=grpc-node1'),
+    () => cluster.upload('new.png', 'bytes', 'grpc-node1'),
+    () => cluster.get('/download/kept.png?node=grpc-node2'),
+  ]) {
+    // The participant counts as down, so a request fails fast while its connection is not open.
+    await eventually('the wrong node rejects the request', async () => {
+      const { status, body } = await request()
+      assert.match(`${status} ${body['code']}`, /^503 (WRONG_NODE|UNREACHABLE)$/)
+      return body['code'] === 'WRONG_NODE'
+    })
+  }
   await cluster.coordinator.end()
   const right = [first, second, third].map(
     (port, index) => `grpc-node${index + 1}=127.0.0.1:${port}`,
