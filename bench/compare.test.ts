@@ -11,7 +11,7 @@ test('bench: a comparison stops at its round count or time limit, but runs at le
   assert.equal(wantsMore({ ...effort, rounds: 1 }, 1, 0), false)
 })
 
-test('bench: a run is extended until each caller can make at least three calls', () => {
+test('bench: a measurement is lengthened until each concurrent client has time for at least three calls', () => {
   const task = { what: 'calls', operation: 'write', atATime: 1, warmUp: 1 } as const
   assert.deepEqual(lengthOf(task, 500, 0.1), { warmMs: 50, ms: 100 })
   assert.deepEqual(lengthOf({ ...task, atATime: 1000 }, 5000, 0.1), { warmMs: 50, ms: 600 })

@@ -21,7 +21,7 @@ test('the bench measures failovers by default, and with --quick only on request'
   )
 })
 
-test('bench: bulk loads run by default, and with --quick only on request', () => {
+test('bench: the bulk-import benchmark runs by default, but with --quick only on request', () => {
   const lines = ['--rounds 1', '--only reads', '--quick', '--quick --only bulk', '--bulk-loads 3']
   assert.deepEqual(
     lines.map((line) => raft(line).bulkLoads),
@@ -29,7 +29,7 @@ test('bench: bulk loads run by default, and with --quick only on request', () =>
   )
 })
 
-test('bench: options for parts and counts are parsed, and an invalid one is named in the error', () => {
+test('bench: --only and the numeric options are parsed, and the error for an invalid value names its option', () => {
   const { parts, writes, loadProcesses } = raft('--only reads,memory --writes 7 --load-processes 2')
   assert.deepEqual([parts, writes, loadProcesses], [['reads', 'memory'], 7, 2])
   assert.deepEqual(twoPhaseCommitOptions(['--concurrency', '2,64']).concurrencies, [2, 64])
@@ -37,27 +37,27 @@ test('bench: options for parts and counts are parsed, and an invalid one is name
   assert.throws(() => twoPhaseCommitOptions(['--concurrency', '1,0']), /--concurrency takes/)
 })
 
-test('bench: --runs lifts the time limit, so that every run completes all its rounds', () => {
+test('bench: repeating the benchmark with --runs disables the time limit, so that no repetition is cut short', () => {
   const { runs, effort } = raft('--quick --runs 6')
   assert.deepEqual([runs, effort.until, raft('--quick').runs], [6, Number.POSITIVE_INFINITY, 1])
   assert.throws(() => raft('--runs 0'), /--runs takes/)
 })
 
-test('bench: --cold leaves out the failover and the bulk load, and is refused where no first calls are measured', () => {
+test('bench: --cold (measure only the first calls after startup) skips failover and bulk import, and is rejected for the photo benchmark', () => {
   const { onlyCold, effort, bulkLoads } = raft('--cold')
   assert.deepEqual([onlyCold, effort.failovers, bulkLoads], [true, 0, 0])
   assert.throws(() => raft('--cold --only reads'), /either --cold or --only/)
   assert.throws(() => photosOptions(['--cold']), /--cold is for/)
 })
 
-test('bench: --idle lifts the time limit, so that the photo benchmark completes all its rounds', () => {
+test('bench: --idle N (measure photo transfers again after N idle seconds) disables the benchmark’s time limit', () => {
   const { idle, effort } = photosOptions(['--idle', '300'])
   assert.deepEqual([idle, effort.until], [300, Number.POSITIVE_INFINITY])
   assert.equal(photosOptions([]).idle, 0)
   assert.throws(() => photosOptions(['--idle', 'long']), /--idle takes/)
 })
 
-test('bench: the builds command rejects a checkout that has not been built', (t) => {
+test('bench: comparing two builds is refused if the baseline checkout (--before) has not been built', (t) => {
   const checkout = temporaryFolder('checkout-')
   t.after(() => removeFolder(checkout))
   assert.throws(() => buildsOptions([]), /--before is missing/)

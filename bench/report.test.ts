@@ -11,7 +11,7 @@ test('docs/PERFORMANCE.md matches the report generated from the committed benchm
   assert(!report(join(import.meta.dirname, '../..'), { check: true }))
 })
 
-test('bench: report --check changes nothing, and exits with 1 until the page is regenerated', (t) => {
+test('bench: report --check changes nothing, and exits with 1 while docs/PERFORMANCE.md is out of date', (t) => {
   const root = temporaryFolder('report-')
   t.after(() => removeFolder(root))
   mkdirSync(join(root, 'docs'))

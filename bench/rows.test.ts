@@ -9,7 +9,7 @@ function run(perSecond: number, callsMs: readonly number[] = [1]) {
   return { perSecond, latencies: times, serverMicros: 100, loadMicros: 10 }
 }
 
-test('bench: a result row has each system’s geometric mean, and their ratio paired by round', () => {
+test('bench: a result row has the geometric mean of each system’s throughput, and of their per-round throughput ratios', () => {
   const rounds = [
     [run(10), run(20)],
     [run(160), run(20)],
@@ -20,7 +20,7 @@ test('bench: a result row has each system’s geometric mean, and their ratio pa
   assert.equal(rowOf('writes', [{ name: 'ours' }], [[run(10)]]).ratio, null)
 })
 
-test('bench: tail latency is computed over all rounds, because most short rounds contain no pause', () => {
+test('bench: p99 latency is computed from the calls of all rounds together, so a spike in one round still shows', () => {
   const quick = Array.from({ length: 20 }, () => 1)
   const rounds = [[run(1, quick)], [run(1, [...quick, 50])], [run(1, quick)]]
   const { ours } = rowOf('writes', [{ name: 'ours' }], rounds).figures

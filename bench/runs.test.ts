@@ -14,7 +14,7 @@ function measured(ours: number) {
   return { rounds: 10, versions: {}, rows: [row], facts: [fact] }
 }
 
-test('bench: alternating the order of the systems cancels order bias, and the error margin is taken across runs', async () => {
+test('bench: repeated runs alternate which system is measured first to cancel order bias, and their spread gives the error margin', async () => {
   const { runs, rows, facts } = await repeat(6, async (reversed) => measured(reversed ? 80 : 125))
   const { ratio, figures } = rows[0] ?? assert.fail()
   assert.deepEqual([runs, ratio?.mean, ratio?.least, ratio?.most], [6, 1, 0.8, 1.25])

@@ -57,7 +57,7 @@ for (const [what, name, packages, answer] of [
     /^The pages cannot be built in .*C#: rename the folder.*\n$/,
   ],
 ] as const) {
-  test(`npm start: one sentence says what to do when ${what}, and nothing is left behind`, async () => {
+  test(`npm start: when ${what}, a one-sentence error says what to do, and no files are left in the checkout`, async () => {
     const root = await clone(name, ...packages)
     const before = await readdir(root)
     for (const command of COMMANDS) assert.match(await run(root, command), answer, command)

@@ -43,7 +43,7 @@ test('AdmissionQueue: new clients are admitted after one stall timeout, even beh
   }
 })
 
-test('AdmissionQueue: only a stalled holder is evicted, and only if a waiter can use its permit', (t) => {
+test('AdmissionQueue: a client loses its permit only if its transfer has stalled and a waiting client can use the permit', (t) => {
   const { enter, pass, evicted } = start(t, 4, 1)
   let bytes = 0
   enter('moving', () => (bytes += 20))
@@ -65,7 +65,7 @@ for (const [burst, pauseMs] of [
   [500, 5 * STALL.ms],
   [100_000, 10 * STALL.ms],
 ] as const) {
-  test(`AdmissionQueue: a holder that sends ${burst} bytes every ${pauseMs} ms is not evicted as stalled`, (t) => {
+  test(`AdmissionQueue: an admitted client that sends ${burst} bytes every ${pauseMs} ms is not evicted as stalled`, (t) => {
     const { enter, pass, evicted } = start(t, 1, Infinity, 10 * STALL.ms)
     let bytes = 0
     enter('bursts', () => bytes)

@@ -22,7 +22,7 @@ test('client errors map to HTTP 4xx, and server errors to 5xx', () => {
   }
 })
 
-test('the error messages of the original system are unchanged', () => {
+test('the error messages for no uploaded file, an empty filename and a file not found keep their exact legacy wording', () => {
   assert.equal(catalogue.NO_FILE.message, 'No file provided')
   assert.equal(catalogue.EMPTY_FILENAME.message, 'Empty filename')
   assert.equal(catalogue.FILE_NOT_FOUND.message, 'File not found')
@@ -39,7 +39,7 @@ test('a CodedError carries its code, its gRPC and HTTP statuses, and a detail', 
   assert.equal(messageOf('text'), 'text')
 })
 
-test('only codes in the table count as error codes', () => {
+test('isErrorCode accepts only defined error codes, not other strings or inherited property names such as toString', () => {
   assert.equal(isErrorCode('NO_FILE'), true)
   for (const other of ['', 'NO', 'toString', '__proto__', 'constructor']) {
     assert.equal(isErrorCode(other), false, other)

@@ -102,7 +102,7 @@ describe('another cluster’s directory stays unchanged when it is swapped in', 
   }
 
   // A process would end at the new segment that comes before these.
-  test('another cluster’s data directory stays unchanged if swapped in under a log that writes a checkpoint and deletes its old segments', async () => {
+  test('a write-ahead log’s checkpoint fails, and changes no file, if another cluster’s data directory has been swapped in', async () => {
     await using data = await openDataDirectory(join(temporaryFolder('own-'), 'data'), 'the test')
     const options = { fileSystem: data.fileSystem, segmentBytes: 1024 }
     const { wal } = await WriteAheadLog.open<string, object>(data.path, options)
@@ -123,7 +123,7 @@ describe('another cluster’s directory stays unchanged when it is swapped in', 
     }
   })
 
-  test('a library node stops, and writes nothing, if another cluster’s data directory is swapped in', async (context) => {
+  test('a node of the Raft library stops, and writes nothing, if another cluster’s data directory is swapped in', async (context) => {
     const machine = await exampleMachine()
     const other = await Cluster.start(context, machine, 1)
     await other.close()

@@ -25,7 +25,7 @@ async function checkHealth(address: string, served: readonly string[], other: st
   }
 }
 
-test('gRPC health knows the services of a participant and of the coordinator', async () => {
+test('gRPC health checks of a participant and the coordinator report SERVING for their own services, NOT_FOUND for others', async () => {
   await using cluster = await PictureCluster.start({ participants: 1 })
   const decisions = 'coordinator.DecisionService'
   const participant = `127.0.0.1:${cluster.participantPorts[0]}`
@@ -33,7 +33,7 @@ test('gRPC health knows the services of a participant and of the coordinator', a
   await checkHealth(`127.0.0.1:${cluster.coordinatorGrpcPort}`, [decisions], 'PictureService')
 })
 
-test('gRPC health knows the services of each port of a Raft node', async () => {
+test('gRPC health checks on each port of a Raft node report SERVING for that port’s services, NOT_FOUND for others', async () => {
   await using cluster = await RaftCluster.start({ size: 1, env: NO_ELECTIONS })
   const { port, peerAddress } = cluster.node(1)
   const forClients = ['queue.QueueService', 'admin.AdminService']

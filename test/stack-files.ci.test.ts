@@ -84,7 +84,7 @@ test('the stack file places the music nodes so that a majority survives the loss
   }
 })
 
-test('fast failover is on in the stack file, and off in the compose file', async () => {
+test('FAST_FAILOVER (an early election if the leader seems down) is on in the Swarm stack file, and off in the Compose file', async () => {
   const files = { 'operating/docker-stack.raft.yml': 'true', 'docker-compose.raft.yml': 'false' }
   for (const [file, expected] of Object.entries(files)) {
     for (const { environment } of (await nodesOf(file)).values()) {

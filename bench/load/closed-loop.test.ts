@@ -59,7 +59,7 @@ async function run(
   return { counts: await ended, calls, most, ms: time.now() }
 }
 
-test('a closed loop keeps as many calls under way as asked, never more', async () => {
+test('the closed-loop load generator keeps the requested number of calls in flight, never more', async () => {
   const { most, counts } = await run(7, { warmMs: 0, ms: 100 }, (time) => time.sleep(10))
   assert.equal(most, 7)
   assert.equal(counts.failed, 0)
@@ -85,7 +85,7 @@ test('closedLoop: a call that outlasts the measurement counts pro rata for throu
   assert(Math.abs(counts.latencies.maxValue - 500_000) < 500)
 })
 
-test('closedLoop: answers that come in bursts give the true throughput, also in a short measurement', async () => {
+test('closedLoop: throughput is measured accurately even if responses arrive in bursts and the measurement is short', async () => {
   // 100 responses every 30 ms: 3,333 a second.
   for (const warmMs of [5, 15, 29]) {
     const { counts } = await run(100, { warmMs, ms: 100 }, (time) => time.sleep(30))

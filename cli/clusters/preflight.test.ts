@@ -13,7 +13,7 @@ import { preflight } from './preflight.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
-test('npm start: reserved ports are reported with a suggested ports.json that avoids them', async ({
+test('npm start: if the operating system has reserved a needed port, the error suggests a ports.json that avoids it', async ({
   mock,
 }) => {
   mock.method(

@@ -59,7 +59,7 @@ class ReadyPool extends Pool {
   override hasBetter = () => false
 }
 
-test('gateway: a write without an id is retried on another node only if it provably had no effect, and no unproven outcome is reported', async (context) => {
+test('gateway: a write without an idempotency key fails over only if it surely had no effect; if in doubt, its outcome is reported as unknown', async (context) => {
   const got: { behaviour: Behaviour; headers: IncomingHttpHeaders }[] = []
   const ports = new Map<Behaviour, number>([['closed', await freePort()]])
   const all = Object.keys(BEHAVIOURS) as Behaviour[]
@@ -99,7 +99,7 @@ test('gateway: a write without an id is retried on another node only if it prova
   }
 })
 
-test('gateway: a request with an id fails over from a hanging node to a ready one', async (context) => {
+test('gateway: a write with an idempotency key fails over from a hanging node to a ready one', async (context) => {
   let hangs = false
   const first = await serve(context, (url, _headers, response) => {
     hangs ||= url === '/change'
@@ -116,7 +116,7 @@ test('gateway: a request with an id fails over from a hanging node to a ready on
   assert.deepEqual([hangs, String(body)], [true, 'second'])
 })
 
-test('gateway: the shared event stream skips a node with too many viewers, and uses one connection for all viewers', async (context) => {
+test('gateway: all event subscribers share one upstream connection, to a node that is not at its subscriber limit', async (context) => {
   const head = { node: '2', start: 'a', sequence: 0, time: 0 }
   let streams = 0
   const full = await serve(context, (_url, _headers, response) => {

@@ -10,7 +10,7 @@ import {
   SPARE_CONNECTIONS,
 } from './guest-limits.ts'
 
-test('GuestLimits: each guest has its own quota, which starts full and refills in an hour', () => {
+test('GuestLimits: each guest (unprivileged LAN client) has its own token bucket, which starts full and refills in an hour', () => {
   let now = 0
   const allowance = new Allowance(1000, () => now)
   assert.equal(allowance.take('a', 1001), false)
@@ -24,7 +24,7 @@ test('GuestLimits: each guest has its own quota, which starts full and refills i
   assert.deepEqual([allowance.take('a', 1001), allowance.take('a', 1000)], [false, true])
 })
 
-test('GuestLimits: a guest that takes all spare connections leaves the other guests their reserved ones', () => {
+test('GuestLimits: if one client exhausts the shared connection pool, another still gets its guaranteed connections', () => {
   const limits = new GuestLimits(async () => 0)
   const open = (remoteAddress: string, count: number) =>
     Array.from({ length: count }, () => {
@@ -40,7 +40,7 @@ test('GuestLimits: a guest that takes all spare connections leaves the other gue
   assert.equal(open('b', 100).length, 100)
 })
 
-test('GuestLimits: uploads may fill the disk up to the reserve, counting three copies and those under way', async () => {
+test('GuestLimits: an upload is rejected if its three replicas, plus uploads in progress, would leave too little free disk space', async () => {
   const limits = new GuestLimits(async () => RESERVE_BYTES + 300)
   const upload = (bytes: number) => limits.withDiskSpace(bytes, async () => 'stored')
   await limits.withDiskSpace(60, async () => {

@@ -5,7 +5,7 @@ import { GUEST_LIST, lookUp } from './guest-list.ts'
 const find = (method: string, path: string, query = '', headers = {}) =>
   lookUp('pictures', { method, path, query: new URLSearchParams(query), headers })
 
-test('gateway: no guest route forwards a token, a node selector or an unlisted parameter', () => {
+test('gateway: requests of guests (unprivileged LAN clients) are forwarded without credentials or non-allowlisted query parameters', () => {
   const query = new URLSearchParams('node=grpc-node1&requests=true')
   const headers = { authorization: 'secret', 'x-admin-token': 'secret', cookie: 'secret' }
   for (const half of ['music', 'pictures'] as const) {
@@ -17,7 +17,7 @@ test('gateway: no guest route forwards a token, a node selector or an unlisted p
   }
 })
 
-test('gateway: a guest route matches only its exact path, and a name parameter only one path segment', () => {
+test('gateway: the allowlist of guest routes cannot be bypassed by respelling a path or by path traversal in a picture name', () => {
   for (const path of [
     '/list/',
     '/LIST',
@@ -40,7 +40,7 @@ test('gateway: a guest route matches only its exact path, and a name parameter o
   )
 })
 
-test('gateway: a guest’s upload is always forwarded with If-None-Match: *', () => {
+test('gateway: a guest’s upload is always forwarded with If-None-Match: *, so that it cannot overwrite a picture', () => {
   const { passed } =
     find('POST', '/upload', '', { 'if-none-match': '"a"', 'if-match': '*' }) ?? assert.fail()
   assert.deepEqual(passed.headers, { 'if-none-match': '*' })

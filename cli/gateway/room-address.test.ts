@@ -12,7 +12,7 @@ const VIRTUAL = [
   { campus: at('172.17.0.1', '00:00:00:00:00:00') },
 ]
 
-test('room mode listens on a private or campus address of a physical interface without a warning', () => {
+test('--room (serve the LAN) prefers a physical interface’s private or carrier-grade NAT address, and gives no warning for it', () => {
   for (const virtual of VIRTUAL) {
     for (const wifi of ['10.1.2.3', '100.64.3.4']) {
       const interfaces = {
@@ -29,7 +29,7 @@ test('room mode listens on a private or campus address of a physical interface w
   }
 })
 
-test('room mode warns if it uses a virtual interface’s address, and names the physical one', () => {
+test('--room (serve the LAN) warns if it picks a virtual interface’s address, and suggests the physical interface’s as HOST', () => {
   for (const virtual of VIRTUAL) {
     const interfaces = { lo, ...virtual, wlan0: at('203.0.113.7') }
     assert.equal(roomAddresses('127.0.0.1', interfaces)[0], '172.17.0.1')
@@ -37,7 +37,7 @@ test('room mode warns if it uses a virtual interface’s address, and names the 
   }
 })
 
-test('room mode uses a public address or one of the loopback interface only if HOST names it, and warns', () => {
+test('--room (serve the LAN) uses a public address, or one on the loopback interface, only if HOST names it, and then warns', () => {
   const interfaces = { lo, eth1: at('172.32.0.1'), eth2: at('2001:db8::1') }
   assert.throws(() => roomAddresses('127.0.0.1', interfaces), /has none.*HOST=172\.32\.0\.1/)
   for (const [host, warning] of [

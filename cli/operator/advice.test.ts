@@ -12,7 +12,7 @@ test('operator advice: printed commands are chained, so that a pasted block stop
   assert.equal(spawnSync('sh', { input, encoding: 'utf8' }).stdout, 'first\n')
 })
 
-test('alternative operator advice is printed apart from the main steps', () => {
+test('operator advice: an alternative fix is printed under its own "Or, …" heading, after the recommended commands', () => {
   const alternative = { when: 'To begin anew', next: asAdvice(['start']) }
   assert.deepEqual(linesOf(asAdvice(['restore', 'start']), [alternative]), [
     '    $ restore && start',

@@ -13,7 +13,7 @@ function clusterOf(STARTED_BY: string) {
 }
 
 for (const engine of ['compose', 'swarm']) {
-  test(`${engine}: a repair stops its node first, unless the node must keep running`, () => {
+  test(`${engine}: the suggested repair commands first stop the node’s container, unless keepRunning is set`, () => {
     const cluster = clusterOf(engine)
     const step = { do: 'repair', node: 'raft-node2' } as const
     assert.match(cluster.commands(step)[0] ?? '', / stop /)
@@ -27,7 +27,7 @@ for (const engine of ['compose', 'swarm']) {
     }
   })
 
-  test(`${engine}: the restore commands cover all nodes, starting with the one in this container`, () => {
+  test(`${engine}: the suggested commands to restore a backup cover all nodes, starting with the one whose container prints them`, () => {
     const commands = clusterOf(engine).commands({ do: 'restore' })
     assert.deepEqual(commands.join().match(/node\d/g), ['node2', 'node3', 'node1'])
   })

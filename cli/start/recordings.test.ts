@@ -47,7 +47,7 @@ async function recorded(context: TestContext) {
   return { data, recorder, offer }
 }
 
-test('npm start saves the last recording as a file that the next recording does not overwrite', async (context) => {
+test('npm start saves the previous run’s recording (a replayable trace of the nodes) to a file that the next recording does not overwrite', async (context) => {
   const { data, offer } = await recorded(context)
   await utimes(join(data, 'second/recording/monday/1'), 1, 1)
   const file = join(data, 'one', 'saved-recordings', 'music-monday.recording')
@@ -65,14 +65,14 @@ test('npm start saves the last recording as a file that the next recording does 
   )
 })
 
-test('if the last recording cannot be saved, npm start continues, but refuses to record over it', async (context) => {
+test('if the previous run’s recorded trace cannot be saved, npm start continues, but refuses to record a new one over it', async (context) => {
   const { data, offer } = await recorded(context)
   await writeFile(join(data, 'one', 'saved-recordings'), 'a file in place of the folder')
   assert.match(await offer(), /cannot be saved .* It stays in the folders/)
   await assert.rejects(offer('tuesday'), /a new one would delete it/)
 })
 
-test('under npm start, a dead node’s part of a recording is read from its data folder', async (context) => {
+test('under npm start, a download of the cluster’s recorded trace includes a dead node’s trace, read from its data folder', async (context) => {
   const { data, recorder } = await recorded(context)
   const control = { cluster: 'test', port: await freePort(), dataFolder: data }
   const runner = new Child('runner', 'cli/test/runner.js', { CONTROL: JSON.stringify(control) })

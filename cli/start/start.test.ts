@@ -112,7 +112,7 @@ test('npm start: a node is paused and resumed on request, and stops also while i
   assert.ok(runner.lines.includes('second | second stops'))
 })
 
-test('a node’s page can ask npm start to restart a dead node', async (context) => {
+test('a node can restart a dead peer through the control endpoint of npm start, but only with the right secret', async (context) => {
   const { runner, control, order } = await started(context, { SHOW: 'CONTROL_URL' })
   const url = `http://127.0.0.1:${control.port}/`
   await runner.line(new RegExp(`^second \\| CONTROL_URL is ${url}$`))
@@ -150,7 +150,7 @@ test('npm start: the control endpoint requires the secret, and can stop all node
   assert.equal(await askControl(control, 'GET', '/nodes'), null)
 })
 
-test('npm start fails on a port that has a listener, but waits for one that only a connection occupies', async (context) => {
+test('npm start fails if another process listens on a needed port, but waits if an outgoing connection uses it as its source port', async (context) => {
   const server = createServer((socket) => socket.on('error', () => undefined))
   context.after(() => server.close())
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -212,7 +212,7 @@ test('npm start: nodes connect to each other at the address given in HOST', () =
   assert.match(everywhere ?? '', /^1=127\.0\.0\.1:15151,/)
 })
 
-test('start and Compose log the same addresses of the pages, and the README names them', async () => {
+test('the web UI URLs that npm start logs are linked in the README, and the gateway’s URL matches the Compose file', async () => {
   const read = (file: string) => readFile(join(import.meta.dirname, '../../..', file), 'utf8')
   const readme = await read('README.md')
   const members = Object.values(clusters('/data')).flatMap((cluster) => cluster.members)
@@ -225,13 +225,13 @@ test('start and Compose log the same addresses of the pages, and the README name
   assert.equal(logged[0], gateway.replace(/\$\{\w+:-(\d+)\}/, '$1'))
 })
 
-test('if npm swallows an option, nothing is changed and the error shows the right command', async () => {
+test('if npm consumes --data because the "--" separator is missing, npm run reset fails and shows the correct command', async () => {
   const { code, text } = await program(['reset', '/elsewhere'], { npm_config_data: 'true' })
   assert.equal(code, 1)
   assert.match(text, /npm has taken --data .* Write -- first: npm(\.cmd)? run reset -- --data …$/m)
 })
 
-test('reset deletes what the nodes wrote, and nothing else', async (context) => {
+test('npm run reset deletes the nodes’ data directories, but not a similarly named folder with a user’s files', async (context) => {
   const data = await mkdtemp(join(tmpdir(), 'reset-'))
   context.after(() => rm(data, { recursive: true }))
   for (const folder of ['raft-node1', 'grpc-node2']) await mkdir(join(data, folder))
@@ -243,7 +243,7 @@ test('reset deletes what the nodes wrote, and nothing else', async (context) => 
   assert.match(text, /Not deleted: grpc-node2\./)
 })
 
-test('reset --dry-run deletes nothing, even if npm swallows the option, and reset reports only what it deleted', async () => {
+test('npm run reset --dry-run deletes nothing, even if npm consumes the flag; a real reset lists only what it deleted', async () => {
   const data = temporaryFolder('reset-')
   for (const node of ['raft-node1', 'grpc-node1']) {
     await (await openDataDirectory(join(data, node), node)).close()
@@ -285,7 +285,7 @@ test('npm start: --data is relative to the working directory, and must not be em
   for (const odd of ['--data=', '--data=~/x']) assert.equal((await program(['nodes', odd])).code, 2)
 })
 
-test('npm start: the data directory is in the checkout, in a per-user location, or at --data', () => {
+test('npm start: the data directory is --data if given, else in the checkout, or in a per-user location for an installed package', () => {
   const installed = directories(undefined, null, { XDG_DATA_HOME: '/home/me/data' })
   assert.equal(installed.data, join('/home/me/data', 'votelab'))
   assert.equal(installed.certificates, join(installed.data, 'certificates'))
@@ -293,7 +293,7 @@ test('npm start: the data directory is in the checkout, in a per-user location, 
   assert.equal(directories('/given', '/clone', {}).data, resolve('/given'))
 })
 
-test('a suggested command matches the way the program was started', () => {
+test('commands suggested to the user are written for the way the program was launched: npm run, npx or the installed binary', () => {
   const root = '/project/node_modules/votelab'
   assert.equal(byNpm('nodes start raft-node2', 'linux'), 'npm run nodes -- start raft-node2')
   assert.equal(byNpm('repair x --yes', 'win32'), 'npm.cmd run repair -- x --yes')
@@ -302,7 +302,7 @@ test('a suggested command matches the way the program was started', () => {
   assert.equal(byName(root, { npm_lifecycle_event: 'npx' })('nodes'), 'npx votelab nodes')
 })
 
-test('a suggested command includes the data directory and the package that npx installed', {
+test('commands suggested to the user repeat the --data option and the npx package source that the program was launched with', {
   skip: isWindows && 'Windows has other quotes',
 }, async () => {
   const elsewhere = withData(byNpm, '/my data')

@@ -19,17 +19,17 @@ function counted({ mock }: TestContext, chunks: readonly string[], apartMs: numb
   return keys
 }
 
-test('keyListener: digits that are typed quickly all count', (context) => {
+test('keyListener: digits typed in quick succession are each reported as a key press', (context) => {
   assert.deepEqual(counted(context, ['1', '2', '\x1b[5~', '2'], 30), ['1', '2', '2'])
 })
 
-test('keyListener: digits in an escape sequence or in pasted text do not count, whole or split', (context) => {
+test('keyListener: digits in an escape sequence or pasted text are not reported as key presses, even if they arrive byte by byte', (context) => {
   for (const text of ['\x1b[5~', '\x1b[6~', '\x1b[1;2A', '\x1b[15~', '\x1b3', '5001', '2\r']) {
     assert.deepEqual(counted(context, [text], 20), [])
     assert.deepEqual(counted(context, [...text], 20), [])
   }
 })
 
-test('keyListener: Ctrl-C counts alone and amid other input', (context) => {
+test('keyListener: Ctrl-C is recognized on its own and in the middle of other input', (context) => {
   assert.deepEqual(counted(context, ['\x03', '1\x1b[\x035~'], 100), ['Ctrl-C', 'Ctrl-C'])
 })

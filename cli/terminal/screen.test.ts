@@ -21,7 +21,7 @@ test('terminal: output to a pipe has only the log lines, and no footer', () => {
   assert.deepEqual(written, ['one\n'])
 })
 
-test('in a terminal of any size the footer fits, the cursor returns to its top, and no line is lost', () => {
+test('terminal: the footer pinned below the log fits any window size, and is erased before the next log line is printed', () => {
   for (const columns of [10, 40, 62, 80, 200]) {
     for (const rows of [3, 6, 7, 12, 24, 60]) {
       const { written, screen } = open(true, columns, rows)
@@ -39,7 +39,7 @@ test('in a terminal of any size the footer fits, the cursor returns to its top, 
   }
 })
 
-test('terminal: lines are dropped only while the buffer is full, and then counted', () => {
+test('terminal: log lines are dropped only while the output buffer is full, and the number dropped is printed afterwards', () => {
   const { written, sink, screen } = open(false, 80, 24)
   for (const [line, buffered] of [MAX_BUFFERED - 1, MAX_BUFFERED, MAX_BUFFERED, 0, 0].entries()) {
     sink.writableLength = buffered

@@ -74,7 +74,7 @@ test('openDataDirectory: a path that cannot be a directory is a configuration er
   await assert.rejects(openDataDirectory(file, 'me'), { name: 'ConfigError' })
 })
 
-test('openDataDirectory: data in the first on-disk format are rejected as such and left untouched', async () => {
+test('openDataDirectory: a directory in the obsolete on-disk format is left untouched, and the error says how to read it', async () => {
   const path = join(root, 'first-format')
   await mkdir(path)
   await writeFile(join(path, 'identity.json'), '{\n  "nodeId": 1,\n  "lostDisk": false\n}')

@@ -49,7 +49,7 @@ for (const inner of ['.', 'data-1']) {
   }
 
   describe(`a locked directory with ${inner}/identity.json`, { skip: needsShell }, () => {
-    test('DirectoryGuard: another disk at the data path, locked or not, is a fatal error and is not written to', async (context) => {
+    test('DirectoryGuard: if another data directory is swapped in under a running node, writes are refused with a fatal error', async (context) => {
       const [data, other] = [await newDisk(context), await newDisk(context)]
       await rename(data.path, `${data.path}-away`)
       await rename(other.path, data.path)
@@ -62,7 +62,7 @@ for (const inner of ['.', 'data-1']) {
       await assertRefused(data, StorageFailure)
     })
 
-    test('DirectoryGuard: writes fail while a copy replaces the data directory, and succeed when the original is back', async (context) => {
+    test('DirectoryGuard: writes fail while the locked data directory is swapped for a copy of itself, and succeed once it is back', async (context) => {
       const data = await newDisk(context)
       await rename(data.path, `${data.path}-away`)
       await cp(`${data.path}-away`, data.path, { recursive: true })
@@ -81,7 +81,7 @@ for (const inner of ['.', 'data-1']) {
       await assert.rejects(write(data), /ENOENT/)
     })
 
-    test('DirectoryGuard: writes succeed with a damaged disk id, and without the lock file', async (context) => {
+    test('DirectoryGuard: a corrupt id in identity.json or a deleted lock file is not mistaken for a swapped disk, so writes succeed', async (context) => {
       const data = await newDisk(context)
       const path = join(data.path, inner, 'identity.json')
       await writeFile(path, (await readFile(path, 'utf8')).replace('"disk": "', '$&x'))
@@ -97,7 +97,7 @@ for (const inner of ['.', 'data-1']) {
       await write(data)
     })
 
-    test('DirectoryGuard: the data directory is recognized by its lock if its inode numbers have changed', async (context) => {
+    test('DirectoryGuard: changed inode numbers are not mistaken for a swapped disk if the lock file’s content is the same', async (context) => {
       const { path } = await newDisk(context)
       const file = await stat(import.meta.filename, { bigint: true })
       const signature = await readFile(join(path, 'LOCK'), 'utf8')

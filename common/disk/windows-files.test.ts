@@ -16,7 +16,7 @@ test('on every system, a file that is being read can be replaced, and its reader
   await nodeFileSystem.close(fd)
 })
 
-test('openCopy opens a copy, so that the reader does not hold the original file open', async () => {
+test('openCopy opens a temporary duplicate of a file, so that the reader does not hold the original open', async () => {
   const path = join(temporaryFolder('copied-'), 'snapshot')
   const open = async (name: string) => openSync(name, 'r')
   await assert.rejects(openCopy(path, open), { code: 'ENOENT' })

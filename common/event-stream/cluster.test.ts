@@ -116,7 +116,7 @@ test('ClusterFeed: a late viewer gets each node’s latest state, retained event
   assert.deepEqual([late.events[6]?.['peer'], late.events[6]?.['reachable']], ['c', false])
 })
 
-test('ClusterFeed: events from a peer’s address are dropped if another node sent them', () => {
+test('ClusterFeed drops a batch of events from a peer if one is malformed or names another node as its sender', () => {
   const { all, listening, clock, say } = cluster()
   const sink = new TestSink()
   all.feed.attach(sink)

@@ -14,7 +14,7 @@ import { TestSink, testLog } from './test/world.ts'
 /** Longer than new events wait for others. */
 const FLUSH_MS = 30
 
-test('event feed: without viewers, only rare events such as elections are kept and counted', () => {
+test('event feed: without subscribers, routine events are discarded, but those marked as retained are kept for later subscribers', () => {
   const { log, clock, made, happen } = testLog()
   happen(100)
   assert.equal(log.active, false)
@@ -33,7 +33,7 @@ test('event feed: without viewers, only rare events such as elections are kept a
   assert.equal(snapshot?.sequence, 1)
 })
 
-test('event feed: all viewers get all events, numbered from 1 without a gap, and soon afterwards the new state', () => {
+test('event feed: every subscriber gets all events, numbered consecutively from 1, followed by an update of the node’s state', () => {
   const { log, clock, happen } = testLog({ capacity: 100 })
   const sinks = [new TestSink(), new TestSink()]
   for (const sink of sinks) log.feed.attach(sink)
@@ -151,7 +151,7 @@ test('event feed: a viewer that reads nothing for a minute is disconnected; the 
   assert.deepEqual([dead.ended, alive.ended, log.feed.viewers], [true, false, 1])
 })
 
-test('event feed: a stream that cannot be closed still counts towards the viewer limit', () => {
+test('event feed: a stalled subscriber whose connection cannot be force-closed still counts towards the subscriber limit', () => {
   const { log, clock } = testLog()
   log.feed.attach({ write: () => false, heartbeat: () => assert.fail(), end: () => assert.fail() })
   log.feed.attach(new TestSink())
@@ -159,7 +159,7 @@ test('event feed: a stream that cannot be closed still counts towards the viewer
   assert.equal(log.feed.viewers, 2)
 })
 
-test('event feed: the number of viewers is limited, and relays have a limit of their own', () => {
+test('event feed: a subscriber beyond the limit is rejected, but a peer node that relays the events is still admitted', () => {
   const { log } = testLog()
   const attached = Array.from({ length: MAX_VIEWERS }, () => log.feed.attach(new TestSink()))
   assert.throws(() => log.feed.attach(new TestSink()), { code: 'TOO_MANY_VIEWERS' })
@@ -245,7 +245,7 @@ test('a ring buffer keeps the most recent items', () => {
   )
 })
 
-test('event feed: gRPC callers, pages and peer nodes have separate viewer limits', () => {
+test('event feed: gRPC clients, browsers and peer nodes have separate subscriber limits', () => {
   const { log } = testLog()
   for (const kind of ['program', 'relay', 'person'] as const) {
     for (let i = 0; i < MAX_VIEWERS; i += 1) log.feed.attach(new TestSink(), { kind })

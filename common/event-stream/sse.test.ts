@@ -46,7 +46,7 @@ async function statusOf(port: number, headers: Record<string, string>, method = 
   return response.statusCode
 }
 
-test('serveEvents: a page that never reads holds little memory, and delays no other', async (t) => {
+test('serveEvents: a client that never reads its stream uses little server memory, and delays no other client', async (t) => {
   const { log, responses, port, url } = await serving(t)
   const dead = connect(port, '127.0.0.1')
   dead.pause()

@@ -8,7 +8,7 @@ import { NodeCommands } from './node-commands.ts'
 
 const log = pino({ level: 'silent' })
 
-test('a fault injection for one node never affects another node that answers at its address', async (t) => {
+test('a fault-injection command (kill, pause, …) is rejected if it reaches a node other than the one it names', async (t) => {
   const broken: string[] = []
   const server = await startServer({
     host: '127.0.0.1',

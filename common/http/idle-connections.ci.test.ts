@@ -48,7 +48,7 @@ describe('idle connections', { concurrency: true }, () => {
     )
   })
 
-  test('HTTP server: idle connections are closed early at half of the connection limit, to admit new clients', async (t) => {
+  test('HTTP server: once half the connection limit is in use, further connections are closed early when idle, so new clients get in', async (t) => {
     const open = await serve(t, 4)
     const connections = []
     for (let count = 0; count < 4; count += 1) {

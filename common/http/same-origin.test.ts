@@ -5,7 +5,7 @@ import { checkHost, checkSameOrigin } from './same-origin.ts'
 
 const refused = { code: 'FOREIGN_PAGE' }
 
-test('non-browser clients and same-origin pages are allowed under every host name of this server', () => {
+test('the Host and Origin checks accept non-browser and same-origin requests to localhost, loopback IPs and container names', () => {
   const own: readonly IncomingHttpHeaders[] = [
     {},
     { host: 'localhost:18080', origin: 'http://localhost:18080' },

@@ -28,7 +28,7 @@ function stalled(t: TestContext, port: number) {
   return socket
 }
 
-test('the idle timeout ends a download whose client does not read, but not one that waits for a node', async (t) => {
+test('the idle timeout ends a download whose client does not read, but not one whose response the server is slow to produce', async (t) => {
   const finished: boolean[] = []
   const semaphore = new TransferSemaphore({ capacity: 2, ...downloadProgress })
   const slowly = limitConcurrency(semaphore, async (request, response) => {

@@ -86,7 +86,7 @@ test('HTTP server: shutdown closes a connection that does not end in time', asyn
   await Promise.all([once(socket, 'close'), close(10)])
 })
 
-test('fetch() gets 304 for the files of a page, although it adds no-cache to a conditional request', async (t) => {
+test('HTTP server: a conditional request for an unchanged static file gets 304, despite the no-cache header that fetch() adds', async (t) => {
   const web = await mkdtemp(join(tmpdir(), 'server-'))
   t.after(() => rm(web, { recursive: true }))
   await mkdir(join(web, 'raft'))

@@ -38,7 +38,7 @@ function* chunks(bytes: Buffer) {
 const read = async (file: Buffer, kind: Kind) =>
   buffer(await unpackedBackup(Readable.from(chunks(file)), kind))
 
-test('a backup is read compressed or not, with one cluster or both', async () => {
+test('a picture or music backup can be read from its own file or from a combined backup of both, gzipped or not', async () => {
   for (const kind of ['pictures', 'music'] as const) {
     const packed = gzipSync(plain[kind])
     for (const file of [plain[kind], packed, gzipSync(packed), both, gzipSync(both)]) {
@@ -67,7 +67,7 @@ test('openBackup distinguishes an empty picture backup from an empty music backu
   assert.deepEqual(await kindsOf(4), ['music'])
 })
 
-test('a backup of the wrong cluster, and a file that is no backup, are reported as such', async () => {
+test('reading a picture backup as a music backup, or the reverse, or a file that is no backup, fails with an error that says so', async () => {
   await assert.rejects(read(gzipSync(plain.pictures), 'music'), /of the pictures, not of the music/)
   await assert.rejects(read(plain.music, 'pictures'), /of the music, not of the pictures/)
   await assert.rejects(read(Buffer.alloc(0), 'music'), /is empty/)

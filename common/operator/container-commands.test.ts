@@ -14,7 +14,7 @@ test('in Docker Swarm, the repair commands stop the service, run repair --yes as
   ])
 })
 
-test('Docker Swarm is detected from the settings of earlier releases too', () => {
+test('Docker Swarm is also detected from the environment variables that earlier releases set in their containers', () => {
   const engineOf = (environment: NodeJS.ProcessEnv) => containerCommands(environment)?.engine
   assert.equal(engineOf({ STARTED_BY: 'swarm-update' }), 'swarm')
   assert.equal(engineOf({ STARTED_BY: 'compose', TLS_CERT: '/run/secrets/node.pem' }), 'swarm')

@@ -12,7 +12,7 @@ function at(
   return { history, position: [term, index], hasWrites: true, isMemory: false, text, ...more }
 }
 
-test('a repair loses data only if the replacement is behind, empty, or another cluster’s in-memory state', () => {
+test('repair reports data loss only if a disk with writes would be replaced by older state, empty state, or another cluster’s in-memory state', () => {
   const old = at('a', 2, 5)
   const cases: [DataSummary | null, ReplacementSummary, boolean][] = [
     [old, at('a', 2, 4), true],
@@ -35,7 +35,7 @@ test('a repair loses data only if the replacement is behind, empty, or another c
   }
 })
 
-test('repair guard: the operator’s consent covers the data loss that was shown, and no larger one', async () => {
+test('repair refuses to replace a disk if it would now lose more writes than the plan shown to the operator said', async () => {
   let disk = at('a', 1, 5)
   const guarded = await guard('n', async () => disk, at('a', 1, 4), false)
   assert.equal(guarded.comparison, 'On the disk of n now: a 1/5. Afterwards: a 1/4.')
@@ -44,7 +44,7 @@ test('repair guard: the operator’s consent covers the data loss that was shown
   await assert.rejects(guarded.check(), /has changed since the plan was shown.*a 1\/6/)
 })
 
-test('repair guard: further writes of a node to its own disk do not count as data loss', async () => {
+test('repair reports no data loss merely because a still-running node’s disk has advanced since the cluster was inspected', async () => {
   const guarded = await guard('n', async () => at('a', 1, 5), at('a', 1, 4), true)
   assert.deepEqual(guarded.losses, [])
   await guarded.check()

@@ -30,7 +30,7 @@ test('a node tunes V8’s compiler with valid flags once it has served a hundred
   assert.equal(setsFlags('compileEarlyOnceBusy(); calls(100, 10)'), true)
 })
 
-test('a day of heartbeats does not trigger the V8 compiler tuning, but later load does', {
+test('a node’s V8 compiler flags are tuned only under load: a day of heartbeats does not trigger it, but a later burst of RPCs does', {
   skip,
 }, () => {
   const idle = 'compileEarlyOnceBusy(); calls(4 * 86_400, 250)'

@@ -42,7 +42,7 @@ test('configuration: an integer setting accepts only digits, within its bounds',
   }
 })
 
-test('configuration: an address needs a name and a port, IPv6 needs brackets, and no name may be there twice', () => {
+test('configuration: a list of node addresses needs name=host:port entries with unique names, and IPv6 hosts in brackets', () => {
   const read = (LIST: string) => readConfig({ LIST }, { LIST: namedAddresses() }).LIST
   assert.deepEqual(read('a=host:1, b=[::1]:65535'), [
     { name: 'a', address: 'host:1' },
@@ -76,7 +76,7 @@ test('configuration: the error for an invalid list shows an example of that kind
   assert.throws(() => readConfig({ PEERS: 'a' }, shape), /a list like 1=host:50050,2=host:50050,/)
 })
 
-test('configuration: the address of a page must be http or https, and no name may be there twice', () => {
+test('configuration: web UI URLs must be http or https, and a list of node=URL entries must not repeat a node', () => {
   const read = (LIST: string) => readConfig({ LIST }, { LIST: namedUrls() }).LIST
   assert.deepEqual(read(''), [])
   assert.deepEqual(read('1=http://localhost:18081/, 2=https://h'), [

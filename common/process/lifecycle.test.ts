@@ -40,7 +40,7 @@ async function run(
 const failing = (error: Error) => run(() => Promise.reject(error))
 const idle: RunningNode = { close: () => Promise.resolve() }
 
-test('a failed disk or a damaged log ends the process with 74 and one sentence', async () => {
+test('a disk failure or a corrupt log ends the process with exit code 74 and a one-sentence error', async () => {
   const failed = await failing(new StorageFailure('writing to the log in /data failed: EIO'))
   assert.deepEqual(failed, { code: 74, lines: ['FATAL writing to the log in /data failed: EIO'] })
   assert.equal((await failing(new CorruptLog('/data/log', 8, 'rotten'))).code, 74)
@@ -99,7 +99,7 @@ test('a stopping process exits within ten seconds, even if its shutdown hangs', 
   assert.equal(code, 0)
 })
 
-test('a process warns if it listens unprotected on a non-loopback address', async () => {
+test('a process that listens on a non-loopback address without authentication warns that anybody who reaches it can use it', async () => {
   const stopping = async (_fatal: FatalHandler, process: EventEmitter) => {
     process.emit('SIGTERM')
     return idle

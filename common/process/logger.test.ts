@@ -81,7 +81,7 @@ test('logger: names in any script, and emoji, are logged as they are', () => {
   }
 })
 
-test('a process started with su writes to the terminal, which belongs to another user', {
+test('logger: a process can log to a terminal that another user owns, as after su', {
   skip:
     (process.platform !== 'linux' || process.getuid?.() !== 0) &&
     'only root can start a process as another user, and `script` of Linux makes the terminal',

@@ -58,7 +58,7 @@ test('RecordLog: a frame can hold the largest 48-bit sequence number', () => {
   assert.equal(readHeader(place([Buffer.from('x')], 64, last), key, 64)?.first, last)
 })
 
-test('RecordLog: an encoded frame has no sector of all or nearly all zeros, whatever its records are', () => {
+test('RecordLog: every disk sector of an encoded frame has at least four non-zero bytes, so it cannot be mistaken for an unwritten one', () => {
   fc.assert(
     fc.property(recordsArbitrary, positionArbitrary, (records, position) => {
       const segment = place(records, position)
@@ -91,7 +91,7 @@ test('RecordLog: every changed byte of a header is noticed', () => {
   }
 })
 
-test('batchBytes counts the overhead exactly', () => {
+test('RecordLog: batchBytes gives the exact on-disk size of a batch of records, including framing and padding', () => {
   const full = new Uint8Array(512 - FRAME_OVERHEAD_BYTES - 4)
   assert.equal(batchBytes([full]), 512)
   assert.equal(batchBytes([new Uint8Array(full.length + 1)]), 544)

@@ -217,7 +217,7 @@ function fullForAppends(): (operation: Operation) => Fault {
   }
 }
 
-test('RecordLog: on a full copy-on-write file system, the spare segment is freed for space, and later appends are refused', async () => {
+test('RecordLog: on a full copy-on-write disk, the preallocated next segment is deleted to finish an append; later ones fail with DiskFull', async () => {
   for (let seed = 0; seed < 40; seed++) {
     const disk = new MemoryDisk()
     const { log } = await openLog(disk)
@@ -240,7 +240,7 @@ test('RecordLog: on a full copy-on-write file system, the spare segment is freed
   }
 })
 
-test('RecordLog: after a failure in the background, the log writes nothing any more', async () => {
+test('RecordLog: after an I/O error while preallocating the next segment in the background, further appends fail', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   await log.tryReserve()

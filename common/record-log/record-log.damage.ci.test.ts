@@ -43,7 +43,7 @@ for (const [state, how] of [
   ['crashed', 'zeroed'],
   ['closed', 'truncated'],
 ] as const) {
-  test(`RecordLog: a ${state} log ${how} at every byte in turn recovers the complete batches before that byte`, async () => {
+  test(`RecordLog: if a ${state} log is ${how} from any byte onward, recovery returns the complete batches before that byte`, async () => {
     const { disk: sound, placed } = await written(mixed, { closed: state === 'closed' })
     const original = Buffer.from(sound.bytes(FIRST))
     for (let cut = 64; cut <= SEGMENT_BYTES; cut++) {
@@ -162,7 +162,7 @@ test('RecordLog: a missing end-of-segment seal is reported as corruption if the 
   await assert.rejects(openLog(disk), CorruptLog)
 })
 
-test('RecordLog: after every clean close, even a lost sector of the last batch is noticed', async () => {
+test('RecordLog: after a clean close, a zeroed sector in the last batch is reported as corruption, not discarded as a torn write', async () => {
   const disk = new MemoryDisk()
   for (let run = 1; run <= 3; run++) {
     const { log } = await openLog(disk, { segmentBytes: 8192 })
@@ -176,7 +176,7 @@ test('RecordLog: after every clean close, even a lost sector of the last batch i
   }
 })
 
-test('RecordLog: recovery durably rewrites a lost frame trailer', async () => {
+test('RecordLog: if only the trailer (end marker) of the last frame is lost, recovery keeps its records and durably rewrites the trailer', async () => {
   const { disk, records } = await written([[record(1, 4)]])
   const original = Buffer.from(disk.bytes(FIRST))
   disk.bytes(FIRST).fill(0, 64 + 32 + 8, 64 + 32 + 12)
@@ -248,7 +248,7 @@ test('RecordLog: a crash while a half-written batch is removed does no harm', as
   }
 })
 
-test('RecordLog: a record that contains valid frames is still read as a record', async () => {
+test('RecordLog: recovery never mistakes a record’s payload for log frames, even if it contains validly encoded ones', async () => {
   const key = segmentKey(Buffer.alloc(16, 0x5a))
   const frames = Array.from({ length: 20 }, (_, i) => {
     const target = Buffer.alloc(64)

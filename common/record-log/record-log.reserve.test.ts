@@ -17,7 +17,7 @@ const slowRename: FileSystem = {
   },
 }
 
-test('RecordLog: a new spare segment never overwrites the one that is being installed', async () => {
+test('RecordLog: preallocating the next segment file concurrently with segment rotation loses no records', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'record-log-'))
   try {
     const open = (seen: string[]) =>

@@ -113,7 +113,7 @@ test('RecordLog: records of every size near the segment boundary survive reopeni
   }
 })
 
-test('RecordLog: opening and closing without writing does not fill the log', async () => {
+test('RecordLog: repeatedly opening and closing the log without appending does not make it grow', async () => {
   const disk = new MemoryDisk()
   const sizes = new Set<number>()
   for (let i = 0; i < 100; i++) {

@@ -170,7 +170,7 @@ describe('recovery rules', () => {
     log.assertCorrupt(start, /header of a batch/)
   })
 
-  test('log recovery skips a close marker, and stops reading a segment at its seal', () => {
+  test('log recovery reads on past a clean-shutdown marker, and stops at the end-of-segment marker', () => {
     const log = new Builder()
     log.add([text('one')])
     log.add([], 'close')

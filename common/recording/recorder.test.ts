@@ -44,7 +44,7 @@ test('Recorder: a recording stops at its byte limit, and is marked as full', asy
   assert.ok(part?.isFull === true && part.held.length >= 5)
 })
 
-test('Recorder: a node that had no space to start recording is listed as missing', async (t) => {
+test('Recorder: if a node had no space to start recording its trace, the trace file lists that node as missing', async (t) => {
   const recorder = await begun(t, 30)
   await recorder.close()
   assert.deepEqual((await read(fileOf(recorder))).missing, ['1'])
@@ -57,7 +57,7 @@ test('Recorder: a recording ends when the disk has little space left', async (t)
   await recorder.close()
 })
 
-test('Recorder: song titles and names are pseudonymized even if they look like protocol keywords', async (t) => {
+test('Recorder: song titles and file names are pseudonymized even if they look like protocol keywords', async (t) => {
   const recorder = await begun(t, 2000)
   recorder.held(() => ({ text: 'HELP', filename: 'HELP', key: 'MINE', reason: 'DISK_FULL' }))
   recorder.held(() => ({ command: 'ADD', text: '{"voters":"Ann"}' }))

@@ -128,7 +128,7 @@ test('gRPC admission control: a request whose message does not arrive in time is
   assert.equal(await take(10), 10)
 })
 
-test('gRPC admission control: a stream chunk has a longer deadline than a large message, but a finite one', async (t) => {
+test('gRPC admission control: a small message of a streaming upload gets longer to arrive than other messages, but still times out', async (t) => {
   const { session } = await start(t, { receiveTimeoutMs: 300, chunkTimeoutMs: 4000 })
   const chunk = begin(session, 1000, definition.TakeAll)
   const others = [begin(session, 1000), begin(session, 500_000, definition.TakeAll)]
@@ -146,7 +146,7 @@ test('gRPC admission control: over the byte budget for incomplete requests, the 
   assert.equal(await take(10), 10)
 })
 
-test('gRPC admission control: stalled large messages lose their permits to other requests', async (t) => {
+test('gRPC admission control: if stalled large requests hold all concurrency permits, one is aborted so that a new request is served', async (t) => {
   const { session, take, streams } = await start(t, { large: 4, idleTimeoutMs: 200 })
   const calls = Array.from({ length: 4 }, () => begin(session, 200_000))
   await eventually(
@@ -171,7 +171,7 @@ function whole(session: ClientHttp2Session, path: string, message: Buffer, encod
 const SOON = { timeout: 30_000 }
 
 test(
-  'gRPC admission control: a request that sends a whole message but never ends loses its permit, compressed or not',
+  'gRPC admission control: a call that sends its message, gzipped or not, but never half-closes is aborted when another needs its permit',
   SOON,
   async (t) => {
     const { session } = await start(t, { large: 1, idleTimeoutMs: 200 })
@@ -188,7 +188,7 @@ test(
 )
 
 test(
-  'gRPC admission control: a queued request uses the byte budget until it is rejected',
+  'gRPC admission control: bytes buffered for queued requests count towards the memory limit, beyond which the oldest is rejected',
   SOON,
   async (t) => {
     // Each has shown less than 70 KB when it is told to wait, and then takes in at least 64 KB more.
@@ -204,7 +204,7 @@ test(
 )
 
 test(
-  'gRPC admission control: a whole message whose request was refused takes no effect afterwards',
+  'gRPC admission control: a request rejected as timed out never reaches its handler, even if its message had fully arrived',
   SOON,
   async (t) => {
     const { session, take, taken } = await start(t, { receiveTimeoutMs: 200 })
@@ -275,7 +275,7 @@ test('gRPC admission control: a new large message is admitted ahead of hundreds 
   assert(waiting() > before / 2)
 })
 
-test('gRPC admission control: 1,500 refused calls all get their status, and their connection lives on', async (t) => {
+test('gRPC admission control: 1,500 rejected calls on one connection each get OVERLOADED, and the connection stays usable', async (t) => {
   const { session } = await start(t, { bytes: 20_000, large: 0, idleTimeoutMs: 100 })
   for (let round = 0; round < 30; round += 1) {
     const codes = Array.from({ length: 50 }, async () => {

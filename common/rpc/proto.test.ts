@@ -28,7 +28,7 @@ for (const load of [loadMessage<Entry, Entry>, loadFastMessage<Entry, Entry>]) {
   })
 }
 
-test('our decoding does not affect other users of protobufjs in the process', () => {
+test('this project’s custom decoding of int64 and invalid UTF-8 does not affect other users of protobufjs in the process', () => {
   const source = 'syntax = "proto3"; message Theirs { int64 id = 1; string text = 2; }'
   const type = protobuf.parse(source).root.lookupType('Theirs')
   const bytes = Buffer.from(type.encode(type.fromObject({ id: '9007199254740993' })).finish())

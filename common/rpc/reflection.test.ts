@@ -101,7 +101,7 @@ for (const version of ['v1', 'v1alpha']) {
   })
 }
 
-test('gRPC reflection: the entry of a map has the name that protoc gives it', async () => {
+test('gRPC reflection: the generated entry type of a map field is named as protoc names it, such as PicturesEntry', async () => {
   const maps = [
     ['ListResponse', 'PicturesEntry', '.PictureMetadata'],
     ['grpc.health.v1.HealthListResponse', 'StatusesEntry', '.grpc.health.v1.HealthCheckResponse'],

@@ -93,7 +93,7 @@ test('gRPC: thousands of calls that are cancelled at once do not end another cal
   await assertEchoes()
 })
 
-test('gRPC: a connection is replaced after many timed-out calls, but not after many answered ones', async (t) => {
+test('gRPC: a client opens a new connection after many timed-out calls (HTTP/2 stream resets), but not after many answered ones', async (t) => {
   const { client, seen, assertEchoes } = await start(t)
   // 950 calls are too few to make the server end the connection itself.
   const many = async (call: () => Promise<unknown>) => {

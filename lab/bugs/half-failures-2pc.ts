@@ -6,7 +6,7 @@ const TABLE = 'test/half-failures/pictures.ci.test.ts'
 function seenBySimulation(what: RegExp) {
   return killedBy(
     'picture-2pc/test/simulation/half-failures.ci.test.ts',
-    'under lasting faults',
+    'with persistently slow or hung disks and faulty links',
     what,
   )
 }
@@ -35,7 +35,11 @@ export const halfFailures2pc: readonly Mutation[] = [
       'The votes come in time, but every Ack misses a shorter deadline. The coordinator is ready, and confirms no commit.',
     rule: 'An acknowledgement may take as long as a vote.',
     edits: [edit(driver, 'attemptTimeout(delivery)', 'delivery.ackTimeout')],
-    killer: killedBy('picture-2pc/test/late-acks.slow.test.ts', 'vote in time', /504/),
+    killer: killedBy(
+      'picture-2pc/test/late-acks.slow.test.ts',
+      'a commit completes even if every participant takes far longer to reply than the ack timeout',
+      /504/,
+    ),
     also: seenBySimulation(/says that it is ready/),
   },
   {

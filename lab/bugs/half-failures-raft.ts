@@ -9,7 +9,11 @@ const NO_HARM = 'music-raft/test/simulation/no-harm.long.test.ts'
 
 function seenBySimulation(what: RegExp) {
   const file = 'music-raft/test/simulation/half-failures.slow.test.ts'
-  return killedBy(file, 'under lasting faults, ready queue nodes serve', what)
+  return killedBy(
+    file,
+    'under lasting partial failures, music queue nodes that report ready serve requests',
+    what,
+  )
 }
 
 /** Known bugs by which the music fails beside a node that half works. */
@@ -39,7 +43,7 @@ export const halfFailuresRaft: readonly Mutation[] = [
     edits: [edit(handOver, 'facts.uncommittedTicks >= facts.backoffTicks', 'false')],
     killer: killedBy(
       POLICY,
-      'a leader whose entries reach no follower gives up leadership at the deadline',
+      'a leader whose heartbeats arrive but whose entries are all lost gives up leadership after a timeout',
     ),
   },
   {

@@ -85,7 +85,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/storage/install-crash.test.ts',
-      'a snapshot is installed over an earlier snapshot and no entry, and at any step the process',
+      'over an earlier snapshot and no entry leaves a usable disk if, at any step, the process',
     ),
   },
   {
@@ -135,7 +135,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       oldDisks,
-      'a disk copy from before the first election is rejected before its node takes part',
+      'a node whose disk is rolled back to before the first election refuses to start',
       /it has begun with the old/,
     ),
   },
@@ -153,7 +153,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       oldDisks,
-      'divergent logs in one term: the returning nodes stop',
+      'if a disk rollback lets two majorities commit different entries in one term',
       /Two histories/,
     ),
   },
@@ -188,7 +188,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       handshakeSafety,
-      'a restarted coordinator resends a commit before its handshake',
+      'once a restarted coordinator has told one participant of a commit',
       /agreement/,
     ),
   },
@@ -218,7 +218,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       handshakeSafety,
-      'once a copy of the coordinator has presumed abort',
+      'once a coordinator on a stale disk clone has presumed abort',
       /agreement/,
     ),
   },
@@ -230,7 +230,7 @@ export const ownBugs: readonly Mutation[] = [
     edits: [edit('picture-2pc/protocol/handshake.ts', '[formerly, committed]', '[committed]')],
     killer: killedBy(
       handshakeSafety,
-      'a coordinator on an empty disk does not make participants forget which copy of the old disk they accepted',
+      'a coordinator superseded by a clone of its disk is still fenced after a third coordinator has started on an empty disk',
       /agreement/,
     ),
   },
@@ -244,7 +244,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/protocol/fencing.test.ts',
-      'a yes vote still leads to a commit during the handshake with its voter',
+      'if a commit is decided while a yes voter restarts on',
     ),
   },
 ]

@@ -99,7 +99,7 @@ export const raftElections: readonly Mutation[] = [
     ],
     killer: killedBy(
       stories,
-      'a vote survives a crash even if its term had been persisted before the vote',
+      'a vote survives a crash even if it was cast in a term that the server had already persisted',
       /voted for/,
     ),
   },

@@ -24,7 +24,7 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
     ],
     killer: killedBy(
       stories,
-      'two leaders remove each other',
+      'Raft stays safe when a partitioned leader and its successor each try to remove the other from the cluster',
       /Election Safety|Leader Completeness|State Machine Safety/,
     ),
   },
@@ -148,7 +148,7 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
     ],
     killer: killedBy(
       `${tests}/snapshots.test.ts`,
-      'compaction keeps trailing entries of at most a quarter of the log’s byte budget',
+      'the entries that compaction retains for lagging followers take at most a quarter of maxLogBytes',
     ),
     also: seenBy(/not settled|requests are not answered/),
   },

@@ -151,7 +151,7 @@ export const raftReplication: readonly Mutation[] = [
     ],
     killer: killedBy(
       `${tests}/flow-control.test.ts`,
-      'entries are sent contiguously, however they are batched',
+      'log replication: entries split over several AppendEntries messages are sent in order',
     ),
   },
   {

@@ -159,7 +159,7 @@ export const server: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/integrity/state-check.test.ts',
-      'a diverged state is detected, and only a matching hash from another node clears it',
+      'a node whose state hash differs from the leader’s is flagged as diverged until a hash from another node matches',
     ),
   },
 ]

@@ -85,7 +85,7 @@ export const storage: readonly Mutation[] = [
       'A record that was written only in part is skipped but not removed, and the next start loses what was written after it.',
     rule: 'A record that was written only in part is removed from the disk before anything is written after it.',
     edits: [edit(replay, "if (scan.ending === 'torn') bytes.fill(0, scan.end);", '')],
-    killer: killedBy(damage, 'crashed log zeroed at every byte', /CorruptLog/),
+    killer: killedBy(damage, 'crashed log is zeroed from any byte', /CorruptLog/),
   },
   {
     id: 'S19-cache-believed',

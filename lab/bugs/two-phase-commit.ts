@@ -264,7 +264,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     edits: [edit(handshake, '!lineage.covers(at)', 'false')],
     killer: killedBy(
       'picture-2pc/protocol/coordinator-recovery.test.ts',
-      'a coordinator on a rolled-back disk detects it',
+      'a coordinator whose log is shorter than a participant remembers fences itself: no new transaction',
     ),
   },
   {
@@ -354,7 +354,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       participantTest,
-      'participant: a VoteRequest from an unaccepted coordinator incarnation is refused',
+      'participant: a VoteRequest from a coordinator process without a handshake is refused',
     ),
   },
   {
@@ -378,7 +378,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       coordinatorTest,
-      'abort is not presumed for a transaction of another coordinator or another log',
+      'abort is not presumed for a transaction begun by another coordinator',
     ),
   },
   {
@@ -411,7 +411,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/shell/effect-loop.test.ts',
-      'an input submitted by an effect does not let a checkpoint overtake a record that it includes',
+      'EffectLoop: a checkpoint waits for earlier log records to reach the disk',
     ),
   },
   {

@@ -41,7 +41,7 @@ function textOf<T extends Types>({ world: { recording } }: Run<T>): string {
   return JSON.stringify({ flights, told, broken, moments: [...moments] })
 }
 
-test('lab: the bundled and the compiled protocol cores behave identically for the same clicks', () => {
+test('lab: every lesson runs identically on the browser bundle of the Raft and 2PC code and on the build that the servers use', () => {
   const built = {
     raft: raftCourse(RaftNode, {}),
     commit: commitCourse({ Coordinator, Participant }, { Coordinator: {}, Participant: {} }),
@@ -58,7 +58,7 @@ test('lab: the bundled and the compiled protocol cores behave identically for th
   }
 })
 
-test('lab: a lesson’s clicks violate an invariant if its safety rule is disabled', () => {
+test('lab: following a lesson’s steps violates an invariant if the protocol safety rule that it teaches is disabled', () => {
   for (const lesson of raftLessons) {
     if (lesson.without === undefined) continue
     const run = played(bundled.raft, lesson, lesson.without.bug)
@@ -73,7 +73,7 @@ test('lab: a lesson’s clicks violate an invariant if its safety rule is disabl
   }
 })
 
-test('lab: with a safety rule disabled, captions describe what happened, not what the rule would have ensured', () => {
+test('lab: with a protocol safety rule disabled, the narration describes the unsafe behaviour, such as leading with 2 of 5 votes', () => {
   const told = <T extends Types, L extends Lesson<T>>(
     course: Course<T, L>,
     lessons: readonly L[],

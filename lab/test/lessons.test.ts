@@ -92,7 +92,7 @@ test('lab: after a no vote every participant keeps the picture, including the on
   assert.deepEqual(held, [3, 3, 3])
 })
 
-test('lab: a powered-off node’s disk still shows its entries and decisions as committed', () => {
+test('lab: the display of a powered-off node still shows its committed Raft entries and 2PC commit records', () => {
   const playlists = raftLessons.find(({ id }) => id === 'lose-no-song')
   const [log] = replicatedLessons
   assert(playlists !== undefined && log !== undefined)
@@ -142,7 +142,7 @@ test('lab: the captions do not count the silence of a partitioned node as a no v
   assert.match(told.join(), /heard 2 yes, 0 no, and nothing from 1 of them/)
 })
 
-test('lab: the costs of a delete exclude those of a second delete right after it', () => {
+test('lab: the message and forced-write counts shown for a 2PC delete exclude those of a second delete right after it', () => {
   const protocol = commitCluster(cores, { pictures: ['sun', 'sea'] })
   const world = new World({ seed: 1, protocol, delay: [160, 220] })
   for (const [at, filename] of [

@@ -81,7 +81,7 @@ function watched(lesson: RaftLesson) {
   return { run, look }
 }
 
-test('lab: a goal counts as reachable if waking one node suffices, and the page names that node', () => {
+test('lab: a lesson’s goal still counts as reachable if restarting one crashed node suffices, and the hint names that node', () => {
   const { run, look } = watched(loseNoSong)
   run.act({ kind: 'ask', node: 'n1', request: { kind: 'add', song: 'A' } })
   run.advanceTo(run.now + 1_000)
@@ -94,7 +94,7 @@ test('lab: a goal counts as reachable if waking one node suffices, and the page 
   assert.ok(ended(follow(raft, run, 0)))
 })
 
-test('lab: a spontaneous split vote reaches the lesson’s goal, which is never called unreachable', () => {
+test('lab: the split-vote lesson completes without any user action, and its goal is never reported as unreachable on the way', () => {
   const { run, look } = watched(splitVote)
   while (run.done.length < run.steps.length && run.now < 30_000) {
     run.advanceTo(run.now + 700)

@@ -8,7 +8,7 @@ import { excerpt } from '../run/excerpt.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
-test('every safety rule in the lab names an existing core function, whose source the page contains', () => {
+test('lab: each protocol safety rule points to an existing Raft or 2PC function, whose source file is embedded in the web page', () => {
   const carried = readFileSync(join(ROOT, 'lab/web/source.ts'), 'utf8')
   for (const { term, code } of [...Object.values(raftRules), ...Object.values(commitRules)]) {
     const lines = excerpt(readFileSync(join(ROOT, code.file), 'utf8'), code.name).split('\n')

@@ -35,7 +35,7 @@ async function cli(line: string, signal?: AbortSignal) {
 const ADD = 'add --id 123 --title Retry --artist Me --duration 100'
 const TRACK = 'id: "123"\n  title: "Retry"\n  artist: "Me"\n  duration: 100\n'
 
-test('the seven commands of the original client print its original output', async () => {
+test('music-queue: add, vote, queue, metadata, play, history and remove keep the output format of the legacy client', async () => {
   const added = await cli(ADD)
   assert.equal(
     added.stdout,
@@ -60,7 +60,7 @@ test('the seven commands of the original client print its original output', asyn
   )
 })
 
-test('music-queue: add queues a track without title, artist or duration, and warns of the missing options', async () => {
+test('music-queue add accepts a track without title, artist or duration, and warns of the missing options', async () => {
   const { code, stderr } = await cli('add --id 10')
   assert.equal(code, 0)
   assert.match(stderr, /^music-queue: the track is queued without --title, --artist, --duration$/m)
@@ -82,7 +82,7 @@ test('music-queue exits with 1 and a reason on standard error if the command had
   assert.equal(stderr, 'music-queue: the queue is empty\n')
 })
 
-test('without a leader, music-queue prints the original client’s message and exits with 1', async () => {
+test('without a leader, music-queue prints "No Leader Elected Yet" and exits with 1', async () => {
   cluster.behave = () => ({ answer: { message: 'No Leader Elected Yet' } })
   const { code, stdout } = await cli(`${ADD} --timeout 2s`)
   assert.deepEqual([code, stdout], [1, 'AddTrack response: message: "No Leader Elected Yet"\n'])
@@ -192,7 +192,7 @@ test('with --json, every music-queue command prints JSON, also on failure', asyn
   assert.match(clientId, /^[0-9a-f-]{36}$/)
 })
 
-test('music-queue: no control character of a name reaches the terminal', async () => {
+test('music-queue: control characters in track ids, titles or arguments are never printed raw to the terminal', async () => {
   const name = 'a\u001b[2J\u009b\u202e\u0007b'
   await cli(`add --id ${name} --title ${name}`)
   const lines = ['load NAME', 'load a NAME', 'NAME', 'metadata --id NAMEx', 'queue --json']
@@ -204,7 +204,7 @@ test('music-queue: no control character of a name reaches the terminal', async (
   }
 })
 
-test('queue --all reads every page; without --all the truncation is reported', async () => {
+test('music-queue queue --all fetches all pages of a paginated listing; without --all, a note says that more tracks exist', async () => {
   for (const id of ['a', 'b', 'c']) await cli(`add --id ${id}`)
   const cut = await cli('queue --limit 2 -q')
   assert.equal(cut.stdout.match(/id:/g)?.length, 2)
@@ -272,7 +272,7 @@ test('member add --voter sends the admin token, and retries until the leader acc
   assert.match(terminal.stdout, /^NODE +ADDRESS/)
 })
 
-test('if npm swallows an option, nothing is changed and the error shows the right command', async () => {
+test('music-queue: if npm consumes an option because the "--" separator is missing, nothing is sent and the error shows the correct command', async () => {
   for (const [words, taken, advice] of [
     ['add 5', { npm_config_id: 'true' }, 'add --id …'],
     ['transfer', { npm_config_token_description: '3' }, 'transfer --to …'],
@@ -288,7 +288,7 @@ test('if npm swallows an option, nothing is changed and the error shows the righ
   assert.equal(cluster.seen.length, 0)
 })
 
-test('music-queue: a timeout in .npmrc, or an option of another npm script, is not mistaken for a swallowed option', async () => {
+test('music-queue: unrelated npm settings, such as a timeout in .npmrc, do not trigger the error about a missing "--" before options', async () => {
   for (const ofNpm of [
     { npm_package_name: 'votelab', npm_config_timeout: '60000' },
     { npm_package_name: 'party', npm_config_limit: '5' },
@@ -298,7 +298,7 @@ test('music-queue: a timeout in .npmrc, or an option of another npm script, is n
   }
 })
 
-test('music-queue: under npm, a file is resolved from the user’s working directory, unless the project has it', () => {
+test('music-queue: under npm run, a relative file path is looked up in the project root first, then where the user ran npm', () => {
   const under = { INIT_CWD: import.meta.dirname }
   assert.equal(fileOfUser('songs.csv', under), join(import.meta.dirname, 'songs.csv'))
   assert.equal(fileOfUser('package.json', under), 'package.json')
@@ -325,7 +325,7 @@ test('music-queue: a node can be given by its id or by its name', async () => {
   )
 })
 
-test('music-queue: watch prints a view when something changed, and ends with exit 0 when interrupted', async () => {
+test('music-queue watch reprints the nodes and the queue only when they change, and exits with 0 when interrupted', async () => {
   const stop = new AbortController()
   const terminal = new FakeTerminal(cluster, stop.signal)
   const ended = run(['watch', '--interval', '10ms'], terminal.environment, terminal)
@@ -342,7 +342,7 @@ test('music-queue: watch prints a view when something changed, and ends with exi
   assert.equal(views(), 2)
 })
 
-test('music-queue: while its output is blocked, watch buffers one view and pauses polling', async () => {
+test('music-queue watch stops polling the cluster and printing updates while its standard output is blocked', async () => {
   const stop = new AbortController()
   let written = 0
   const terminal = new FakeTerminal(cluster, stop.signal)

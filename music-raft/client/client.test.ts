@@ -156,7 +156,7 @@ test('QueueClient: the leader named in the trailers is asked first from then on'
   )
 })
 
-test('QueueClient: a leader hint is followed, but to a dead node only once per round', async () => {
+test('QueueClient: after a redirect to a dead leader, the client tries the remaining nodes instead of looping on the redirect', async () => {
   const gone = { id: 3, address: `127.0.0.1:${await freePort()}` }
   cluster.leader = 3
   cluster.behave = ({ node }) =>

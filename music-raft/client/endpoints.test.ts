@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DEFAULT_ENDPOINTS, parseEndpoints } from './endpoints.ts'
 
-test('the default endpoints are the five published ports, as nodes 1 to 5', () => {
+test('the client’s default endpoints are localhost:50051 to localhost:50055, as nodes 1 to 5', () => {
   assert.deepEqual(
     parseEndpoints(DEFAULT_ENDPOINTS),
     [1, 2, 3, 4, 5].map((id) => ({ id, address: `localhost:5005${id}` })),

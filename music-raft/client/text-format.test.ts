@@ -4,7 +4,7 @@ import { queueResponseText, tracksText, trackText } from './text-format.ts'
 
 const track = { id: '8', title: 'Forwarding Test', artist: 'Me', votes: 0, duration: 180 }
 
-test('a queue response is printed in the text format of the original client', () => {
+test('a queue response is printed in protobuf text format, as the legacy client printed it', () => {
   const answer = { message: 'Queued by Leader', queue: [track], position: 1, total: 1, code: 'OK' }
   assert.equal(
     queueResponseText(answer),
@@ -44,7 +44,7 @@ for (const [text, escaped] of escapes) {
   })
 }
 
-test('on a terminal, the client prints text unescaped, except for misleading characters', () => {
+test('on a terminal, the client prints non-ASCII text and emoji as they are, but escapes control and text-direction characters', () => {
   const shown = (title: string) =>
     trackText({ ...track, id: '', title, artist: '', duration: 0 }, true)
   assert.equal(shown('Bjørk 🎵 "é" 👩‍🚀'), `${String.raw`title: "Bjørk 🎵 \"é\" 👩‍🚀"`}\n`)

@@ -14,7 +14,7 @@ test('a node with a loopback address listens only there', () => {
   }
 })
 
-test('a node with a non-loopback address requires the option tls or host', () => {
+test('library: a node with a non-loopback address is refused unless TLS is configured or the host to listen on is given explicitly', () => {
   for (const address of [
     '192.0.2.1:1',
     '0.0.0.0:1',

@@ -33,7 +33,7 @@ function enumerate(advisor: Advisor): Enumeration {
   return enumeration
 }
 
-test('with up to two faulty nodes, doctor’s advice is safe, terminates, and reports health correctly', () => {
+test('with up to two faulty nodes, following the doctor command’s repair advice is safe, terminates, and ends in a correct health report', () => {
   const { taken } = enumerate(ADVISOR)
   for (const kind of ['start', 'restart', 'inspect', 'manual', 'save', 'refill', 'recover']) {
     assert(taken.has(kind), `no situation needed the step ${kind}`)
@@ -53,7 +53,7 @@ function seeing(change: (node: NodeDescription) => Partial<NodeDescription>): Ad
   }
 }
 
-test('doctor does not advise starting a running sixth member that its settings do not list', () => {
+test('the doctor command does not advise starting a sixth Raft member that is already running but missing from its configured node list', () => {
   const enumeration = new Enumeration({ size: { members: 6, listed: 5 } })
   enumeration.check(some(3, { disk: 'empty', process: 'runs' }))
   assert(enumeration.taken.has('recover'))
@@ -61,7 +61,7 @@ test('doctor does not advise starting a running sixth member that its settings d
 
 const BLIND = seeing(() => ({ replacedBy: null }))
 
-test('the repair guard reports a data loss even if doctor missed the disk mounted under a running node', () => {
+test('repair’s own data-loss check fires even if the diagnosis missed that a disk was mounted over a running node’s data directory', () => {
   const enumeration = new Enumeration({ advisor: BLIND })
   enumeration.check(some(5, MOUNTED_LATE))
   assert(enumeration.taken.has('guard'))
@@ -114,7 +114,7 @@ const FAULTS: Record<string, readonly [Advisor, RegExp]> = {
 }
 
 for (const [fault, [advisor, complaint]] of Object.entries(FAULTS)) {
-  test(`the exhaustive check of doctor’s advice catches this bug: ${fault}`, () => {
+  test(`the model check of the doctor command’s repair advice catches this injected bug: ${fault}`, () => {
     assert.throws(() => enumerate(advisor), complaint)
   })
 }

@@ -6,17 +6,17 @@ import { Enumeration } from './test/follow-advice.ts'
 
 const SAMPLES = isThorough ? 20_000 : 500
 
-test('with two faulty nodes, doctor’s advice is right for every numbering of the nodes', () => {
+test('with two faulty nodes, the doctor command’s repair advice also passes a sampled model check without symmetry reduction over node ids', () => {
   const enumeration = new Enumeration({ renamed: false })
   for (const situation of sampleOf(situations(MUSIC_NODES, 2), 7)) enumeration.check(situation)
 })
 
-test('with three faulty nodes, doctor’s advice is safe, terminates, and reports health correctly', () => {
+test('with three faulty nodes, following the doctor command’s repair advice is safe, terminates, and ends in a correct health report', () => {
   const enumeration = new Enumeration()
   for (const situation of sampleOf(situations(MUSIC_NODES, 3), 211)) enumeration.check(situation)
 })
 
-test('doctor’s advice is safe and terminates if all five disks are lost and the data are at most in memory', () => {
+test('the doctor command’s repair advice is safe and terminates if all five disks are lost, so that only running nodes may still hold the queue', () => {
   const enumeration = new Enumeration()
   const isLost = ({ disk }: Trouble) => ['empty', 'damaged-log', 'deleted'].includes(disk)
   for (const situation of sampleOf(situations(MUSIC_NODES, 5, isLost), 211))
@@ -24,7 +24,7 @@ test('doctor’s advice is safe and terminates if all five disks are lost and th
 })
 
 for (const count of [4, 5]) {
-  test(`doctor’s advice is safe and terminates in ${SAMPLES} situations with ${count} faulty nodes`, () => {
+  test(`the doctor command’s repair advice is safe and terminates in ${SAMPLES} situations with ${count} faulty nodes`, () => {
     const enumeration = new Enumeration()
     const random = seeded(count)
     const draw = (below: number) => Math.floor(random() * below)

@@ -49,7 +49,7 @@ function plan(id: number, from: string | null = null) {
   return maintenance.planRepair(inventory, node, { from })
 }
 
-test('--from-backup takes a backup that was unpacked', async () => {
+test('--from-backup restores a node’s queue from an uncompressed backup file', async () => {
   await fromBackup(backupOf(3))
   assert.equal((await readAnyNode(directoryOf(1)))?.machine.size, 3)
 })
@@ -59,7 +59,7 @@ test('--from-backup on a music node rejects a backup of the pictures, and writes
   assert.deepEqual(await readdir(folder), [])
 })
 
-test('an interrupted --from-backup is marked as such, and can be repeated', async () => {
+test('a --from-backup restore that fails midway leaves a marker file, and a second attempt succeeds and removes it', async () => {
   const file = backupOf(2000)
   await assert.rejects(fromBackup(file.subarray(0, -10)), /damaged or cut off/)
   assert((await readdir(directoryOf(1))).includes(RESTORE_MARKER))
@@ -68,7 +68,7 @@ test('an interrupted --from-backup is marked as such, and can be repeated', asyn
   assert.equal((await readAnyNode(directoryOf(1)))?.machine.size, 2000)
 })
 
-test('a backup is verified to its end', async () => {
+test('verifying a backup counts its tracks, and rejects a file that is empty, truncated or has trailing bytes', async () => {
   const verify = (...parts: Buffer[]) =>
     maintenance.verify(Readable.from(parts)).then(({ contents }) => contents)
   const file = backupOf(501)
@@ -99,7 +99,7 @@ test('if all disks are empty, repair fails instead of reporting the node as heal
   })
 })
 
-test('a repair replaces a disk that belongs to the picture cluster, and keeps its old content', async () => {
+test('repairing a music node that holds a picture-store node’s files moves them to a subfolder and resets the node to catch up', async () => {
   await restore(1)
   await rm(directoryOf(2), { recursive: true })
   await mkdir(join(directoryOf(2), 'pictures'), { recursive: true })
@@ -123,7 +123,7 @@ test('a repair that was killed before it took effect can be run again', async ()
   assert((await readdir(join(directoryOf(2), 'before-repair-1/data-1'))).includes('snapshot'))
 })
 
-test('after a majority of disks is lost, repair must start at a node with data, and warns of possible loss', async () => {
+test('after most disks are lost, repair must first be run on a node whose disk survived, and warns that writes may be lost', async () => {
   await restore(4)
   for (const id of [1, 2]) await rm(directoryOf(id), { recursive: true })
   assert.deepEqual(await faults(), ['no-majority'])

@@ -107,7 +107,7 @@ describe('forced recovery changes nothing without confirmation', () => {
 
 describe('forced recovery makes a node the only member of a new cluster', () => {
   for (const snapshotAt of [0, 4, 13]) {
-    test(`forced recovery: all data are kept, with the snapshot at ${snapshotAt}`, async () => {
+    test(`forced recovery keeps the queue, the play history and the old files, with the snapshot at log index ${snapshotAt}`, async () => {
       const old = await oldDisk(directory, { snapshotAt })
       const before = await contents(await dataFolder(directory))
       const printed = await run(DO)
@@ -232,7 +232,7 @@ describe('forced recovery rejects an unsuitable disk and leaves it unchanged', (
     assert.deepEqual(await readdir(directory), [])
   })
 
-  test('forced recovery rejects a disk whose `current` file is missing or invalid', async () => {
+  test('forced recovery rejects a disk if the "current" file, which names the active data folder, is missing or invalid', async () => {
     await oldDisk(directory)
     await rm(join(directory, 'current'))
     await refused(CorruptLog)

@@ -15,7 +15,7 @@ for (const [members, listed] of [
   [6, 5],
   [7, 5],
 ] as const) {
-  test(`doctor’s advice is right for ${members} members, of which its settings list ${listed}`, () => {
+  test(`the doctor command’s repair advice is correct for a cluster of ${members} members, ${listed} of them in its configured node list`, () => {
     const enumeration = new Enumeration({ size: { members, listed } })
     const nodes = musicNodes(listed)
     for (const count of [0, 1, 2])

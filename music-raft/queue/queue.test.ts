@@ -7,7 +7,7 @@ import { MAX_VOTES, MIN_VOTES } from './track.ts'
 
 const added = { id: 'a', title: 'Title of a', artist: 'Me', votes: 0, duration: 100 }
 
-test('queue: a new track is queued last, with no votes and the original reply message', () => {
+test('queue: a new track is queued last with no votes, and the reply is "Queued by Leader"', () => {
   const replica = new Replica()
   const outcome = replica.do(ADD('a'))
   assert.deepEqual(outcome, {
@@ -113,7 +113,7 @@ test('queue: votes stay within int32', () => {
   }
 })
 
-test('the queue length limit comes from the logged command, not from the replica', () => {
+test('queue: the maximum queue length is carried in each replicated add command, not configured per replica', () => {
   const replica = new Replica()
   replica.do(ADD('a', { maxTracks: 2 }))
   replica.do(ADD('b', { maxTracks: 2 }))
@@ -127,7 +127,7 @@ test('the queue length limit comes from the logged command, not from the replica
   assert.equal(replica.do(ADD('d', { maxTracks: 3 })).code, 'OK')
 })
 
-test('the history keeps the newest tracks, up to the limit in the command', () => {
+test('queue: the play history keeps only the newest tracks, up to the limit carried in each replicated play command', () => {
   const replica = new Replica()
   for (let i = 0; i < 100; i++) replica.do(ADD(`${i}`))
   for (let i = 0; i < 50; i++) replica.do(PLAY(50))
@@ -148,7 +148,7 @@ test('queue: a batch of tracks is added in order, with a result code for each tr
   assert.equal(messageOf(outcome), 'Queued by Leader')
 })
 
-test('queue: pages have an offset and a limit', () => {
+test('queue: a paginated read returns the tracks selected by offset and limit, and the total count', () => {
   const replica = new Replica()
   for (let i = 0; i < 200; i++) replica.do(ADD(`${i}`, { title: 'é', artist: '' }))
   const page = (offset: number, limit: number) => {

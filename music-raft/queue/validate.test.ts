@@ -75,7 +75,7 @@ test('track validation ignores client-supplied votes, and normalizes -0 to 0', (
   assert.deepEqual(checkNewTrack(request), { ...track, duration: 0 })
 })
 
-test('checkIdentity accepts a client UUID together with a request id, or neither', () => {
+test('request validation accepts a client UUID and a request id together or both absent, but not one alone or a malformed one', () => {
   const id = '2894E6FD-267d-42d8-9b3e-8c383bed93ce'
   assert.equal(checkIdentity(undefined, undefined), null)
   for (const requestId of ['0', '17', 17, '9007199254740991']) {

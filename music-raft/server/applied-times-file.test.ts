@@ -31,7 +31,7 @@ async function applyAndStop(directory = folder): Promise<void> {
   await file.close()
 }
 
-test('AppliedTimes counts downtime only as far as the wall clock and the system uptime agree', async () => {
+test('after a restart, the age of applied entries includes only the downtime that both wall clock and system uptime confirm', async () => {
   await applyAndStop()
   for (const [wallMs, uptimeMs, elapsedMs] of [
     [1_060_000, 560_000, 59_000],
@@ -45,7 +45,7 @@ test('AppliedTimes counts downtime only as far as the wall clock and the system 
   }
 })
 
-test('an applied-times file is ignored if it is from another cluster, damaged or unwritable', async () => {
+test('the file recording when entries were applied is ignored if damaged or from another cluster; failing to write it is harmless', async () => {
   await applyAndStop()
   assert.equal((await start('b', STOPPED)).times.before(0), 0)
   for (const text of ['', '{"clusterId":"a"', '{"clusterId":"a","samples":7}']) {

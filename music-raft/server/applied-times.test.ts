@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { ManualClock } from '../../common/event-stream/test/world.ts'
 import { AppliedTimes } from './applied-times.ts'
 
-test('AppliedTimes returns the applied index of a past time, and never overestimates it', () => {
+test('AppliedTimes estimates what lastApplied was a given time ago, and never overestimates it', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   assert.equal(times.before(0), 0)
@@ -19,7 +19,7 @@ test('AppliedTimes returns the applied index of a past time, and never overestim
   assert.equal(times.before(10_000), 0)
 })
 
-test('AppliedTimes records the last entry of a burst with its own apply time', () => {
+test('AppliedTimes knows when the last entry of a burst was applied, even if no further entry follows', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   for (let index = 1; index <= 50; index += 1) times.applied({ index })
@@ -27,7 +27,7 @@ test('AppliedTimes records the last entry of a burst with its own apply time', (
   assert.equal(times.before(4000), 50)
 })
 
-test('the summary of AppliedTimes is small, and resuming from it never overestimates the applied index', () => {
+test('the history of lastApplied is saved as under 100 samples, and once restored never overestimates a past lastApplied', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   for (let index = 1; index <= 9000; index += 1) {

@@ -10,7 +10,7 @@ const GOOD = {
 }
 
 describe('configuration of a Raft node', () => {
-  test('a Raft node’s default timeouts are those of the original system', () => {
+  test('by default, a Raft node has a heartbeat interval of 1 s and an election timeout of 1.5 to 3 s', () => {
     const config = readRaftConfig(GOOD)
     assert.equal(config.heartbeatTicks * config.tickMs, 1000)
     assert.equal(config.electionTimeoutMinTicks * config.tickMs, 1500)
@@ -23,7 +23,7 @@ describe('configuration of a Raft node', () => {
     )
   })
 
-  test('with JOIN, a node is not in the initial configuration', () => {
+  test('with JOIN=true, a node knows its peers but starts with no voters or learners in its Raft configuration', () => {
     const config = readRaftConfig({ ...GOOD, JOIN: 'true' })
     assert.deepEqual(config.initialConfiguration, { voters: [], learners: [] })
     assert.equal(config.members.length, 3)

@@ -30,7 +30,7 @@ test('the error of a timed-out queue request says what was too slow, and which s
   await assert.rejects(failing('AddTrack', unknown, '5', 600_000), { detail: '' }, 'not late')
 })
 
-test('a write that could not be forwarded fails with NO_LEADER and its usual message', async () => {
+test('a write that could not be forwarded to a leader fails with NO_LEADER and “No Leader Elected Yet”', async () => {
   const unsent = new Refused('notLeader', null)
   const reply = { message: 'No Leader Elected Yet', code: 'NO_LEADER' }
   assert.deepEqual(await failing('AddTrack', unsent, '5'), { ...reply, detail: WHY })

@@ -8,7 +8,7 @@ const identity = { clientId: 'c', requestId: 1, maxSessions: 10 }
 const track = { id: 't', title: 'T', artist: 'A', duration: 1 }
 const data = encodeCommand({ identity, operation: { kind: 'ADD', maxTracks: 10, ...track } })
 
-test('NOOP and CLUSTER entries do not change the queue', () => {
+test('applying a no-op entry or the entry that sets the cluster id runs no queue command', () => {
   const replica = new Replica()
   const apply = (command: string) => {
     const given = { index: 1, term: 1, command, data }
@@ -31,7 +31,7 @@ test('a leader accepts only queue commands that it can decode', () => {
   }
 })
 
-test('a retried write is logged as a REPEAT entry with the age of its first attempt', () => {
+test('the log entry of a retried write records how many entries ago the write was first attempted', () => {
   const retry = new Replica().asRetry(data, 70)
   assert.equal(retry.command, 'REPEAT')
   assert.equal(decodeCommand(retry.data, 100)?.identity?.triedAgo, 30)

@@ -13,7 +13,7 @@ function queueOf(count: number) {
   return { replica, ids, answers: new ResponseEncoder(replica) }
 }
 
-test('a queue response lists the current first 50 tracks, plus the track that the request concerned', () => {
+test('the response to a write lists the first 50 queued tracks, plus the affected track if it is further back', () => {
   const { replica, ids, answers } = queueOf(60)
   const told = (outcome: ReturnType<Replica['do']>, brief = false) =>
     AddTrack.responseDeserialize(answers.encode('AddTrack', outcome, brief))
@@ -32,7 +32,7 @@ test('a queue response lists the current first 50 tracks, plus the track that th
   assert.equal(told(replica.do(ADD('new'))).message, 'Queued by Leader')
 })
 
-test('the response to a batch of tracks has a client-facing code for each track', () => {
+test('an AddTracks response says for each track whether it was added, was already queued, or found the queue full', () => {
   const { replica, answers } = queueOf(1)
   const bytes = answers.encode('AddTracks', replica.do(ADDS(['0', 'a', 'b'], 2)), false)
   const { message, code, codes, total } = AddTracks.responseDeserialize(bytes)
@@ -40,7 +40,7 @@ test('the response to a batch of tracks has a client-facing code for each track'
   assert.deepEqual(codes, ['ALREADY_QUEUED', 'APPLIED', 'QUEUE_FULL'])
 })
 
-test('a PlayNext that was not applied does not look like an empty queue', () => {
+test('a PlayNext with an outdated request id fails with NOT_APPLIED, instead of answering as if the queue were empty', () => {
   const { replica, answers } = queueOf(1)
   const by = (requestId: number) => ({ clientId: client(1), requestId })
   const played = answers.encode('PlayNext', replica.do(PLAY(), by(2)), false)

@@ -19,7 +19,7 @@ function named(name: string, kinds: Record<string, number> = { ADD: 1 }): ListMa
   return Object.assign(new ListMachine(), { name, kinds })
 }
 
-test('a node replicates any state machine, and another state machine rejects its disk', async () => {
+test('a node keeps a custom state machine’s state across a restart, and refuses a disk written by a different state machine', async () => {
   const disk = { directory, fileSystem: new MemoryDisk() }
   for (const expected of ['1', '2']) {
     const { node, wire } = await lonelyNode(disk, 1, named('list', { ADD: 1, UNUSED: 7 }))
@@ -37,7 +37,7 @@ test('a node replicates any state machine, and another state machine rejects its
   await assert.rejects(lonelyNode(disk, 1, named('list', {})), /newer build.* of the kind ADD/)
 })
 
-test('an entry kind that the log cannot store is rejected before anything is written', async () => {
+test('a state machine that declares an invalid or reserved log entry type is rejected before anything is written to disk', async () => {
   const fileSystem = new MemoryDisk()
   for (const kinds of [{ add: 1 }, { ['A'.repeat(17)]: 1 }, { '': 1 }, { CHECK: 1 }, { ADD: 0 }]) {
     await assert.rejects(

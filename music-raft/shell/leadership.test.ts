@@ -7,7 +7,7 @@ import { Leadership, transferLeadership } from './leadership.ts'
 
 const leads = { kind: 'roleChanged', role: 'leader', term: 2, leaderId: 1, reason: 'won' } as const
 
-test('an unresponsive transfer target leaves time to try the other members', async () => {
+test('if the target of a leadership transfer does not respond, the next follower is tried well before the deadline', async () => {
   const clock = new ManualClock()
   const leadership = new Leadership(2, clock)
   leadership.leaderChanged(leads)

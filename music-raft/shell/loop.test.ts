@@ -243,7 +243,7 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
   })
 })
 
-test('responses blocked by a full disk are bounded, and the oldest are dropped', async () => {
+test('while a disk write is stuck, at most 1,000 Raft responses wait for it, and the oldest are dropped', async () => {
   const { loop, sent, finish } = opened({ tickMs: 100_000 })
   loop.start()
   loop.submit({ kind: 'receive', message: vote(2, 1) })
@@ -260,7 +260,7 @@ test('responses blocked by a full disk are bounded, and the oldest are dropped',
   await loop.stop()
 })
 
-test('a write already in the log is reported as possibly applied, even while an earlier snapshot is loading', async () => {
+test('if a node stops while restoring a snapshot, a write that it has already appended fails with OUTCOME_UNKNOWN', async () => {
   const snapshot = { lastIncludedIndex: 5, lastIncludedTerm: 1 }
   const nothing = { sendNow: [], save: null, send: [], apply: [], releaseTo: null, events: [] }
   const accepted = { kind: 'accepted', requestId: 1, index: 6, term: 2 }

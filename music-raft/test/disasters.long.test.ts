@@ -67,7 +67,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     assert.deepEqual(await musicQueue(cluster, 'status'), { code: 0, stderr: '' })
   })
 
-  test('if the nodes form two clusters, status reports both, and doctor’s advice keeps the one with the songs', async () => {
+  test('if the nodes split into a restored cluster and an empty one, status reports both, and doctor’s advice keeps the restored one', async () => {
     await using cluster = await RaftCluster.create(OPTIONS)
     fromBackup(cluster, backupOf(2))
     await Promise.all([2, 3].map((id) => start(cluster.node(id))))
@@ -118,7 +118,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
   })
 
   for (const inContainers of sampleOf([true, false], 2)) {
-    test(`doctor’s advice recovers the cluster when all disks are replaced by copies${inContainers ? ', in containers' : ''}`, async () => {
+    test(`doctor’s advice recovers all writes after two of three disks are rolled back to older copies${inContainers ? ', in containers' : ''}`, async () => {
       await using cluster = await filled()
       const putBack = [await copyOf(cluster.node(1)), await copyOf(cluster.node(2))]
       await new Client(cluster).add('after')
@@ -138,7 +138,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     })
   }
 
-  test('a write lost to a rolled-back disk is reported when the leader returns; an ordinary failover is not', async () => {
+  test('status reports a write lost to a disk rollback once the old leader returns, but no loss after an ordinary failover', async () => {
     await using cluster = await filled()
     const operator = new Operator(cluster)
     const first = await cluster.leader()

@@ -93,7 +93,7 @@ describe('input validation and access control of a node', { timeout: 300_000 }, 
     assert.equal((await node.http('/livez')).status, 200)
   })
 
-  test('unknown track ids get the replies of the original system', async () => {
+  test('for an unknown track id, GetMetadata returns an empty track and RemoveTrack returns NOT_QUEUED', async () => {
     const { reply: none } = await node.call<{ id: string }>('queue', 'GetMetadata', { id: 'none' })
     assert.equal(none.id, '')
     const { reply } = await node.call<{ message: string; code: string }>('queue', 'RemoveTrack', {

@@ -71,7 +71,7 @@ test('one node’s event stream shows the whole cluster’s leader, writes, and 
   await goesOn(t, node, viewer)
 })
 
-test('gRPC Watch clients that do not read cannot block a page’s event stream', async (t) => {
+test('a browser can still open the HTTP event stream when stalled gRPC Watch clients have used up their stream limit', async (t) => {
   await using cluster = await RaftCluster.start({ size: 1 })
   const [node] = cluster.nodes
   assert.ok(node !== undefined)

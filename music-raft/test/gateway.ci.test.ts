@@ -71,7 +71,7 @@ async function grpcRead(folder: string, path = '/queue.QueueService/GetQueue'): 
   }
 }
 
-test('with one node paused, the gateway retries reads but never writes on another node, and mostly avoids the paused one', {
+test('when a node hangs, the gateway retries reads on another node, does not retry writes, and briefly avoids the hung node', {
   skip,
 }, async () => {
   const [port = 0, answering = 0, paused = 0, pausedGrpc = 0] = await freePorts(4)

@@ -126,7 +126,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     ])
   })
 
-  test('reads under a foreign Host are rejected (DNS rebinding); probes by service name work', async () => {
+  test('a request with a foreign Host header gets 403 (DNS rebinding), but health checks may use the node’s container host name', async () => {
     const { httpPort } = await cluster.leader()
     const ask = (path: string, host: string) =>
       saying(httpPort, `GET ${path} HTTP/1.1\r\nhost: ${host}\r\nconnection: close\r\n\r\n`)

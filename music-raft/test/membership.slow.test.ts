@@ -138,7 +138,7 @@ test('a node that is late on the first start is not said to have lost its disk',
   assert.doesNotMatch(lines(), /(lost|losing) its disk/)
 })
 
-test('a wiped first member rejoins with JOIN, before any snapshot or change of the members', async (context) => {
+test('a founding member with a wiped disk rejoins with JOIN=true, even if no snapshot or log entry lists the members yet', async (context) => {
   const cluster = await RaftCluster.start({ size: 3 })
   context.after(() => cluster.stop())
   const client = new Client(cluster)

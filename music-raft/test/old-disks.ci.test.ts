@@ -22,7 +22,7 @@ async function known(cluster: RaftCluster, node: Node): Promise<void> {
 }
 
 describe('disks that were changed', { timeout: 240_000 }, () => {
-  test('a leader’s rolled-back disk is rejected after all nodes restart; an empty disk catches up and supersedes it', async () => {
+  test('a former leader refuses to start from an older copy of its disk, even after a full cluster restart, but rejoins with an empty one', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const node = await cluster.leader()
     const others = cluster.followers(node)
@@ -56,7 +56,7 @@ describe('disks that were changed', { timeout: 240_000 }, () => {
     await refusesCopy()
   })
 
-  test('after PEERS changes all addresses, a node with a new disk does not dial the old addresses in the log', async () => {
+  test('after all nodes move to new addresses in PEERS, a wiped node reaches the leader although the log has the old addresses', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const [unused] = await freePorts(1)
     const first = await cluster.leader()

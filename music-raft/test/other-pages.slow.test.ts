@@ -20,7 +20,7 @@ async function ask(node: Node, request: string, origin: string, more = {}) {
   return [response.status, response.headers.get('access-control-allow-origin')]
 }
 
-test('exactly the origins in PAGES may call the queue and read the events, and nothing else', async () => {
+test('CORS: only the origins listed in PAGES are allowed, and only for the queue API and the event stream', async () => {
   await using cluster = await RaftCluster.start({ size: 1, env: { PAGES, FAULTS: 'true' } })
   const node = cluster.node(1)
   const shared = ['POST /api/queue/GetQueue', 'POST /api/queue/PlayNext', 'GET /events?cluster=1']
@@ -47,7 +47,7 @@ test('exactly the origins in PAGES may call the queue and read the events, and n
   assert.equal(renamed.status, 403)
 })
 
-test('with API_TOKEN, the page of another node learns only that this node is alive', async () => {
+test('CORS: with API_TOKEN set, an allowed origin without the token passes the preflight but gets a readable 401', async () => {
   const env = { PAGES, API_TOKEN: 'a-token-for-this-test' }
   await using cluster = await RaftCluster.create({ size: 1, env })
   const node = cluster.node(1)

@@ -152,7 +152,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     assert.equal((await leader.status()).term, found.term)
   })
 
-  test('a forwarded write can append only the entry kind that belongs to its RPC method', async () => {
+  test('a forwarded write is rejected if its log entry type does not match its method, such as a configuration entry in AddTrack', async () => {
     const { Forward } = definition
     const envelope = { clusterId, from: OUTSIDER, to: leader.id, sequence: 0 }
     const written = async (method: string, command: string) => {

@@ -68,7 +68,7 @@ test('on the peer port, no caller can impersonate another node', async () => {
   assert.equal(await speakAs('raft-node3', other.id), 'PERMISSION_DENIED')
 })
 
-test('the gateway shows its certificate, and tells a client without one that it needs one', {
+test('with TLS, the gateway serves a gRPC client that has a certificate, and tells a client without one that it needs one', {
   skip,
 }, async () => {
   const [grpcPort = 0, pagePort = 0, healthPort = 0] = await freePorts(3)

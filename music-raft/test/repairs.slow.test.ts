@@ -23,7 +23,7 @@ async function faults(inventory: Inventory) {
 }
 
 describe('the doctor and real processes', { timeout: 600_000 }, () => {
-  test('repair saves the last copy of the log from the memory of a node that has not applied it', async () => {
+  test('when all disks are lost, repair recovers the queue from unapplied log entries in the memory of the last running node', async () => {
     await using cluster = await filled()
     const last = cluster.node(3)
     await kill(...cluster.nodes)

@@ -55,7 +55,7 @@ describe('request ids', { timeout: 300_000 }, () => {
     assert.equal(await votes(), 4)
   })
 
-  test('a request id reused for another request is rejected with a reason, even if the reply has no message field', async () => {
+  test('reusing a request id for a different request is rejected: by a reply code for AddTrack, by a gRPC error for PlayNext', async () => {
     for (const node of cluster.nodes) {
       assert.equal(await add(node, 'another', by(2, 9)), 'REQUEST_ID_REUSED')
       await assert.rejects(node.call('queue', 'PlayNext', {}, by(2, 9)), {
@@ -106,7 +106,7 @@ describe('request ids', { timeout: 300_000 }, () => {
   })
 })
 
-test('a late retry is applied if no session was evicted, and never twice', {
+test('a ten-minute-old retry is applied if no client session was ever evicted, and rejected once its own session was', {
   timeout: 120_000,
 }, async () => {
   await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '5' } })
@@ -119,7 +119,7 @@ test('a late retry is applied if no session was evicted, and never twice', {
   await assert.rejects(node.add('late', { sent }), /its answer is forgotten/)
 })
 
-test('after a restart with many evicted sessions, a recent retry is applied and an old one is not', {
+test('after a restart, a retry from an unknown client is applied only if it was first tried after the evicted sessions’ writes', {
   timeout: 120_000,
 }, async () => {
   await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '10' } })

@@ -13,7 +13,7 @@ const NEXT_BUILD = { NODE_OPTIONS: `--import=${new URL('next-build.js', import.m
 const isNewEntry = (line: string) => line.includes('cmd=QUEUE')
 
 describe('restarts', { timeout: 180_000 }, () => {
-  test('a rolling upgrade under load fails no retrying client, and new entry kinds wait for the last node', async () => {
+  test('a rolling upgrade under load loses no write, and new log entry types are used only once every node is upgraded', async () => {
     await using cluster = await RaftCluster.start({ size: 3 })
     const clients = Array.from({ length: 4 }, () => new Client(cluster))
     let rolling = true

@@ -6,7 +6,7 @@ import { readIdentity } from '../shell/storage/identity.ts'
 import { Client } from './client.ts'
 import { NO_ELECTIONS, RaftCluster } from './cluster.ts'
 
-test('nodes whose data folders were deleted save their in-memory state, stop acknowledging, and restart from it', async () => {
+test('SaveState writes a running node’s in-memory state back to its deleted data directory, and the cluster restarts from it', async () => {
   await using cluster = await RaftCluster.start({ size: 3, env: NO_ELECTIONS })
   const { nodes } = cluster
   const leader = await cluster.leader()

@@ -48,7 +48,7 @@ describe('clients that ask and do not read', { timeout: 300_000 }, () => {
   })
   after(() => cluster.stop())
 
-  test('unread list responses use bounded memory, delay no other client, and lead to a clear rejection', async (t) => {
+  test('a client that requests many queue listings and reads none mostly gets RESOURCE_EXHAUSTED, and the leader’s memory is bounded', async (t) => {
     for (let i = 0; i < 50; i += 1) await leader.add(`head-${i}`) // what every answer carries is small
     const texts = { title: 't'.repeat(512), artist: 'a'.repeat(512), duration: 1 }
     const lane = async (from: number) => {

@@ -38,7 +38,7 @@ test('transaction history: events of an unknown transaction are ignored', () => 
   assert.deepEqual(history.latest(10), [])
 })
 
-test('transaction history: a commit of an earlier incarnation is shown, without its votes', () => {
+test('transaction history: a commit resumed after a coordinator restart is shown as decided but unfinished', () => {
   const history = new History()
   history.resume('t', 'a', 'delete', 7)
   const view = history.get('t')

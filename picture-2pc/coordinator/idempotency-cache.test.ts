@@ -38,7 +38,7 @@ function coordinator(records: readonly CoordinatorRecord[] = []) {
   return { keys, run, begun: () => begun }
 }
 
-test('a repeated like counts once, however many other requests were refused meanwhile', async () => {
+test('a retried “like” of a picture counts once, even after 20,000 aborted requests with other idempotency keys', async () => {
   const { keys, run, begun } = coordinator()
   const first = await keys.once('like', 'like a.png', run('commit'))
   for (let number = 0; number < 20_001; number += 1) {

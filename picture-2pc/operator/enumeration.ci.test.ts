@@ -16,7 +16,7 @@ test('with up to two faulty nodes, doctor’s advice is safe, terminates, and re
   for (const situation of upToTwo()) checker.check(situation, isFirstOfItsKind(situation))
 })
 
-test('repair keeps an intact coordinator’s disk, even if rebuilt participants and another cluster’s disk fence it', () => {
+test('repair is safe when the coordinator hangs, one participant’s disk is deleted and another has a different cluster’s disk', () => {
   new Checker().check({
     'http-node1': { disk: 'sound', process: 'hangs' },
     'grpc-node1': { disk: 'foreign', process: 'runs' },
@@ -24,7 +24,7 @@ test('repair keeps an intact coordinator’s disk, even if rebuilt participants 
   })
 })
 
-test('repair saves a coordinator’s in-memory state even if no participant has data', () => {
+test('repair is safe when the running coordinator’s log is damaged and two participants, one of them hung, have empty disks', () => {
   new Checker().check({
     'http-node1': { disk: 'damaged-log', process: 'runs' },
     'grpc-node1': { disk: 'empty', process: 'runs' },
@@ -32,7 +32,7 @@ test('repair saves a coordinator’s in-memory state even if no participant has 
   })
 })
 
-test('with consent, repair replaces another cluster’s disk from the only reachable in-memory copy', () => {
+test('repair is safe when one participant runs on a deleted disk, one has another cluster’s disk, and the intact one is stopped', () => {
   new Checker().check({
     'grpc-node1': { disk: 'deleted', process: 'runs' },
     'grpc-node2': { disk: 'foreign', process: 'runs' },
@@ -53,7 +53,7 @@ const BLIND: Partial<typeof PRODUCT> = {
     }),
 }
 
-test('doctor’s advice loses no data if all disks were mounted after the nodes started', () => {
+test('doctor’s advice loses no data if every node started on an empty directory and its real disk was mounted over it later', () => {
   new Checker().check(MOUNTED_LATE)
 })
 

@@ -6,7 +6,7 @@ import { Checker, isFirstOfItsKind } from './test/follow.ts'
 
 const SAMPLES = isThorough ? 10_000 : 500
 
-test('with two faulty nodes, every repair --from is safe, whichever participant has which fault', () => {
+test('in sampled situations with two faulty nodes, repair is safe whichever participant the operator chooses to copy from', () => {
   const checker = new Checker()
   for (const situation of sampleOf(situations(PICTURE_NODES, 2), 7)) checker.check(situation)
 })

@@ -29,7 +29,7 @@ function backupOf(...names: readonly string[]): Promise<Buffer> {
 const verify = (file: Buffer) =>
   maintenance.verify(Readable.from([file])).then(({ contents }) => contents)
 
-test('an unpacked backup that is cut off anywhere, or has a changed byte, is refused', async () => {
+test('verifying an uncompressed backup fails if it is truncated anywhere or a byte of a picture has changed', async () => {
   const whole = await backupOf('a', 'b')
   assert.equal(await verify(whole), '2 pictures')
   assert.equal(await verify(await backupOf()), '0 pictures')
@@ -41,7 +41,7 @@ test('an unpacked backup that is cut off anywhere, or has a changed byte, is ref
   await assert.rejects(verify(whole), /The backup is damaged at b\./)
 })
 
-test('--from-backup takes an unpacked backup, and can be repeated when it was killed while moving files', async (t) => {
+test('restoring an uncompressed backup refuses a non-empty data directory, unless an interrupted restore left it', async (t) => {
   const folder = temporaryFolder('restore-')
   t.after(() => removeFolder(folder))
   const [own, coordinator] = await freePorts(2)

@@ -38,7 +38,7 @@ function participantsWith(
   return { participants, known }
 }
 
-test('settle decides all in-doubt transactions at once, and follows the records where they prove an outcome', async () => {
+test('aborting all in-doubt transactions by hand commits any that a participant committed, and skips any the coordinator can still decide', async () => {
   const { participants, known } = participantsWith(
     {
       open: ['prepared', 'prepared'],
@@ -77,7 +77,7 @@ test('if two operators make opposite heuristic decisions concurrently, all parti
   assert.equal(new Set(known.get('open')).size, 1)
 })
 
-test('settle does not advise starting a coordinator that is already running', async () => {
+test('the command that resolves in-doubt transactions advises starting the coordinator only if it is not running', async () => {
   const { participants } = participantsWith({ awaited: ['prepared', 'prepared'] }, ['awaited'])
   for (const coordinatorRuns of [false, true]) {
     let text = ''

@@ -12,7 +12,7 @@ import {
 } from '../shell/storage/replacement.ts'
 import { replaceContent } from './new-state.ts'
 
-test('replaceContent treats a disk with only lost+found as empty, and never moves that folder', async () => {
+test('replacing a participant’s data moves the old files to a subfolder, but ignores lost+found and leaves it in place', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'new-state-'))
   try {
     for (const folder of ['lost+found', 'pictures']) await mkdir(join(directory, folder))

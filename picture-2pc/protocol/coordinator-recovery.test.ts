@@ -99,7 +99,7 @@ describe('coordinator: the Hello handshake', () => {
     return output?.kind === 'answer' && output.answer === 'abort'
   }
 
-  test('at startup, the coordinator queries all participants before it asks them to accept its incarnation', () => {
+  test('a restarted coordinator first asks all participants what they know of its log, and only then asks them to accept it', () => {
     const node = coordinator([start], {}, [])
     assert.deepEqual(hellos(helloReply(node, 'n1', logPosition(1))), [])
     assert.deepEqual(hellos(helloReply(node, 'n2', null)), [])
@@ -142,7 +142,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.deepEqual(hellos(ask()), [])
   })
 
-  test('a coordinator on a rolled-back disk detects it, starts no transaction and presumes no abort', () => {
+  test('a coordinator whose log is shorter than a participant remembers fences itself: no new transaction, no presumed abort', () => {
     const node = coordinator([start], {}, [])
     helloReply(node, 'n1', logPosition(1))
     // The log had a fifth record when n2 last received its position; this copy ends after the first.
@@ -155,7 +155,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.equal(presumes(node), false)
   })
 
-  test('a coordinator on a new disk may supersede the lost one until its first commit, regardless of clocks', () => {
+  test('a coordinator on an empty disk may replace the old one, but is fenced if a participant reports the old one after its first commit', () => {
     const lost = { log: 'lost', incarnation: 'lost.9', position: 900 }
     const node = coordinator([], {}, [])
     for (const from of ['n1', 'n2']) helloReply(node, from, lost)
@@ -190,7 +190,7 @@ describe('coordinator: the Hello handshake', () => {
     )
   })
 
-  test('coordinator: a participant that restarted during the transaction loses its vote, even a yes', () => {
+  test('coordinator: a transaction aborts if participants restart during its voting phase', () => {
     const node = coordinator()
     begin(node)
     node.step({ kind: 'connection', from: 'n3', trouble: '' }, 0)
@@ -202,7 +202,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.equal(node.outcome('T1')?.decision, 'abort')
   })
 
-  test('coordinator: abort is presumed for a transaction of this incarnation even before all participants have accepted it', () => {
+  test('until all participants finish the handshake, the coordinator presumes abort only for transactions begun since it started', () => {
     const node = coordinator([], {}, ['n1', 'n2'])
     assert.equal(presumes(node), true)
     const earlier = decisionRequest({ origin: origin(1, 'c.0') })

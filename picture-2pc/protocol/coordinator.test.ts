@@ -319,14 +319,14 @@ describe('coordinator: DecisionRequest', () => {
     assert.equal(asked(node, { transactionId: 'T9', origin: origin(9) }), 'abort')
   })
 
-  test('abort is not presumed for a transaction of another coordinator or another log', () => {
+  test('abort is not presumed for a transaction begun by another coordinator, or by this one on a previous disk', () => {
     const node = coordinator()
     assert.equal(asked(node, { coordinatorId: 'd' }), 'unknown')
     assert.equal(asked(node, { origin: { ...origin(1), log: 'a disk before' } }), 'unknown')
     assert.equal(asked(node, { origin: null, from: { name: 'n2', incarnation: '' } }), 'abort')
   })
 
-  test('coordinator: messages of a restarted participant before the handshake are not attributed to its previous incarnation', () => {
+  test('coordinator: the log position in a reconnected participant’s Ack is not recorded before its new handshake', () => {
     const node = coordinator()
     begin(node)
     allYes(node)
@@ -360,7 +360,7 @@ describe('coordinator: finished commits', () => {
     )
 
   // One participant may be gone for good. The others must not remember every later commit because of it.
-  test('coordinator: participants are told which commits are finished, also while one commit cannot finish', () => {
+  test('coordinator: participants are told which commits are still unacknowledged, so that they can forget all the others', () => {
     const node = coordinator([], { forgetEvery: 2 })
     for (const id of ['T1', 'T2', 'T3']) {
       begin(node, id)

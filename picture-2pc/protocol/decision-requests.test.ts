@@ -27,7 +27,7 @@ describe('DecisionRequests', () => {
     }
   })
 
-  test('participant: a round of DecisionRequests ends with its last response; unrelated responses are ignored', () => {
+  test('participant: a round of DecisionRequests ends when every queried node has replied; duplicate or unasked replies are ignored', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     decisionRequests.begin('T1', 0)
     assert.equal(decisionRequests.answered('T1', 'n2'), null, 'nobody was asked')
@@ -39,7 +39,7 @@ describe('DecisionRequests', () => {
     assert.equal(decisionRequests.answered('T2', 'n3'), null)
   })
 
-  test('participant: a decided transaction is no longer queried, and frees its slot', () => {
+  test('participant: once a transaction is decided, its DecisionRequests stop and no longer count toward the in-flight limit', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     for (let number = 0; number < 100; number += 1) decisionRequests.begin(`T${number}`, 0, 0)
     const asked: string[] = []

@@ -6,7 +6,7 @@ import { nodes } from './test/build.ts'
 const timing = { ackTimeout: 500, first: 50, most: 200 }
 
 describe('delivery', () => {
-  test('coordinator: a decision is sent to all at once, in order, and not resent before the call has timed out', () => {
+  test('coordinator: a decision is sent to all participants at once, and is not resent before the RPC has timed out', () => {
     const delivery = new Delivery(nodes, 10, timing)
     assert.deepEqual(delivery.due(9), [])
     assert.deepEqual(delivery.due(10), nodes)

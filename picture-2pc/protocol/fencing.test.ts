@@ -32,7 +32,7 @@ describe('disks of the coordinator', () => {
     assert.deepEqual(successor.told, ['commit', 'commit'])
   })
 
-  test('of two coordinators on copies of one disk, the superseded one reports no commit to a client', () => {
+  test('if a second coordinator starts on a clone of the disk, the first is fenced and reports no further commit to clients', () => {
     const participants = stores()
     const left = new TestCoordinator(participants)
     left.begin('T1')
@@ -99,7 +99,7 @@ function marked(participants: ReadonlyMap<string, TestParticipant>): readonly st
 }
 
 describe('disks of a participant', () => {
-  test('a participant’s empty disk is marked as missing data even if the coordinator’s is empty too; a restored disk is not', () => {
+  test('a new coordinator marks a participant on a new disk as missing data, but not one restored from a backup', () => {
     const participants = stores()
     new TestCoordinator(participants).begin('T1')
     assert.deepEqual(marked(participants), [])
@@ -109,7 +109,7 @@ describe('disks of a participant', () => {
     assert.deepEqual(marked(participants), ['n1'])
   })
 
-  test('a disk that a restore has skipped is marked as missing data', () => {
+  test('if only one participant is restored from a backup, the others are marked as missing data', () => {
     const participants = stores()
     participants.set('n1', restored('n1'))
     new TestCoordinator(participants)
@@ -143,7 +143,7 @@ describe('disks of a participant', () => {
     assert.equal(put(new TestParticipant('n1', back.disk)).isOutdated, true)
   })
 
-  test('a participant’s restored disk that never committed is rejected once another of its disks has committed', () => {
+  test('a participant’s replacement disk is rejected as outdated if the old disk came back and committed in the meantime', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.begin('T1')
@@ -176,7 +176,7 @@ describe('disks of a participant', () => {
     )
   })
 
-  test('a restored disk is accepted if it has committed an in-doubt transaction and its Ack was lost', () => {
+  test('a participant’s replacement disk stays accepted after it commits an in-doubt transaction and the coordinator loses the Ack', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.late = []
@@ -195,7 +195,7 @@ describe('disks of a participant', () => {
   })
 
   for (const disk of ['an older copy', 'its own disk']) {
-    test(`a yes vote still leads to a commit during the handshake with its voter, which has restarted on ${disk}`, () => {
+    test(`if a commit is decided while a yes voter restarts on ${disk}, the voter is rejected only if its disk is outdated`, () => {
       const participants = stores()
       const office = new TestCoordinator(participants)
       office.begin('T1')
@@ -219,7 +219,7 @@ describe('disks of a participant', () => {
     })
   }
 
-  test('a participant on its current disk is not fenced when it repeats its yes vote after a restart', () => {
+  test('a participant that restarts and repeats its yes vote is not mistaken for one with an outdated disk', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.begin('T1')

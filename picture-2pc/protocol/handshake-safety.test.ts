@@ -15,7 +15,7 @@ function undelivered() {
   return { world, original, copy }
 }
 
-test('a restarted coordinator resends a commit before its handshake, and a copy of its disk without that commit is fenced', () => {
+test('once a restarted coordinator has told one participant of a commit, a coordinator on a disk clone that lacks it is fenced', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', new Process(original.disk))
   assert.equal(world.decisionOf('n1', 'T0'), 'commit')
@@ -25,7 +25,7 @@ test('a restarted coordinator resends a commit before its handshake, and a copy 
   assert(stale.core.fenced)
 })
 
-test('once a copy of the coordinator has presumed abort, the original’s commit is not accepted', () => {
+test('once a coordinator on a stale disk clone has presumed abort, the original coordinator cannot make a participant commit', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', world.start(copy))
   assert.equal(world.decisionOf('n1', 'T0'), 'abort')
@@ -33,7 +33,7 @@ test('once a copy of the coordinator has presumed abort, the original’s commit
   world.assertAgreement()
 })
 
-test('a coordinator on an empty disk does not make participants forget which copy of the old disk they accepted', () => {
+test('a coordinator superseded by a clone of its disk is still fenced after a third coordinator has started on an empty disk', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', world.start(copy))
   assert.equal(world.decisionOf('n1', 'T0'), 'abort')
@@ -44,7 +44,7 @@ test('a coordinator on an empty disk does not make participants forget which cop
   assert(back.core.fenced)
 })
 
-test('participants remember which copy of the coordinator’s disk they accepted, even for transactions begun after an empty coordinator started', () => {
+test('a coordinator that commits while two others take over (on a cloned and an empty disk) is fenced, and participants still agree', () => {
   const world = new CoordinatorDisks()
   const original = world.start([])
   world.decide(original)
@@ -68,7 +68,7 @@ const STEPS = [
   ...['round', 'round', 'round', 'send', 'send', 'lose', 'ask', 'ask', 'ask', 'crash', 'ask peers'],
 ]
 
-test('participants agree, whichever disks of the coordinator are copied, emptied and started, also at the same time', () => {
+test('participants never decide differently when coordinators run concurrently on original, cloned and empty disks at random', () => {
   const step = fc.tuple(fc.constantFrom(...STEPS), fc.nat(), fc.constantFrom(...NAMES), fc.nat())
   const story = fc.array(step, { minLength: 1, maxLength: 40, size: 'max' })
   const tell = (

@@ -39,7 +39,7 @@ function firstOf(rows: Record<string, readonly [boolean, string]>, used: Set<str
   return verdict
 }
 
-test('the coordinator classifies every Hello reply according to its decision table', () => {
+test('for every handshake reply, the coordinator proceeds, takes over, fences itself or rejects the participant as specified', () => {
   const used = new Set<string>()
   for (const given of combinations({
     accepted: [null, NOW, HAS, ...LACKS, OTHER],
@@ -69,7 +69,7 @@ test('the coordinator classifies every Hello reply according to its decision tab
   assert.equal(used.size, 9)
 })
 
-test('the replies of any three participants fence the coordinator according to its decision table', () => {
+test('for every combination of three handshake replies, the coordinator fences itself exactly when the specification says so', () => {
   const used = new Set<string>()
   const judged = combinations({
     verdict: ['accepted', 'supersede', 'fenced', 'foreign'] as const,
@@ -91,7 +91,7 @@ test('the replies of any three participants fence the coordinator according to i
   assert.equal(used.size, 5)
 })
 
-test('the participant classifies every Hello according to its decision table', () => {
+test('for every handshake request, the participant accepts the coordinator, only reports its state, or stops, as specified', () => {
   const used = new Set<string>()
   const [sender, before, stranger] = [at('c', 'c.2', 7), at('c', 'c.1', 4), at('d', 'd', 1)]
   const [latest, overtaken, ofEarlierProcess] = [NOW, at('own', 'now', 8), at('own', 'own', 9)]

@@ -11,7 +11,7 @@ function written(...incarnations: readonly (readonly [string, number])[]): Linea
   return lineage
 }
 
-test('Lineage recognizes exactly the positions that the coordinator’s log has reached', () => {
+test('a log’s restart history contains an (incarnation, log position) pair only if that incarnation wrote that far', () => {
   const lineage = written(['A', 50], ['B', 10])
   assert.deepEqual(lineage.end, { log: 'A', incarnation: 'B', position: 60 })
   for (const [incarnation, position, covered] of [
@@ -32,7 +32,7 @@ test('a rolled-back log is detected even if it has grown since', () => {
   assert.equal(log.covers(copy.end), false)
 })
 
-test('the lineage of the coordinator’s log round-trips through a checkpoint', () => {
+test('a log’s restart history (how far each incarnation wrote) round-trips through a checkpoint', () => {
   const lineage = written(['A', 3], ['B', 4])
   const again = new Lineage(JSON.parse(JSON.stringify(lineage.snapshot())))
   assert.deepEqual(again.snapshot(), lineage.snapshot())

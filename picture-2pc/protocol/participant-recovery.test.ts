@@ -96,7 +96,7 @@ describe('participant: recovery from its log', () => {
     ])
   })
 
-  test('participant: a duplicate VoteRequest after the transaction logs nothing that would break recovery', () => {
+  test('participant: the log can still be replayed after a duplicate VoteRequest for a committed and forgotten transaction', () => {
     const node = participant([hasPicture])
     const log: ParticipantRecord[] = [hasPicture]
     const keep = (owed: ReturnType<typeof vote>) => {
@@ -111,7 +111,7 @@ describe('participant: recovery from its log', () => {
     assert.doesNotThrow(() => participant(log))
   })
 
-  test('participant: forgotten transactions reappear on log replay, and are forgotten again', () => {
+  test('participant: log replay brings back finished commits, and the next handshake with the coordinator discards them again', () => {
     const node = restarted([hasPicture, prepare, commit])
     assert.deepEqual([...node.state.committed.keys()], ['T1'])
     handshake(node, hello())

@@ -27,7 +27,7 @@ function copy(state: ParticipantState): ParticipantState {
 }
 
 describe('participant state', () => {
-  test('participant: each record type updates the pictures and frees the right files', () => {
+  test('participant: upload, like and delete records update the pictures, and release the file of a replaced or deleted one', () => {
     const state = new ParticipantState(null)
     assert.deepEqual(state.apply(hasPicture), [])
     const next = picture({ blob: 'next', likes: 0 })
@@ -87,7 +87,7 @@ describe('participant state', () => {
     )
   })
 
-  test('participant: a record that cannot follow the ones before it is refused', () => {
+  test('participant: a log record is rejected if it changes a missing picture, or one that another transaction has locked', () => {
     for (const type of ['delete', 'like'] as const) {
       assert.throws(() => fold({ type, filename: 'a.png' }), /there is no such picture/)
     }
@@ -108,7 +108,7 @@ describe('participant state', () => {
     }
   })
 
-  test('a participant learns the coordinator’s log position from commits, and never moves it back', () => {
+  test('a participant tracks the highest coordinator log position seen in a commit, even if commits arrive out of order', () => {
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(1) },
       hasPicture,
@@ -135,7 +135,7 @@ describe('participant state', () => {
     )
   })
 
-  test('participant: the `by` field in an older release’s commit record is read as the coordinator’s commit position', () => {
+  test('participant: a commit record in an older release’s format still yields the coordinator’s log position at that commit', () => {
     const by = logPosition(9, 'c.2')
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(5) },
@@ -146,7 +146,7 @@ describe('participant state', () => {
     assert.deepEqual(state.coordinators.get('c'), { ...logPosition(5), committed: by })
   })
 
-  test('a participant remembers only the latest commits of a legacy coordinator', () => {
+  test('a participant remembers only the last 10,000 commits of a legacy coordinator, which never says when to forget them', () => {
     const state = fold(hasPicture)
     for (let number = 0; number <= 10_000; number += 1) {
       const transactionId = `T${number}`

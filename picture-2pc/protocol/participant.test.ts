@@ -179,7 +179,7 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(ask(node, decisionRequest({ coordinatorId: 'x' })), [answer])
   })
 
-  test('participant: a VoteRequest from an unaccepted coordinator incarnation is refused, without counting as an abort', () => {
+  test('participant: a VoteRequest from a coordinator process without a handshake is refused, but not recorded as an abort', () => {
     const node = participant()
     const copy = voteRequest({ origin: origin(1, 'copy') })
     assert.deepEqual(vote(node, copy), [refused('COORDINATOR_FENCED')])
@@ -199,7 +199,7 @@ describe('participant: VoteRequest', () => {
 describe('participant: GlobalCommit and GlobalAbort', () => {
   const refuse = (reason: Refusal) => [{ kind: 'refuse', callId: 2, reason }]
 
-  test('participant: a commit is forced before its Ack, and the file is deleted afterwards', () => {
+  test('participant: committing a delete forces the commit record first, then removes the picture’s file and sends the Ack', () => {
     const node = participant([hasPicture, prepare])
     const rest = { transactionId: 'T1', filename: 'a.png', by: 'c', asked: false } as const
     const event = { kind: 'decided', decision: 'commit', ...rest } as const
@@ -273,7 +273,7 @@ describe('participant: the handshake', () => {
     helloReply: { accepted, committed, log: { ...log, position } },
   })
 
-  test('a participant accepts a coordinator incarnation that names its predecessor, after forcing an accept record', () => {
+  test('a participant durably accepts a restarted coordinator that names the incarnation it replaces, and then fences the old one', () => {
     const node = participant()
     const second = logPosition(6, 'c.2')
     assert.deepEqual(handshake(node, hello()), [
@@ -286,7 +286,7 @@ describe('participant: the handshake', () => {
     assert.deepEqual(late, [{ kind: 'refuse', callId: 2, reason: 'COORDINATOR_FENCED' }])
   })
 
-  test('participant: a Hello that does not supersede the accepted coordinator incarnation is answered with that incarnation', () => {
+  test('participant: a Hello that fails to name the current coordinator incarnation changes nothing, and the reply names it', () => {
     const node = participant([hasPicture, prepare, commit])
     for (const supersedes of [null, '', 'copy']) {
       assert.deepEqual(handshake(node, hello({ supersedes })), [
@@ -296,7 +296,7 @@ describe('participant: the handshake', () => {
     assert.equal(vote(node, voteRequest({ ...second, filename: 'b.png' })).length, 2)
   })
 
-  test('participant: a commit learned from a peer is not attributed to the empty coordinator that the peer has accepted', () => {
+  test('participant: a commit learned from a peer is credited to the coordinator that began it, not to its empty-disk replacement', () => {
     const by = { log: 'empty', incarnation: 'empty', position: 1 }
     const told = { type: 'commit', transactionId: 'T1', position: 0, by } as const
     const { state } = participant([hasPicture, prepare, told])
@@ -390,7 +390,7 @@ describe('participant: what it tells its operator', () => {
     return node
   }
 
-  test('a participant takes no heuristic decision while its coordinator has the log of the transaction', () => {
+  test('a participant refuses an operator’s heuristic decision unless the coordinator’s log of the transaction is lost', () => {
     const node = participant([hasPicture, prepare])
     const order = { kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' } as const
     const [refused, ...more] = node.step(order, 0)
@@ -421,7 +421,7 @@ describe('participant: what it tells its operator', () => {
     }
   })
 
-  test('participant: a conflict with a heuristic decision is also reported when the old disk returns after a new one was used', () => {
+  test('participant: a heuristic abort is reported as contradicted if the coordinator’s lost disk returns with a commit', () => {
     const node = orphaned(participant([hasPicture, prepare]))
     node.step({ kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' }, 0)
     const log = { log: 'old', incarnation: 'old', position: 9 }
@@ -471,7 +471,7 @@ describe('participant: non-transactional operations', () => {
     assert.deepEqual(node.step({ kind: 'upload', ...plain, picture: next }, 0), [discard, refuse])
   })
 
-  test('participant: operations are rejected on a full disk, but deletes may use the reserve', () => {
+  test('participant: a nearly full disk rejects uploads and likes but allows deletes; a completely full one rejects deletes too', () => {
     const node = participant()
     const refuse = { kind: 'refuse', callId: 9, reason: 'DISK_FULL' }
     node.step({ kind: 'space', space: 'deletesOnly' }, 0)

@@ -91,7 +91,7 @@ describe('participant: in doubt', () => {
     assert.equal(effects(node.step({ kind: 'tick' }, 0)).length, 1)
   })
 
-  test('participant: Hello triggers no DecisionRequest for transactions that the same incarnation began', () => {
+  test('participant: a repeated handshake from a coordinator that has not restarted triggers no early DecisionRequest', () => {
     const node = participant()
     vote(node, voteRequest())
     handshake(node, hello({ log: logPosition(6), supersedes: 'c.1' }))
@@ -128,7 +128,7 @@ describe('participant: in doubt', () => {
     return participant(records.flat())
   }
 
-  test('participant: unsolicited decisions free slots for the DecisionRequests of other transactions', () => {
+  test('participant: at the limit of DecisionRequests in flight, a GlobalAbort for one transaction lets the next request go out', () => {
     const node = inDoubt(65)
     assert.equal(node.step({ kind: 'tick' }, 0).length, 64)
     const message = decision('GlobalAbort', { transactionId: 'T0', filename: '0.png' })

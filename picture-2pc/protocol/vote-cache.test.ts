@@ -9,7 +9,7 @@ const ref = (number: number, incarnation?: string) => ({
   origin: origin(number, incarnation),
 })
 
-test('VoteCache keeps the last ten thousand votes, and conservatively reports an evicted one as yes', () => {
+test('VoteCache keeps the last 10,000 votes, and reports an evicted vote as yes, since it may have been one', () => {
   const heard = new VoteCache()
   assert.equal(heard.lookup(ref(1)), null)
   for (let number = 1; number <= 10_002; number += 1) heard.record(ref(number), 'PICTURE_LOCKED')

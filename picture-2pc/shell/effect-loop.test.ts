@@ -75,7 +75,7 @@ test('EffectLoop: effects after a forced record wait until it is on disk', async
   assert.deepEqual(events, ['saved a', 'voted'])
 })
 
-test('EffectLoop: an input submitted by an effect does not let a later response overtake the log write', async () => {
+test('EffectLoop: a response waits for an earlier forced log write, even one that was submitted re-entrantly', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ submit: [{ force: 'a' }, { say: 'voted' }] }])
   await settle()
@@ -86,7 +86,7 @@ test('EffectLoop: an input submitted by an effect does not let a later response 
   assert.deepEqual(events, ['saved a', 'voted', 'voted again'])
 })
 
-test('EffectLoop: an input submitted by an effect does not let a checkpoint overtake a record that it includes', async () => {
+test('EffectLoop: a checkpoint waits for earlier log records to reach the disk, even if an input is submitted re-entrantly', async () => {
   const { loop, events, save } = looped({ checkpointDue: true })
   loop.submit([{ write: 'a' }, { submit: [] }])
   await save()
@@ -145,7 +145,7 @@ test('EffectLoop: a failed log write stops the loop, and no later effect runs', 
   )
 })
 
-test('EffectLoop: all records are on the disk when a checkpoint takes the state', async () => {
+test('EffectLoop: unforced log records are flushed to disk before a checkpoint is taken', async () => {
   const { loop, events, save } = looped({ checkpointDue: true })
   loop.submit([{ write: 'a' }, { say: '1' }])
   await save()
@@ -163,7 +163,7 @@ test('EffectLoop: stopping finishes all pending inputs and log writes, and accep
   assert.deepEqual(events, ['1', 'saved a', 'closed'])
 })
 
-test('EffectLoop: the core gets ticks only while it has a timer pending', async () => {
+test('EffectLoop: clock ticks are scheduled only while the protocol state machine has a timer pending', async () => {
   const timers: (() => void)[] = []
   let needsTicks = false
   const { loop, events, settle } = looped({

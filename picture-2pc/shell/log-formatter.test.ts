@@ -6,7 +6,7 @@ const request = { transactionId: 't1', coordinatorId: 'http-node1', filename: 'd
 const atNode = (rpc: string, peer = 'http-node1') => ({ rpc, node: 'grpc-node1', peer, request })
 const fromCoordinator = (rpc: string) => ({ rpc, node: 'http-node1', peer: 'grpc-node1', request })
 
-test('the coordinator’s log lines match those of the original system', () => {
+test('the coordinator logs each 2PC request in the legacy format "Node A sends RPC X to Node B"', () => {
   for (const rpc of ['VoteRequest', 'GlobalCommit', 'GlobalAbort']) {
     const { text, fields } = coordinatorLogFormatter.sends(fromCoordinator(rpc))
     assert.equal(text, `Node http-node1 sends RPC ${rpc} to Node grpc-node1 · t1`)
@@ -15,7 +15,7 @@ test('the coordinator’s log lines match those of the original system', () => {
   assert.equal(coordinatorLogFormatter.replies(fromCoordinator('GlobalCommit'), {}), null)
 })
 
-test('a participant’s log lines match those of the original system', () => {
+test('a participant logs 2PC messages in the legacy format "Phase P of Node A sends RPC X to Phase P of Node B"', () => {
   const vote = participantLogFormatter.receives(atNode('VoteRequest'))
   assert.equal(
     vote.text,
@@ -39,13 +39,13 @@ test('a participant’s log lines match those of the original system', () => {
   )
 })
 
-test('the log line of a no vote ends with its reason; a client of the original system is named from its message', () => {
+test('the log line of a no vote gives the reason, and names an unidentified caller by the coordinator id in its request', () => {
   const no = { voteGranted: false, reason: 'PICTURE_LOCKED' }
   const said = participantLogFormatter.replies(atNode('VoteRequest', 'unknown'), no)?.text ?? ''
   assert.match(said, /to Phase Voting of Node http-node1 · PICTURE_LOCKED · t1$/)
 })
 
-test('DecisionRequests and their replies are logged under the Decision phase', () => {
+test('the log lines of DecisionRequests and their replies are labelled "Phase Decision"', () => {
   const asked = {
     ...atNode('DecisionRequest', 'unknown'),
     request: { ...request, nodeId: 'grpc-node2' },

@@ -21,7 +21,7 @@ test('PendingCalls: an answer given while the call is being submitted is not los
   assert.equal(await calls.open((id) => calls.settle(id, 'at once')), 'at once')
 })
 
-test('PendingCalls: all waiting calls can be rejected at once, and then there is room for others', async () => {
+test('PendingCalls: rejectAll rejects every waiting call and frees the capacity they used', async () => {
   const calls = new PendingCalls<string>()
   const waiting = Array.from({ length: 10_000 }, () => calls.open(() => undefined))
   assert.equal(calls.isFull, true)

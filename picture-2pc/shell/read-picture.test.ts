@@ -70,7 +70,7 @@ test('readPicture: if a participant fails in mid-download, the next one resumes 
   }
 })
 
-test('readPicture: a call that reaches its deadline is made again, as long as each brings new bytes', async () => {
+test('readPicture: a download RPC that times out is resumed, as long as each attempt delivers new bytes', async () => {
   const error = Object.assign(new Error('late'), {
     code: status.DEADLINE_EXCEEDED,
     details: 'late',
@@ -134,7 +134,7 @@ test('readPicture: the gRPC call is not cancelled if the reader stops after the 
   assert.equal(call.cancels, 0)
 })
 
-test('readPicture: an abandoned call is cancelled, but not while the participant verifies the picture', async () => {
+test('readPicture: if the reader gives up before the first chunk, the gRPC call is cancelled only once that chunk arrives', async () => {
   const { call, stop, send, pieces } = fed()
   const first = pieces.next()
   await new Promise(setImmediate)

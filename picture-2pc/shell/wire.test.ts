@@ -200,7 +200,7 @@ test('a DecisionRequest’s reply round-trips; an unrecognized value is read as 
   })
 })
 
-test('a VoteRequest with only the original proto fields is decoded as a delete on all participants', () => {
+test('a legacy VoteRequest without an operation or a participant list is decoded as a delete on all participants', () => {
   const args = travel<VoteArgs__Output>(pictureService, 'VoteRequest', {
     transactionId: 't',
     coordinatorId: 'http-node1',

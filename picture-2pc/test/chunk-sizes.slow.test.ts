@@ -54,7 +54,7 @@ test('a download uses larger chunks only on request, and concurrent downloads do
   ])
 })
 
-test('a connection on which a coordinator stages a picture gets a larger HTTP/2 window', async (t) => {
+test('a participant enlarges the HTTP/2 flow-control window of a connection once the coordinator uploads a picture over it', async (t) => {
   const session = connect(`http://${address}`)
   t.after(() => session.destroy())
   await once(session, 'remoteSettings')

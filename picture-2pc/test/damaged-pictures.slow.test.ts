@@ -71,7 +71,7 @@ test('a backup continues if its source participant dies, and a client disconnect
   assert.ok(cluster.coordinator.running)
 })
 
-test('a backup does not assume that a lone participant has all pictures, but can be taken from it on request', async () => {
+test('a backup is refused if the only reachable participant may lack pictures, unless the request names it as the source', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('old.png', 'bytes')
   const replaced = cluster.participant('grpc-node3')

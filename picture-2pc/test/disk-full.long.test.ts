@@ -255,7 +255,7 @@ describe('real processes on full disks', { concurrency: 3 }, () => {
     assert.equal((await cluster.deleteEverywhere('a.png')).status, 200)
   })
 
-  test('a coordinator on a full disk only begins deletes, and goes on when there is room', {
+  test('a coordinator on a full disk refuses uploads and likes but allows deletes, and recovers once space is freed', {
     skip,
   }, async () => {
     await using disk = await mountDisk(4)

@@ -50,7 +50,7 @@ function start(ofCoordinator: Disk, ofParticipant: Disk): string {
   return results.join(', ')
 }
 
-test('each combination of coordinator and participant disks behaves as the manual says', () => {
+test('each pairing of current, stale, empty, replaced and foreign disks on coordinator and participant starts as documented', () => {
   const page = readFileSync(PAGE, 'utf8')
   const rows = DISKS.map(
     (own) => `| **${own}** | ${DISKS.map((its) => start(own, its)).join(' | ')} |`,

@@ -112,7 +112,7 @@ test('one event stream shows all 2PC nodes, with a commit’s steps in order and
   assertNoHoles(viewer.events)
 })
 
-test('a new viewer of the event stream sees in-doubt transactions, and cross-origin pages see nothing', async (t) => {
+test('a new subscriber to the event stream is told of existing locks and open transactions; a cross-origin one gets 403', async (t) => {
   await using cluster = await PictureCluster.start({ env: { VOTE_TIMEOUT_MS: '60000' } })
   await upload(cluster.url)
   const silent = cluster.participant('grpc-node3')

@@ -49,7 +49,7 @@ const NO = { vote_granted: false, node_id: 'grpc-node1' }
 const ACK = { success: true, node_id: 'grpc-node1' }
 const deadline = { deadlineMs: 10_000 }
 
-test('a client that sends only the original proto fields can call every non-transactional method', async () => {
+test('a client that uses the legacy .proto fields only can check health, search, like, list, download and delete', async () => {
   assert.deepEqual(await node.call('Health'), { status: 'healthy', node: 'grpc-node1' })
   const found = { found: true, node: 'grpc-node1', likes: 0 }
   assert.deepEqual(await node.call('Search', { filename }), found)
@@ -65,7 +65,7 @@ test('a client that sends only the original proto fields can call every non-tran
   assert.equal((await node.call('Download', { filename }))['found'], false)
 })
 
-test('a client that sends only the original proto fields can vote, commit and abort; the default is delete', async () => {
+test('a client that uses the legacy .proto fields only can prepare, commit and abort a delete', async () => {
   const abort = randomUUID()
   assert.deepEqual(await node.call('VoteRequest', ghost(abort)), YES)
   assert.deepEqual(await node.call('GlobalAbort', ghost(abort)), ACK)

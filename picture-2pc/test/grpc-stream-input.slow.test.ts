@@ -107,7 +107,7 @@ test('gRPC upload: an upload whose sender is silent for too long ends and leaves
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('gRPC upload: wrong first messages, names, ids and coordinators are refused', async () => {
+test('gRPC upload: a missing or repeated header, an invalid filename or transaction id, or an unknown coordinator is refused', async () => {
   assert.equal(await upload([data(10), LAST]), INVALID)
   assert.equal(await upload([LAST]), INVALID)
   assert.equal(await upload([{}, data(10), LAST]), INVALID)
@@ -166,7 +166,7 @@ test('upload staging: the bytes for a transaction are accepted once, and removed
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('upload staging: bytes without a VoteRequest are removed when the call that brought them ends', async () => {
+test('upload staging: the uploaded file is deleted if the upload RPC ends before a VoteRequest arrives', async () => {
   const calls = await Promise.all(
     Array.from({ length: 40 }, () => staged(randomUUID(), 'staged.png')),
   )
@@ -181,7 +181,7 @@ test('upload staging: bytes without a VoteRequest are removed when the call that
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('upload staging: bytes of a prepared transaction stay when the call that brought them ends', async () => {
+test('upload staging: after a yes vote, the picture can be committed even if its upload RPC is cancelled', async () => {
   for (const hangUp of ['before the vote is answered', 'after it']) {
     const { call, about, vote } = await staged(randomUUID(), 'taken.png')
     const voting = vote()

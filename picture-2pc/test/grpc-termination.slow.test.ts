@@ -83,7 +83,7 @@ function never(): never {
   throw new Error('there are three participants')
 }
 
-test('a transaction that somebody else began in the name of the coordinator aborts', async () => {
+test('participants abort a transaction prepared by a client posing as the coordinator, once they ask the real coordinator', async () => {
   await cluster.upload('presumed.png', 'bytes')
   const id = randomUUID()
   await assertGranted(nodes.map((node) => node.call('VoteRequest', original(id, 'presumed.png'))))
@@ -93,7 +93,7 @@ test('a transaction that somebody else began in the name of the coordinator abor
   await assertDeletable('presumed.png')
 })
 
-test('a participant that hangs counts as silent after its deadline, and the others go on', async () => {
+test('a hung participant makes a transaction abort on timeout, and nothing stays locked once it resumes', async () => {
   await cluster.upload('hang.png', 'bytes')
   const [, , hanging] = cluster.participants
   hanging?.signal('SIGSTOP')

@@ -102,7 +102,7 @@ test('picture API: a path with a plain slash in the name, or without a name, is 
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('picture API: invalid filenames are rejected in uploads to all nodes and to one', async () => {
+test('picture API: invalid filenames are rejected in both 2PC uploads and single-node uploads', async () => {
   const names: (string | Buffer)[] = [
     ...['.', '..', `../${ESCAPE}`, `..\\\\${ESCAPE}`, `/tmp/${ESCAPE}`, `a/../../${ESCAPE}`],
     ...['a\0b', 'a%0Ab', 'a%0D%0Ab', '\u0085', '\u2028', 'x'.repeat(256), 'é'.repeat(128)],
@@ -283,7 +283,7 @@ test('picture API: duplicate query parameters, unknown participants and out-of-r
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('picture API: a write with a misspelled or inapplicable node parameter changes no node', async () => {
+test('picture API: a write whose ?node= parameter is misspelled or not supported there gets 400 and changes nothing', async () => {
   const body = multipart([{ disposition: 'name="file"; filename="kept.png"', bytes: 'other' }])
   const inForm = (field: string) =>
     multipart([
@@ -408,7 +408,7 @@ test('picture API: content-disposition carries any name without breaking out of 
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('picture API: GET /list pages through all names in order, with a page from each of several holders', async () => {
+test('picture API: paginating GET /list returns every picture once and in order, even if participants hold different pictures', async () => {
   const names = ['a', 'b', 'é', 'z', '10', '9', '__proto__', '日本'].sort()
   for (const [index, name] of names.entries()) {
     const node = `?node=grpc-node${(index % 3) + 1}`

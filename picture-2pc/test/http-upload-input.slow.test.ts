@@ -146,7 +146,7 @@ for (const [what, body, status, code] of REFUSED) {
   })
 }
 
-test('uploads keep the original error messages: No file provided, Empty filename', async () => {
+test('an upload without a file fails with "No file provided", and one without a filename with "Empty filename"', async () => {
   assert.equal((await post(multipart([]), {})).error, 'No file provided')
   assert.equal((await post(multipart([file('')]), {})).error, 'Empty filename')
 })
@@ -232,7 +232,7 @@ test('HTTP upload: a body that stops and stays open is answered 408, and its con
   await assertUnharmed()
 })
 
-test('HTTP upload: a wrong name is refused at once, before the rest of the body has come', async () => {
+test('HTTP upload: an invalid filename is refused before the rest of the body has arrived', async () => {
   const bad = multipart([file('../half.png', 'x'.repeat(60_000))]).subarray(0, 30_000)
   const http = await RawHttp.open(cluster.url)
   http.write(`POST /upload HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)

@@ -70,7 +70,7 @@ test('pages of other websites cannot change anything, also not with a form', asy
   assert.equal(rebound?.status, 403)
 })
 
-test('a request under a foreign host name is refused; one under the name of the service works', async () => {
+test('a request with an unknown Host header gets 403 (DNS rebinding); one with the coordinator’s own host name is served', async () => {
   const ask = (path: string, host: string) =>
     rawRequest(cluster.url, `GET ${path} HTTP/1.1\r\nhost: ${host}`)
   const reads = [
@@ -215,7 +215,7 @@ test('picture API: a search returns all names that match, page by page', async (
   )
 })
 
-test('GET /about returns the facts that a page needs', async () => {
+test('GET /about returns the node names, enabled features, size limit, timeouts, start time and machine details', async () => {
   const { machine, started_at, ...body } = (await cluster.get('/about')).body
   assert.ok(Math.abs(Date.now() - Date.parse(String(started_at))) < 3_600_000)
   const { processors, node_js } = machine as Record<string, unknown>

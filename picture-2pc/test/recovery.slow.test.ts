@@ -156,7 +156,7 @@ describe('real processes recover', { concurrency: 3 }, () => {
     assert.deepEqual([...(await agreement(cluster)).keys()], [])
   })
 
-  test('a participant on an older copy of its disk decides nothing, for itself or others', async () => {
+  test('a participant whose disk was rolled back to before its yes vote answers in-doubt peers "unknown", not "abort"', async () => {
     await using cluster = await startCrashCluster()
     const [first, ...others] = cluster.participants
     assert.ok(first !== undefined)

@@ -33,7 +33,7 @@ async function faults(cluster: OperatedCluster, verify: boolean, only?: string) 
 
 // They wait more than they work.
 describe('a repair makes nothing worse', { concurrency: 3 }, () => {
-  test('the repair plan warns of pictures uploaded only to the repaired node, but does not count them as data loss', async () => {
+  test('the repair plan warns that pictures stored only on the damaged participant are not recovered, but reports no data loss', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.upload('alone', `?node=${ONE}`)
@@ -47,7 +47,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.deepEqual([cluster.losses, await cluster.holders()], [[], { a: 3 }])
   })
 
-  test('repair trusts the participant disk that the coordinator knows over two disks of an earlier cluster', async () => {
+  test('if two of three participants have another cluster’s disks, repair rebuilds them from the third, not the reverse', async () => {
     await using earlier = await OperatedCluster.start()
     for (const name of ['x', 'y']) await earlier.upload(name)
     await earlier.stop(...NODES)
@@ -68,7 +68,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.deepEqual(await cluster.holders(), { a: 3 })
   })
 
-  test('repair refuses to copy a participant from itself, and one copied from an empty disk is reported as incomplete', async () => {
+  test('repair refuses to rebuild a participant from itself, and one rebuilt from an empty peer is diagnosed as missing data', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.stop(ONE)
@@ -90,7 +90,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.equal((await cluster.request('/like/a', { method: 'POST' })).status, 200)
   })
 
-  test('--verify checks the logs of running nodes, also from another container, and they are repaired from memory', async () => {
+  test('doctor --verify finds corrupt logs on running nodes, and repair rebuilds them from those nodes’ memory without loss', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.upload('alone', `?node=${ONE}`)
@@ -105,7 +105,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
   })
 
-  test('a repair loses no commit made between saving the coordinator’s in-memory state and stopping it', async () => {
+  test('repairing a running coordinator whose disk was deleted loses no commit made between dumping its memory and stopping it', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await rm(cluster.diskOf(COORDINATOR), { recursive: true })
@@ -120,7 +120,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
   })
 
-  test('repair combines the picture list in one participant’s memory with the files on another’s damaged disk', async () => {
+  test('with no intact participant disk, repair recovers pictures from metadata in one node’s memory and files on another’s disk', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.request('/like/a', { method: 'POST' })
@@ -135,7 +135,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.equal((await cluster.request('/download/a')).text, 'bytes of a')
   })
 
-  test('repair works on a participant whose disk is 55 % full, and says how much to free if space is short', {
+  test('repairing a participant needs less free space than its pictures take, and says how much to free if space is short', {
     skip: noDisks,
   }, async () => {
     await using disk = await mountDisk(20)

@@ -158,7 +158,7 @@ describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, 
     assert.equal((await cluster.request('/like/locked', { method: 'POST' })).status, 200)
   })
 
-  test('a restore keeps idempotency keys, also node by node, and a node that it skipped can be repaired', async () => {
+  test('restoring a backup, at once or node by node, keeps idempotency keys, and a node left out can be repaired afterwards', async () => {
     await using cluster = await OperatedCluster.start()
     const once = { method: 'POST', headers: { 'idempotency-key': 'once' } }
     await cluster.upload('a')

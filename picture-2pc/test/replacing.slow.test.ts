@@ -43,7 +43,7 @@ test('the answer to an upload says whether it has replaced a picture, also when 
   }
 })
 
-test('with If-None-Match: * no picture is replaced, on all nodes and on one', async () => {
+test('an upload with If-None-Match: * gets 412 if the picture exists, whether it goes through 2PC or to a single node', async () => {
   assert.equal((await upload('kept.jpg', 'one', NEW)).status, 200)
   const refused = await upload('kept.jpg', 'two', NEW)
   assert.deepEqual([refused.status, refused.body['status']], [412, 'ABORTED'])

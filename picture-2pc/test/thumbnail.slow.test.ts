@@ -84,7 +84,7 @@ async function answerTo(name: string, bytes: Buffer): Promise<string | number> {
 }
 
 test(
-  'thumbnails: the original is served if the sharp library would render it wrongly',
+  'thumbnails: a request is redirected to the full picture if the image library would render its thumbnail wrongly',
   NEEDS_SHARP,
   async () => {
     const { matched, unmatched, disputed } = await oddPictures()
@@ -98,32 +98,40 @@ test(
   },
 )
 
-test('no original over 50 million pixels is sent as a thumbnail', NEEDS_SHARP, async () => {
-  assert.equal(await answerTo('most.png', pngOfSize(10_000, 5000)), '../picture/most.png')
-  assert.equal(await answerTo('more.png', pngOfSize(10_000, 5001)), 422)
-  assert.equal(await answerTo('dark.png', blackPngWithGamma(100, 50)), '../picture/dark.png')
-  assert.equal(await answerTo('huge.png', blackPngWithGamma(10_000, 5001)), 200)
-  assert.equal(await answerTo('bomb.png', pngOfSize(65_536, 65_536)), 422)
-})
+test(
+  'a thumbnail request never falls back to the full picture if that has more than 50 million pixels',
+  NEEDS_SHARP,
+  async () => {
+    assert.equal(await answerTo('most.png', pngOfSize(10_000, 5000)), '../picture/most.png')
+    assert.equal(await answerTo('more.png', pngOfSize(10_000, 5001)), 422)
+    assert.equal(await answerTo('dark.png', blackPngWithGamma(100, 50)), '../picture/dark.png')
+    assert.equal(await answerTo('huge.png', blackPngWithGamma(10_000, 5001)), 200)
+    assert.equal(await answerTo('bomb.png', pngOfSize(65_536, 65_536)), 422)
+  },
+)
 
-test('a thumbnail with an outdated hash is not served', NEEDS_SHARP, async () => {
-  await cluster.upload('a.jpg', await photo({ width: 40, height: 20 }))
-  const { headers } = await cluster.get('/thumbnail/a.jpg')
-  assert.equal(headers.get('cache-control'), 'private, no-cache')
-  const revalidate = async () => {
-    const conditions = { 'if-none-match': headers.get('etag') ?? '' }
-    return (await cluster.request('GET', '/thumbnail/a.jpg', { headers: conditions })).status
-  }
-  await cluster.like('a.jpg')
-  assert.equal(await revalidate(), 304)
-  await cluster.upload('a.jpg', await photo({ width: 20, height: 40 }))
-  assert.equal(await revalidate(), 200)
-  await cluster.upload('a.jpg', await photo({ width: 32, height: 32 }), 'grpc-node2')
-  assert.match(await looks('a.jpg'), /^20x40/)
-  assert.match(await looks('a.jpg?node=grpc-node2'), /^32x32/)
-  await cluster.deleteEverywhere('a.jpg')
-  assert.equal(await revalidate(), 404)
-})
+test(
+  'a thumbnail’s ETag stays valid after a like, but not after the picture is replaced or deleted',
+  NEEDS_SHARP,
+  async () => {
+    await cluster.upload('a.jpg', await photo({ width: 40, height: 20 }))
+    const { headers } = await cluster.get('/thumbnail/a.jpg')
+    assert.equal(headers.get('cache-control'), 'private, no-cache')
+    const revalidate = async () => {
+      const conditions = { 'if-none-match': headers.get('etag') ?? '' }
+      return (await cluster.request('GET', '/thumbnail/a.jpg', { headers: conditions })).status
+    }
+    await cluster.like('a.jpg')
+    assert.equal(await revalidate(), 304)
+    await cluster.upload('a.jpg', await photo({ width: 20, height: 40 }))
+    assert.equal(await revalidate(), 200)
+    await cluster.upload('a.jpg', await photo({ width: 32, height: 32 }), 'grpc-node2')
+    assert.match(await looks('a.jpg'), /^20x40/)
+    assert.match(await looks('a.jpg?node=grpc-node2'), /^32x32/)
+    await cluster.deleteEverywhere('a.jpg')
+    assert.equal(await revalidate(), 404)
+  },
+)
 
 test('thumbnails are made while a participant is down', NEEDS_SHARP, async () => {
   await cluster.upload('kept.jpg', await photo({ width: 48, height: 24 }))

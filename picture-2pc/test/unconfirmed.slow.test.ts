@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { eventually } from '../../test/child.ts'
 import { arm, dead, startCrashCluster } from './crash-cluster.ts'
 
-test('a retry, like the first request, is told of a commit only once a participant has it', async () => {
+test('a retry of a committed request gets "outcome unknown" until at least one participant has acknowledged the commit', async () => {
   await using cluster = await startCrashCluster({ env: { ACK_TIMEOUT_MS: '200' } })
   const key = { 'idempotency-key': 'once' }
   await cluster.upload('a', 'bytes')

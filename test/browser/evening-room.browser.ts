@@ -39,7 +39,7 @@ async function press(page: Page, word: 'Kill' | 'Start', nodes: readonly string[
   }
 }
 
-test('in a room session with faults, no guest gets stuck, and writes shown as done exist once', {
+test('while a teacher kills and restarts nodes, no classroom guest’s browser gets stuck, and writes shown as done exist once', {
   skip: needsNamespaces || needsThorough,
 }, async (t) => {
   await using room = await Room.open()

@@ -78,7 +78,7 @@ test('lab: one step is visible at a time, so that no step gives away the answer 
   assert.doesNotMatch(await lesson.innerText(), /let the time of both run out/)
 })
 
-test('lab: when the goal has become impossible, the page says why and goes back', async () => {
+test('lab: when a lesson’s goal can no longer be reached, the page says why and offers to rewind', async () => {
   await using tab = await projector()
   await openLesson(tab.page, 'split-vote', 'mouse')
   await does(tab.page, { node: 'n1', hand: 'timeout' }, 'mouse')
@@ -137,7 +137,7 @@ test('lab: the lecture view shows votes in large type, slows elections down, and
     .waitFor()
 })
 
-test('lab: in free play, a counterexample starts shortly before the invariant is violated', async () => {
+test('lab: playback of a counterexample found in the Raft sandbox starts less than 4 s before the invariant is violated', async () => {
   await using tab = await projector()
   await openLesson(tab.page, 'free-raft', 'mouse')
   await tab.page.locator(byId('rule')).selectOption('O4-minority-elects')
@@ -171,7 +171,7 @@ test('lab: with reduced motion nothing pulses', async () => {
   assert.equal(running, 0)
 })
 
-test('lab: a link shared from the file on this computer does not name this computer', async () => {
+test('lab: when the lab is opened from a local file, its share link does not reveal the file: URL', async () => {
   await using tab = await projector()
   await tab.page.locator(byId('share')).click()
   const told = await tab.page.locator(byId('toast')).innerText()

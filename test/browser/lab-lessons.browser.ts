@@ -23,7 +23,7 @@ for (const size of ['desktop', 'phone'] as const) {
 }
 
 for (const play of sampleOf(PLAYS, 4)) {
-  test(`lab: the goal of ${play.lesson} is not reached without the decisive click`, async () => {
+  test(`lab: lesson ${play.lesson} does not complete by itself if the learner omits its key action`, async () => {
     await using tab = await openLab(browser)
     await openLesson(tab.page, play.lesson, 'mouse')
     for (const click of play.clicks.slice(0, play.decisive)) await does(tab.page, click, 'mouse')

@@ -40,7 +40,7 @@ for (const [name, hand, button] of [
   ['leader-killed', 'n1', 'Add song'],
   ['in-doubt', 'n1', 'The coordinator does not answer'],
 ] as const) {
-  test(`lab: the recording ${name} opens without a server, and can be forked`, async () => {
+  test(`lab: the recorded cluster run ${name} replays without a server, and the user can crash a node midway`, async () => {
     await using tab = await openLab(browser, { size: 'laptop' })
     const { page } = tab
     await give(page, sample(name))
@@ -58,7 +58,7 @@ for (const [name, hand, button] of [
   })
 }
 
-test('lab: a file that is no recording gets a clear sentence, and texts in a recording stay text', async () => {
+test('lab: an invalid or damaged recording file gets a clear error, and HTML inside a recording is shown as plain text', async () => {
   await using tab = await openLab(browser)
   const { page } = tab
   const text = gunzipSync(sample('leader-killed')).toString()
@@ -102,7 +102,7 @@ test('lab: clicking a chapter, a timeline mark, a log line or “next event” s
   await tab.assertSound()
 })
 
-test('lab: a fork of a recording is labelled as simulated, and its link asks for the file and seeks to its time', async () => {
+test('lab: crashing a node in a recorded run turns it into a simulated run, which a share link reproduces given the same file', async () => {
   await using tab = await openLab(browser, { size: 'laptop' })
   const { page } = tab
   await give(page, sample('leader-killed'))
@@ -151,7 +151,7 @@ test('lab: the disk view of a recording shows the full picture name and the tran
   await shows(tab.page, 'shelf-n1', 'T2 prepare')
 })
 
-test('lab: a recording shows the logs’ timestamps, and the Back button navigates through lessons and the recording', async () => {
+test('lab: a recorded run shows wall-clock times, and the browser’s Back button revisits earlier lessons and recordings', async () => {
   await using tab = await openLab(browser, { size: 'laptop' })
   const { page } = tab
   const title = () => page.locator(byId('lesson')).getByRole('heading').first().innerText()

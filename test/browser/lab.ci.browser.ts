@@ -109,7 +109,7 @@ test('lab: if the viewer goes back and does something else, the first run is kep
   assert.deepEqual(await playlists(tab.page), first)
 })
 
-test('lab: with a rule disabled, the search finds and plays clicks that violate an invariant', async () => {
+test('lab: with a Raft safety rule disabled, the counterexample search finds and replays actions that violate an invariant', async () => {
   await using tab = await opened()
   await openLesson(tab.page, 'free-raft', 'mouse')
   await tab.page.locator(byId('rule')).selectOption('O4-minority-elects')
@@ -142,7 +142,7 @@ test('lab: the page works under the content security policy of the processes tha
   await tab.assertSound()
 })
 
-test('lab: time runs in a lesson that is opened by its link', async () => {
+test('lab: a lesson opened by URL runs even if the first animation frame’s timestamp predates the page’s script', async () => {
   await using tab = await openLab(browser)
   // Like Chromium, this dates the first frame to before the script of the page, but always.
   await tab.page.addInitScript(`{

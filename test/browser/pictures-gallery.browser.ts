@@ -106,7 +106,7 @@ for (const size of ['small', 'phone'] as const) {
     },
   )
 
-  test(`${size}: the messages for a rejection and an unknown outcome are fully visible in both picture views`, async () => {
+  test(`${size}: an upload’s "Refused" and "Outcome not known" messages are fully visible in the gallery and protocol views`, async () => {
     for (const view of ['#protocol', '#gallery']) {
       await using pictures = await open(size, view)
       const { page } = pictures
@@ -202,7 +202,7 @@ test(
   },
 )
 
-test('gallery: many files are dropped at once, with progress, and a failure among them is not lost', async () => {
+test('gallery: drag-and-drop of twelve files shows upload progress, and reports the one upload that failed', async () => {
   await cluster.upload('dropped-3.png', plain(3))
   await using pictures = await open('small')
   const { page } = pictures

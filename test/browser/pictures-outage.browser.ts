@@ -120,7 +120,7 @@ test('gallery: a like whose response was lost counts once, and is not shown as r
   assert.equal((await cluster.get('/search/a liked.png')).body['likes'], 1)
 })
 
-test('gallery: on a phone the pictures come first, and a new photo is in view, whatever its name', async () => {
+test('gallery: on a phone, the grid starts near the top of the screen, and a new upload is in view wherever its name sorts', async () => {
   // More than one page of the list.
   for (let index = 0; index < 220; index += 1)
     await cluster.upload(`m${index}.png`, plain(1), 'grpc-node1')

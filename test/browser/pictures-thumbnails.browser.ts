@@ -20,20 +20,24 @@ const drawn = (url: string) => `new Promise((resolve, reject) => {
   }
 })`
 
-test('the thumbnail of each unusual picture looks like its original', NEEDS_SHARP, async (t) => {
-  await using cluster = await PictureCluster.start({ participants: 1, env: PATIENT })
-  const browser = await openBrowser()
-  t.after(() => browser.close())
-  const page = await browser.newPage()
-  await page.goto(`${cluster.url}/health`)
-  const { matched, unmatched } = await oddPictures()
-  for (const [name, bytes] of Object.entries({ ...matched, ...unmatched })) {
-    await cluster.upload(name, bytes)
-    const thumbnail: number[] = await page.evaluate(drawn(`/thumbnail/${name}`))
-    const picture: number[] = await page.evaluate(drawn(`/picture/${name}`))
-    const isAlike = picture.every(
-      (value, at) => Math.abs(value - (thumbnail[at] ?? 0)) <= TOLERANCE,
-    )
-    assert.ok(isAlike, `${name}: ${thumbnail} and ${picture}`)
-  }
-})
+test(
+  'in a browser, thumbnails look like their originals, even with unusual gamma, colour profiles or orientation',
+  NEEDS_SHARP,
+  async (t) => {
+    await using cluster = await PictureCluster.start({ participants: 1, env: PATIENT })
+    const browser = await openBrowser()
+    t.after(() => browser.close())
+    const page = await browser.newPage()
+    await page.goto(`${cluster.url}/health`)
+    const { matched, unmatched } = await oddPictures()
+    for (const [name, bytes] of Object.entries({ ...matched, ...unmatched })) {
+      await cluster.upload(name, bytes)
+      const thumbnail: number[] = await page.evaluate(drawn(`/thumbnail/${name}`))
+      const picture: number[] = await page.evaluate(drawn(`/picture/${name}`))
+      const isAlike = picture.every(
+        (value, at) => Math.abs(value - (thumbnail[at] ?? 0)) <= TOLERANCE,
+      )
+      assert.ok(isAlike, `${name}: ${thumbnail} and ${picture}`)
+    }
+  },
+)

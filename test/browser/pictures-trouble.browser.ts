@@ -40,7 +40,7 @@ test('gallery: a dead participant is named, transactions abort meanwhile, and it
   await pictures.tab.assertSound()
 })
 
-test('gallery: nodes in doubt are shown while a vote is missing, and not after the coordinator died and came back', async (t) => {
+test('gallery: prepared participants are shown as in doubt until a coordinator restart aborts their transaction', async (t) => {
   await using cluster = await PictureCluster.start({ env: { VOTE_TIMEOUT_MS: '60000' } })
   await using pictures = await PicturesPage.open(browser, cluster.url)
   pictures.tab.expect(OFFLINE)

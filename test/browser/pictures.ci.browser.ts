@@ -58,7 +58,7 @@ test('on a small projector the gallery has room for pictures after an upload', a
   await pictures.picture('seen.png').waitFor({ state: 'detached' })
 })
 
-test('an upload appears with its nodes, and a delete shows the steps of its commit in order', async () => {
+test('the page lists the nodes that store an uploaded picture, and draws the 2PC steps of its delete in order', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   await pictures.upload('first.png')
   await eventually('all hold it', async () => (await pictures.holders('first.png')).length === 3)
@@ -90,7 +90,7 @@ test('an upload appears with its nodes, and a delete shows the steps of its comm
   await pictures.tab.assertSound()
 })
 
-test('the page asks before a picture is replaced, and says what cannot be shown', async () => {
+test('the page asks for confirmation before replacing a picture, and says so if the uploaded file is not a displayable image', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   pictures.tab.expect(/status of 41[25]/)
   await pictures.upload('image.jpg')

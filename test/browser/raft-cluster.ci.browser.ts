@@ -33,7 +33,7 @@ async function cast(): Promise<{ leader: Node; shown: Node; other: Node }> {
   return { leader, shown, other }
 }
 
-test('after the leader is killed, the page names the new leader and its term, and the old one when it is back', async () => {
+test('after the leader is killed, the page shows the new leader and term, and shows the old leader as a follower once restarted', async () => {
   const { leader, shown } = await cast()
   await using raft = await RaftPage.open(browser, shown)
   const banner = raft.page.getByRole('region', { name: 'Leader' })
@@ -61,7 +61,7 @@ test('after the leader is killed, the page names the new leader and its term, an
   await raft.tab.assertSound()
 })
 
-test('the page names a node that it cannot hear, and goes on when its own node comes back', async () => {
+test('the page marks a killed node as unreachable, and reconnects after the node that serves the page restarts', async () => {
   const { shown, other } = await cast()
   await using raft = await RaftPage.open(browser, shown)
   raft.tab.expect(OFFLINE)
@@ -109,7 +109,7 @@ test('on a small projector the elections of all five nodes are visible', async (
   assert.ok(box !== null && box.y + box.height < 720, JSON.stringify(box))
 })
 
-test('if the page’s node hangs, the page says that, and does not ask to start the others', async (t) => {
+test('if the node that serves the page hangs, the page reports missing updates, not a lost majority', async (t) => {
   const { shown } = await cast()
   await using raft = await RaftPage.open(browser, shown)
   await eventually('all are heard', async () => (await raft.heard()) === 5)

@@ -48,7 +48,7 @@ const FAULTS = {
 }
 
 for (const [fault, { says, begin, end }] of Object.entries(FAULTS)) {
-  test(`if the page’s node is ${fault}, the page fails over, counts each vote once, and later switches back`, async (t) => {
+  test(`if the node that serves the page is ${fault}, the page fails over, counts each song vote once, and later switches back`, async (t) => {
     const own = await cluster.leader()
     const others = cluster.followers(own)
     await own.add(fault)
@@ -121,7 +121,7 @@ test('on a slow link, the page does not mistake live nodes for dead', async (t) 
   assert.equal(await said.getAttribute('data-testid'), 'detour')
 })
 
-test('opened under a host name that is not in PAGES, the page calls no other node and offers links instead', async (t) => {
+test('a page opened under an unconfigured host name does not fail over when its node dies, but links to the other nodes', async (t) => {
   const own = await cluster.leader()
   await using tab = await Tab.open(browser, `http://localhost:${own.httpPort}/#queue`)
   tab.expect(/ERR_\w+ http:\/\/localhost/)
@@ -136,7 +136,7 @@ test('opened under a host name that is not in PAGES, the page calls no other nod
   await tab.assertSound()
 })
 
-test('with API_TOKEN, the page links to a living node, and the token goes to no other node', async () => {
+test('with API_TOKEN set, a page whose node dies links to a live node, and does not send it the token', async () => {
   const API_TOKEN = 'a-token-for-this-test'
   await using locked = await RaftCluster.create({
     size: 3,

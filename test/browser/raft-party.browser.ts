@@ -27,7 +27,7 @@ after(async () => {
   await cluster?.stop()
 })
 
-test('queue page: on a phone the list comes first, with whole titles, and without toasts or the recording', async (t) => {
+test('queue page: on a phone, the songs start near the top with untruncated titles, and voting neither shifts nor covers them', async (t) => {
   await using raft = await RaftPage.open(browser, leader, { size: 'phone' })
   const { page } = raft
   const recording = page.getByRole('button', { name: 'Save what happened' })

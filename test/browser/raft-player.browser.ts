@@ -29,7 +29,7 @@ after(async () => {
 })
 
 for (const screen of SCREENS) {
-  test(`${screen.size}: songs are added and played by keyboard, and the first screen shows what plays`, async () => {
+  test(`${screen.size}: songs can be added and played by keyboard, and the current song is visible without scrolling`, async () => {
     await using raft = await RaftPage.open(browser, leader, screen)
     const { page } = raft
     await raft.show('Queue')
@@ -102,7 +102,7 @@ for (const screen of SCREENS) {
     await counts(1)
   })
 
-  test(`${screen.size}: a song that is already queued is not added, whatever its id`, async () => {
+  test(`${screen.size}: the form refuses a song if one with the same title and artist, or the same id, is already queued`, async () => {
     await leader.add('other')
     await using raft = await RaftPage.open(browser, leader, screen)
     await raft.show('Queue')
@@ -115,7 +115,7 @@ for (const screen of SCREENS) {
     await raft.assertLooksRight('the form with an id')
   })
 
-  test(`${screen.size}: the cluster view collapses logs and messages, and is the only view with fault buttons`, async (t) => {
+  test(`${screen.size}: the cluster view starts with logs and messages collapsed; the queue view has no fault injection buttons`, async (t) => {
     await using raft = await RaftPage.open(browser, leader, screen)
     const { page } = raft
     await eventually('all are heard', async () => (await raft.heard()) === 3)
@@ -140,7 +140,7 @@ for (const screen of SCREENS) {
   })
 }
 
-test('queue page: two tabs share the vote, and a refused vote is not remembered', async () => {
+test('queue page: an upvote cast in one tab can be withdrawn in another, and a refused upvote is not shown as cast', async () => {
   await leader.add('song')
   await using raft = await RaftPage.open(browser, leader)
   raft.tab.expect(/status of 400/)

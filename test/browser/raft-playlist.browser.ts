@@ -33,7 +33,7 @@ async function songsOf(artist: string): Promise<readonly string[]> {
 for (const screen of SCREENS) {
   const { size } = screen
 
-  test(`${size}: a dropped playlist is shown, corrected by keyboard, and loaded once`, async () => {
+  test(`${size}: a dragged-in CSV playlist is previewed, its columns can be remapped by keyboard, and reimporting adds nothing`, async () => {
     await using raft = await RaftPage.open(browser, leader, screen)
     const { page } = raft
     const list = `Title;Artist;Sung by;Length\nÉté;Label;${size};3:05\nBad;Label;${size};soon\n<b>Two</b>;Label;${size};2:00\n`
@@ -54,7 +54,7 @@ for (const screen of SCREENS) {
     await raft.assertLooksRight('the result')
   })
 
-  test(`${size}: an ambiguous file offers fixes, and one that is not a list is reported`, async () => {
+  test(`${size}: playlist import asks for the unit of ambiguous song lengths, and rejects a binary file`, async () => {
     await using raft = await RaftPage.open(browser, leader, screen)
     const { page } = raft
     await raft.show('Queue')
@@ -81,7 +81,7 @@ for (const screen of SCREENS) {
   })
 }
 
-test('queue page: a song whose id belongs to another song is not called queued, and is added without the ids', async () => {
+test('playlist import: a song whose id another song has is reported as left out, and is added once the id column is ignored', async () => {
   await using raft = await RaftPage.open(browser, leader)
   const { page } = raft
   const load = async (titles: readonly string[], result: RegExp, idColumn = 'id') => {

@@ -105,7 +105,7 @@ test('if the leader is killed during votes, each vote takes effect once', async 
   await raft.tab.assertSound()
 })
 
-test('if the page’s node is killed during votes, the page asks it again and each vote takes effect once', async () => {
+test('if the node that serves the page is killed and restarted during song votes, the page retries and each vote counts once', async () => {
   const { leader, follower } = await cast()
   await using raft = await RaftPage.open(browser, follower)
   raft.tab.expect(OFFLINE)

@@ -48,7 +48,7 @@ async function saves(url: string, nodes: number, text: string, stored: string): 
   }
 }
 
-test('the music page downloads the recording of its nodes', async () => {
+test('the music page downloads a replayable trace of all Raft nodes, and says if a dead node’s part is missing', async () => {
   await using cluster = await RaftCluster.start({ env: { ...NO_ELECTIONS, RECORD } })
   const leader = await cluster.leader()
   await leader.add('a-song')
@@ -71,7 +71,7 @@ test('the music page downloads the recording of its nodes', async () => {
   assert.equal((await started).method(), 'POST')
 })
 
-test('the picture page downloads the recording of its nodes', async () => {
+test('the picture page downloads a replayable trace of the coordinator and all participants', async () => {
   await using cluster = await PictureCluster.start({ env: { ...PATIENT, RECORD } })
   await cluster.upload('a-picture.png', plain(1))
   await saves(cluster.url, 4, 'a-picture.png', 'pictures')

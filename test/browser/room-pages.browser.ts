@@ -14,7 +14,9 @@ import { openBrowser } from './tab.ts'
 
 const TEACHERS_BUTTONS = /^(Kill|Pause |Cut off|Elect|Start|Play|Remove|Delete|Replace|Save|Make)/
 
-describe('the pages of a room', { skip: needsNamespaces }, () => {
+describe('the web pages in classroom mode, where guests join a teacher’s clusters from their phones', {
+  skip: needsNamespaces,
+}, () => {
   let room: Room
   let laptop: Browser
   let phones: Browser
@@ -86,7 +88,7 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     await raft.connected('live')
   })
 
-  test('the teacher sees the QR code, and changes members at the same address, also on a phone', async () => {
+  test('on a phone-sized screen, the teacher can show the QR code of the guests’ URL and transfer Raft leadership', async () => {
     await using raft = await RaftPage.open(laptop, `${TEACHER}/#members`, { size: 'phone' })
     const { page } = raft
     await page.getByRole('button', { name: GUESTS }).click()
@@ -100,7 +102,7 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     await raft.tab.assertAccessible('the members on a phone')
   })
 
-  test('the warning about the room’s address appears and clears on the teacher’s page without a reload', async () => {
+  test('a warning that the guests’ network address is gone appears and clears on the teacher’s page without a reload', async () => {
     await using raft = await RaftPage.open(laptop, TEACHER)
     const { body } = await room.teacher.ask('/about')
     const json = { ...body, room: { ...body.room, warning: 'The address has gone.' } }
@@ -120,7 +122,7 @@ describe('the pages of a room', { skip: needsNamespaces }, () => {
     }
   })
 
-  test('queue page: an added song that a restore has lost is no longer shown as done', async () => {
+  test('queue page: after a restore from an older backup, a song added since then is no longer shown as successfully added', async () => {
     const [program, ...words] = room.program
     const votelab = (command: string, ...more: readonly string[]) =>
       promisify(execFile)(program, [

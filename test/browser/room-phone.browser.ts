@@ -57,7 +57,7 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
     await room[Symbol.asyncDispose]()
   })
 
-  test('queue page: the songs stay when all nodes die and one returns, and a reload forgets a vote that was not cast', async () => {
+  test('queue page: songs stay listed while the cluster has no majority, and a reload discards an upvote that reached no node', async () => {
     await using steady = await open()
     await using reloaded = await open()
     const up = (pressed: boolean) =>
@@ -108,7 +108,7 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
     await raft.track('last').waitFor({ state: 'detached' })
   })
 
-  test('queue page: at five votes a second, reads use at most half of the page’s 10 kB/s budget', async (t) => {
+  test('queue page: at five song votes a second, refreshing the queue downloads at most 5 kB/s', async (t) => {
     await addSongs(13, 120)
     for (let played = 0; played < 20; played += 1) await call('PlayNext')
     await using raft = await open()

@@ -28,7 +28,7 @@ before(async () => {
 
 after(() => rm(folder, { recursive: true, force: true }))
 
-test('compose without -f covers both clusters; .env reaches no node', async () => {
+test('docker compose without -f includes both clusters, and the COMPOSE_ variables in .env reach no container', async () => {
   const services = async (...files: readonly string[]) =>
     (await command('docker', 'compose', ...files, 'config', '--services')).split('\n').toSorted()
   assert.deepEqual(await services(), [...PICTURES, ...MUSIC].toSorted())
@@ -91,7 +91,7 @@ test('each published Compose port can be changed by a variable, and the page URL
   }
 })
 
-test('the resolver of nginx is the first name server of its container', async () => {
+test('nginx’s DNS resolver is set to the first nameserver in its container’s resolv.conf, IPv4 or IPv6', async () => {
   const [program, file] = [
     join(ROOT, 'music-raft/gateway/resolver.awk'),
     join(folder, 'resolv.conf'),

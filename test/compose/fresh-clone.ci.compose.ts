@@ -29,7 +29,7 @@ before(async () => {
 
 after(() => compose?.down())
 
-test('Compose clusters from a clone made under umask 077 serve a delete and an AddTrack, behind a proxy that refuses everything', async () => {
+test('both Compose clusters accept writes when built from a clone made under umask 077, with an unusable http_proxy set', async () => {
   assert.equal(await docker('exec', 'grpc-node1', 'printenv', 'http_proxy'), PROXY)
   const curl = (...words: readonly string[]) => command('curl', '--noproxy', '*', '-sS', ...words)
   const isReady = () =>
@@ -51,12 +51,12 @@ test('Compose clusters from a clone made under umask 077 serve a delete and an A
   })
 })
 
-test('the gateway finds the nodes by name, and serves their page', async () => {
+test('the nginx gateway resolves the Raft nodes’ host names and serves their web page', async () => {
   const page = () => command('curl', '--noproxy', '*', '-sS', 'localhost:18080/')
   await eventually('the page comes', async () => /<!doctype html>/i.test(await page()))
 })
 
-test('every container is healthy behind a proxy that refuses everything, and no health check starts Node.js', async () => {
+test('every container becomes healthy with an unusable http_proxy set, and no health check starts Node.js', async () => {
   for (const name of ALL) {
     const isHealthy = async () => (await compose.inspect(name)).State.Health?.Status === 'healthy'
     await eventually(`${name} is healthy`, isHealthy)
@@ -65,7 +65,7 @@ test('every container is healthy behind a proxy that refuses everything, and no 
   }
 })
 
-test('after the first election, the output of docker compose up names the pages', async () => {
+test('after the first election, the output of docker compose up shows the URLs of both clusters’ web pages', async () => {
   const output = await compose.run(['logs', '--no-color'])
   const music =
     /^(raft-node\d) .* LEADER for term [\s\S]*^\1 .* Watch the music queue at http:\/\/localhost:18080\//m

@@ -55,7 +55,7 @@ before(async () => {
 })
 after(() => at[Symbol.asyncDispose]())
 
-test('a backup that starts with npm’s banner is restored into another folder while the clusters run', async () => {
+test('a backup file with npm’s console output in front of it can be restored into another folder while the clusters run', async () => {
   await writeFile(file('bannered'), '\n> votelab@1.0.0 backup\n> node cli/program.mjs backup -\n\n')
   assert.match((await redirected(file('bannered'))).text, /is verified/)
   const practice = file('practice')
@@ -145,7 +145,7 @@ test('backup reports a picture that has no intact copy, and prints a command tha
   assert.match(said, /holds 2 pictures.*Not in the backup: "large"/s)
 })
 
-test('operator commands still reach the nodes after the secret in their data folder was deleted', async () => {
+test('the nodes command still lists running nodes after its authentication secret is deleted from the data folder', async () => {
   await rm(join(at.data, 'control-raft'))
   assert.match(await at.succeed('nodes'), /raft-node1 +running/)
 })

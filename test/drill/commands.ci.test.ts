@@ -42,7 +42,7 @@ test('backup saves both clusters or one, lists the contents, and overwrites no f
   await writeFile(file('music'), gunzipSync(stdout))
 })
 
-test('a node that is down is reported with the command to run, and a partial backup is not saved as complete', async () => {
+test('with the coordinator down, doctor prints the command that starts it, and backup fails without leaving a partial file', async () => {
   await at.order('kill', ['http-node1'])
   await refused(
     ['doctor'],
@@ -53,7 +53,7 @@ test('a node that is down is reported with the command to run, and a partial bac
   await at.order('start', ['http-node1'])
 })
 
-test('repair changes nothing without consent, and then starts the node', async () => {
+test('repair changes nothing without --yes; with it, it repairs and starts the damaged node', async () => {
   await at.order('kill', ['raft-node2'])
   for (const damaged of ['data-11\n', 'garbage']) {
     await writeFile(join(at.data, 'raft-node2/current'), damaged)

@@ -2,5 +2,6 @@ import { test } from 'node:test'
 import { drill } from './drill.ts'
 
 for (const seed of (process.env['DRILL_SEEDS'] ?? '4,9').split(',')) {
-  test(`the disaster drill passes with seed ${seed}`, () => drill(Number(seed)))
+  test(`following doctor’s advice recovers the clusters from a randomly generated disaster, with seed ${seed}`, () =>
+    drill(Number(seed)))
 }

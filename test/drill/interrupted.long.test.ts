@@ -139,7 +139,7 @@ for (const [what, { half, node, harm, contents }] of sampleOf(Object.entries(REP
     assert(folders.slice(half === 'raft' ? 0 : 1).some(isWhole), 'the old content is in one place')
   }
 
-  test(`the repair of ${what} can be killed at each step, and is finished by the next`, async (t) => {
+  test(`if the repair of ${what} is killed at any step, running it again completes it`, async (t) => {
     const kills = await killAtEachStep(words, prepare, async () => {
       assert(contents.includes(await contentOf(node)), 'a node would start on half a disk')
       await at.succeed(...words)
@@ -149,7 +149,7 @@ for (const [what, { half, node, harm, contents }] of sampleOf(Object.entries(REP
     await assertHeals(half)
   })
 
-  test(`of three repairs of ${what} at once, none harms another`, async () => {
+  test(`of three concurrent repairs of ${what}, at least one succeeds, and the node ends up repaired`, async () => {
     await prepare()
     const outcomes = await Promise.all([1, 2, 3].map(() => at.run(words)))
     assert(
@@ -169,7 +169,7 @@ for (const half of ['2pc', 'raft'] as const) {
     for (const node of HALVES[half]) await emptyDisk(diskOf(node))
   }
 
-  test(`a restore of ${half} can be killed at each step, and is finished by the next`, async (t) => {
+  test(`if a restore of the ${half} cluster is killed at any step, it can be run again to completion`, async (t) => {
     const kills = await killAtEachStep(words, prepare, async () => {
       const found = await contents()
       for (const [at, each] of found.entries())
@@ -189,7 +189,7 @@ for (const half of ['2pc', 'raft'] as const) {
     await assertHeals(half)
   })
 
-  test(`of three restores of ${half} at once, none harms another`, async () => {
+  test(`of three concurrent restores of the ${half} cluster, exactly one succeeds, and all nodes end up restored`, async () => {
     await prepare()
     const outcomes = await Promise.all([1, 2, 3].map(() => at.run(words)))
     const said = outcomes.map(({ text }) => text).join()
@@ -198,7 +198,7 @@ for (const half of ['2pc', 'raft'] as const) {
     await assertHeals(half)
   })
 
-  test(`a restore of ${half} does not delete data that were put back after an interrupted one`, async () => {
+  test(`rerunning an interrupted restore of the ${half} cluster refuses to overwrite data copied onto the disks in the meantime`, async () => {
     await prepare()
     await at.run(words, { env: killedAtStep(HALVES[half].length + 1) })
     for (const node of HALVES[half]) await copyDisk(copyOf(node), diskOf(node))

@@ -58,7 +58,7 @@ async function assertWhole(at: Installation): Promise<void> {
   for (const cluster of CLUSTERS) assert.deepEqual(await missing(at, cluster, NAMES), [], cluster)
 }
 
-test('for disks mounted after the start, doctor advises a restart, repair refuses, and nothing is lost', async () => {
+test('if data disks are mounted only after the nodes have started, doctor advises a restart, repair refuses, and nothing is lost', async () => {
   await using at = await Installation.create()
   await (await startUnmounted(at))()
   const { clusters } = await at.doctor()
@@ -74,7 +74,7 @@ test('for disks mounted after the start, doctor advises a restart, repair refuse
   await assertWhole(at)
 })
 
-test('music nodes whose disks were mounted late stop at their next snapshot, and nothing is lost', {
+test('Raft nodes whose data disks are mounted only after they have started exit at their next snapshot, and nothing is lost', {
   skip: needsThorough,
 }, async () => {
   await using at = await Installation.create()
@@ -89,7 +89,7 @@ test('music nodes whose disks were mounted late stop at their next snapshot, and
 })
 
 // The enumerations check the same over their models.
-test('if doctor does not read late-mounted disks, the repair guard still prevents data loss', {
+test('repair detects that it would overwrite data on a disk mounted after startup, even if the diagnosis overlooked that disk', {
   skip: needsThorough,
 }, async () => {
   await using at = await Installation.create()
@@ -154,7 +154,7 @@ test('consent to a repair does not cover a disk that was mounted after the plan 
   await assertWhole(at)
 })
 
-test('discarding writes made before a late mount needs consent, and the manual’s steps restore the data', {
+test('if nodes took writes before their disks were mounted, repair overwrites the disks only with consent, and can be undone', {
   skip: needsLinux,
 }, async () => {
   await using at = await Installation.create()

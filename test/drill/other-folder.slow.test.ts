@@ -55,7 +55,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
   })
   after(() => at[Symbol.asyncDispose]())
 
-  test('commands on a copied folder neither trust nor stop the original’s nodes, and each names its folder', async () => {
+  test('commands run on a copy of the data folder leave the original’s running nodes alone, and say which folder those use', async () => {
     const copy = join(at.folder, 'copy')
     await copyDisk(at.data, copy)
     assert.deepEqual(await findingsIn(copy), ['other-data', 'other-data'])
@@ -91,7 +91,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     assert((await at.doctor('--data', join(at.folder, 'link'))).healthy)
   })
 
-  test('if the data folder is renamed under running nodes, doctor advises a restart, and saving their state moves no data aside', async () => {
+  test('if the data folder is renamed while nodes run, doctor advises a restart, and repair refuses and moves no file', async () => {
     const renamed = join(at.folder, 'renamed')
     const inventory = seenFrom(renamed, await inventoryOf(at, 'raft'))
     await untilIdle(at)
@@ -113,7 +113,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     await assertWhole()
   })
 
-  test('doctor lists a folder of set-aside data only if it is not empty', async () => {
+  test('doctor mentions the folder where a repair kept a node’s old files only if it holds data', async () => {
     const kept = join(at.data, 'raft-node1/before-repair-1')
     await mkdir(join(kept, 'data-1'), { recursive: true })
     await writeFile(join(kept, 'current'), 'data-1')
@@ -152,7 +152,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     }
   })
 
-  test('after data folders are deleted, repair reports the songs it saved, and counts no picture whose file is gone', async () => {
+  test('after running nodes lose their data folders, repair reports the songs recovered, and counts no picture whose file is gone', async () => {
     await untilIdle(at)
     const lose = (node: string): Promise<void> => rm(join(at.data, node), { recursive: true })
     for (const node of MUSIC_NODES) await lose(node)

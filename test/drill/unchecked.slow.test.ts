@@ -46,7 +46,7 @@ before(async () => {
 })
 after(() => at[Symbol.asyncDispose]())
 
-test('restore accepts a backup gzipped together with npm’s banner, and --dry-run reads a pipe to its end', async () => {
+test('restore --dry-run accepts a gzipped backup on stdin despite leading npm output, and detects a truncated one', async () => {
   const data = await elsewhere(join(at.folder, 'practice'))
   const banner = Buffer.from('\n> votelab@1.0.0 backup\n> node cli/program.mjs backup -\n\n')
   for (const only of [[], ['--cluster', '2pc'], ['--cluster', 'raft']]) {
@@ -116,7 +116,7 @@ test('doctor without --verify reports pictures whose files are missing, or that 
   assert.deepEqual(await missing(at, '2pc', ['one']), [])
 })
 
-test('after certificates are created while nodes run, doctor advises only a restart', async () => {
+test('if TLS certificates are created or deleted while nodes run, doctor reports that the nodes have not loaded the change', async () => {
   await at.succeed('certificates')
   const { clusters } = await at.doctor()
   assert.deepEqual(

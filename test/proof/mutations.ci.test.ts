@@ -14,7 +14,7 @@ const CHECKERS = 8
 const build = join(import.meta.dirname, '../..')
 const compiled = (module: string) => join(build, module.replace(/\.ts$/, '.js'))
 
-test('mutations: there are enough, their ids are unique, and each patch applies to the current code', () => {
+test('mutation testing: the minimum number of mutations exists, their ids are unique, and each applies to the current code', () => {
   assert(mutations.length >= MIN)
   assert.equal(new Set(mutations.map(({ id }) => id)).size, mutations.length)
   for (const { id, story, edits, killer } of mutations) {
@@ -28,7 +28,7 @@ test('mutations: there are enough, their ids are unique, and each patch applies 
   }
 })
 
-test('the page of famous bugs names mutations that exist, and the tests that catch them', () => {
+test('every mutation listed in FAMOUS-BUGS.md exists, and is listed with the test file that is meant to catch it', () => {
   const page = readFileSync(join(build, '../docs/FAMOUS-BUGS.md'), 'utf8')
   const rows = [...page.matchAll(/\| `([^`]+)` \| `([^`]+)` \|/g)]
   assert(rows.length > 10)
@@ -37,7 +37,7 @@ test('the page of famous bugs names mutations that exist, and the tests that cat
   }
 })
 
-test('mutations: a patch that does not fit, or fits twice, is an error', () => {
+test('mutation testing: a patch whose search text is missing from the source, or occurs twice, is an error', () => {
   const edit = { module: 'm.ts', find: 'a  =\n1', replace: 'b' }
   assert.equal(patched('x; a = 1;', edit), 'x; b;')
   assert.throws(() => patched('x', edit), /does not contain/)

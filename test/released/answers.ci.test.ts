@@ -5,7 +5,7 @@ import { comparable, readTable, SECTIONS, titleOf } from './table.ts'
 
 const { rows } = readTable()
 
-describe('requests and commands get the answers that the releases gave', {
+describe('requests and commands get the same responses as those recorded from earlier releases', {
   concurrency: true,
 }, () => {
   for (const section of SECTIONS) {

@@ -9,7 +9,7 @@ import { build, older } from './builds.ts'
 /** Its picture nodes cannot check their own disks. */
 const RELEASE = '970b523b'
 
-test(`doctor reads the disks under picture nodes of ${RELEASE}, or says that it could not`, {
+test(`doctor finds damaged disks of 2PC nodes that run the older release ${RELEASE}, and lists the disks it could not verify`, {
   skip: build(RELEASE),
 }, async () => {
   await using cluster = await PictureCluster.create({ env: NO_VOTE_TIMEOUT })

@@ -8,7 +8,7 @@ import { temporaryFolder } from '../leftovers.ts'
 const ROOT = join(import.meta.dirname, '../../..')
 const PROGRAMS = join(ROOT, 'test/released/programs')
 
-test('a typed program of each release compiles against the declarations of votelab/raft', () => {
+test('TypeScript programs written for each earlier release still compile against the Raft library’s current types', () => {
   const folder = temporaryFolder('programs-')
   const compile = (...words: string[]): void => {
     const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')

@@ -27,7 +27,7 @@ function unpack(commit: string, into: string): void {
 
 describe('data of released builds', () => {
   for (const commit of RELEASED) {
-    test(`picture data of ${commit} keep names, bytes, likes, idempotency keys and in-doubt transactions`, async () => {
+    test(`this build reads the pictures, likes and idempotency keys stored by release ${commit}, and settles its in-doubt transactions`, async () => {
       await using cluster = await PictureCluster.create({ env: NO_VOTE_TIMEOUT })
       unpack(commit, cluster.folder)
       for (const child of cluster.all) child.start()
@@ -56,7 +56,7 @@ describe('data of released builds', () => {
   }
 
   for (const commit of MUSIC) {
-    test(`music data of ${commit} keep the queue with its votes, the history and a client session`, async () => {
+    test(`this build reads the queue, song votes, play history and client session stored by release ${commit}`, async () => {
       const data = join(folder, commit)
       execFileSync('mkdir', [data])
       unpack(commit, data)

@@ -32,7 +32,7 @@ function ready(node: Node): Promise<void> {
 }
 
 for (const commit of RELEASES) {
-  test(`the music cluster is upgraded from ${commit} one node after the other while clients work, and can go back before the last`, {
+  test(`the music cluster survives a rolling upgrade from ${commit} under load, and a rollback before the last node is upgraded`, {
     skip,
   }, async () => {
     await using cluster = await RaftCluster.create({
@@ -58,7 +58,7 @@ for (const commit of RELEASES) {
   })
 }
 
-test('during an upgrade, PlayTrack and its retries wait until all nodes support it, and PlayNext keeps working', {
+test('during a rolling upgrade, the new PlayTrack RPC is refused until all nodes support it, while the older PlayNext works', {
   skip,
 }, async () => {
   await using cluster = await RaftCluster.create({ size: 3, env: LONG_TIMEOUTS })
@@ -100,7 +100,7 @@ test('during an upgrade, PlayTrack and its retries wait until all nodes support 
   await cluster.agree()
 })
 
-test('the songs, votes and history of 520a455 are migrated by the commands in the error message', {
+test('a node refuses data of the old release 520a455, and the command in its error migrates the songs, votes and history', {
   skip,
 }, async () => {
   await using cluster = await RaftCluster.create({ size: 1 })
@@ -136,7 +136,7 @@ test('the songs, votes and history of 520a455 are migrated by the commands in th
 })
 
 for (const commit of RELEASES) {
-  test(`the picture cluster is upgraded from ${commit} one process after the other while clients work, and can go back`, {
+  test(`the picture cluster survives a rolling upgrade from ${commit} and a rolling downgrade, both under load`, {
     skip,
   }, async () => {
     await using cluster = await PictureCluster.create({ env: TIMEOUTS })

@@ -57,7 +57,7 @@ describe('a whole class at once', { skip: needsNamespaces || needsSlowDisk }, ()
     assert.equal(Number(headers.get('content-length')), photo.length)
   })
 
-  test('each of 100 watching phones receives under 10 kB per five votes, and a non-browser client gets plain text', async (context) => {
+  test('with 100 phones subscribed, each gzipped event stream uses under 2 kB per song vote, and uncompressed streams work too', async (context) => {
     const watch = async ({ agent }: Room['teacher'], encoding: string) => {
       const options = { dispatcher: agent, headers: { 'accept-encoding': encoding } }
       const { body } = await request(`${GUESTS}/events?cluster=1`, options)
@@ -93,7 +93,7 @@ describe('a whole class at once', { skip: needsNamespaces || needsSlowDisk }, ()
     assert(most < (votes.length / 5) * 10_000, `${most} bytes`)
   })
 
-  test('the terminal and /about say when the address of the room goes away, and when it is back', async () => {
+  test('the terminal and /about report when the host loses the IP address that guests connect to, and when it is back', async () => {
     const warning = async () => (await room.teacher.ask('/about')).body.room.warning
     const says = (text: string) => eventually(text, () => room.output.includes(text))
     room.laptop.ip(`address del ${LAPTOP}/24 dev wifi`)

@@ -18,7 +18,9 @@ const OPEN = [
   ].flatMap((path) => [`GET ${path}`, `HEAD ${path}`]),
 ]
 
-describe('a room', { skip: needsNamespaces }, () => {
+describe('classroom mode, where guests use a teacher’s clusters without a password', {
+  skip: needsNamespaces,
+}, () => {
   let room: Room
   let guest: Caller
 
@@ -36,7 +38,7 @@ describe('a room', { skip: needsNamespaces }, () => {
     return answer.statusCode
   }
 
-  test('in room mode, npm start prints the room’s address, and only the supervisor listens on it, whatever HOST says', async () => {
+  test('npm start prints the guests’ URL, and the nodes’ own ports stay unreachable from the network even with HOST=0.0.0.0', async () => {
     assert.ok(room.output.includes(`upload and like at ${GUESTS} without a password`), room.output)
     for (const port of [18081, 5001, 50051, 50061, 15151, 15160, 15161]) {
       await assert.rejects(room.phones.connect(LAPTOP, port), /ECONNREFUSED/)
@@ -58,7 +60,7 @@ describe('a room', { skip: needsNamespaces }, () => {
     await room.ready()
   })
 
-  test('a guest’s upload is a transaction that replaces nothing', async () => {
+  test('a guest’s upload always goes through 2PC, and cannot overwrite an existing picture', async () => {
     const etag = (await guest.ask('/pictures/download/a.png')).headers.get('etag') ?? ''
     for (const query of ['', '?node=grpc-node1']) {
       const { status } = await guest.upload('a.png', Buffer.from('second'), query, {
@@ -72,7 +74,7 @@ describe('a room', { skip: needsNamespaces }, () => {
     assert.deepEqual(body.details, ['ACK', 'ACK', 'ACK'])
   })
 
-  test('no response to a guest reveals a key, the nodes’ secret or their page URLs', async () => {
+  test('no response to a guest reveals the teacher’s idempotency key or a localhost URL', async () => {
     const query = '?only=coordinator&requests=true'
     const own = await room.teacher.ask(`/pictures/participants${query}`)
     assert.match(JSON.stringify(own.body), /key-of-the-teacher/)

@@ -12,7 +12,7 @@ import { type Caller, GUESTS, LAPTOP, PHONES, Room } from './room.ts'
 
 const MIB = 1024 * 1024
 
-describe('the limits of a room', { skip: needsNamespaces }, () => {
+describe('the limits on guests in classroom mode', { skip: needsNamespaces }, () => {
   let room: Room
 
   before(async () => {

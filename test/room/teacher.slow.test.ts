@@ -43,7 +43,7 @@ test('if the gateway’s port is in use, npm start reports it and still starts t
   assert.ok(!start.output().includes('\x1b'))
 })
 
-test('with HOST set, the gateway stays on loopback, and can still kill, pause and start nodes', {
+test('with HOST set to a LAN address, the teacher’s gateway stays on loopback, and can still kill, pause and start nodes', {
   skip,
 }, async (context) => {
   using machine = await Machine.start()
@@ -65,7 +65,7 @@ test('with HOST set, the gateway stays on loopback, and can still kill, pause an
   await teacher.agent.destroy()
 })
 
-test('with certificates, the gateway uses TLS and requires the token, and room mode is unavailable', {
+test('with certificates, the teacher’s gateway uses TLS and requires the API token, and passwordless guest access is refused', {
   skip,
 }, async (context) => {
   using machine = await Machine.start()

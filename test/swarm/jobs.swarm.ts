@@ -72,7 +72,7 @@ async function followDoctor(node: string): Promise<void> {
   assert.fail(`the advice has no end:\n${shell.transcript.slice(-5000)}`)
 }
 
-test('a Swarm job returns its command’s exit code, opens no network, and is removed afterwards', async () => {
+test('swarm.sh run returns its command’s exit code, leaves the cluster’s network unattachable, and removes its one-off service', async () => {
   const run = `operating/swarm.sh run music_raft-node3 sh -c 'test "$API_TOKEN" && ls /data && exit 7'`
   const { code, output } = await shell.run(run)
   assert.equal(code, 7, output)
@@ -99,7 +99,7 @@ test('in Docker Swarm, doctor’s advice completes a repair that was interrupted
   }
 })
 
-test('a Swarm job left by a killed command is replaced by the next job', async () => {
+test('the one-off service left behind by a killed swarm.sh run is cleaned up by the next run', async () => {
   const kill = new AbortController()
   const killed = shell.run('operating/swarm.sh run music_raft-node3 sleep 600', kill.signal)
   const exists = async () =>
@@ -112,7 +112,7 @@ test('a Swarm job left by a killed command is replaced by the next job', async (
   assert(!(await exists()))
 })
 
-test('a node’s service command is restored after the advice of an earlier release has replaced it twice', async () => {
+test('doctor’s advice recovers a node whose Swarm service command was overwritten twice, so that a rollback cannot restore it', async () => {
   for (const words of ['doctor', 'repair raft-node1 --yes']) {
     await shell.succeed(
       `docker service update --detach --replicas 1 --no-healthcheck --restart-condition none --env-add STARTED_BY=swarm-update --args 'votelab ${words}' music_raft-node1`,
@@ -132,7 +132,7 @@ test('the restore procedure in MACHINES.md restores a backup in Docker Swarm', a
   await followDoctor('raft-node1')
 })
 
-test('with a Swarm machine down, doctor reports only that machine’s nodes, and a job for them fails', async () => {
+test('with a Swarm machine down, doctor reports only that machine’s nodes, and running a command on one of them fails', async () => {
   await machine('crash', 2)
   try {
     const { code, output } = await shell.run(votelab('raft-node2', 'doctor'))

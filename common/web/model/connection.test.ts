@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { causeOfSilence, silenceWords } from './connection.ts'
 
-test('a disconnected page blames the server only on localhost; elsewhere it also suspects the network', () => {
+test('a disconnected web page says "does not answer" of a server on localhost; for other hosts it adds that the network may be down', () => {
   const said = (hostname: string, isOnline: boolean) =>
     silenceWords(causeOfSilence(hostname, isOnline), 'Node 1', '')
   assert.equal(said('localhost', true), 'Node 1 does not answer')

@@ -59,7 +59,7 @@ test('pages format durations and counts in human-readable form', () => {
   assert.deepEqual([7, 1234, 1_234_567].map(countText), ['7', '1\u202f234', '1\u202f234\u202f567'])
 })
 
-test('a page estimates a node’s clock offset as the minimum of the recent samples', () => {
+test('a web page estimates its clock offset from a node as the smallest recent difference between receive and send time', () => {
   const offset = new ClockOffset()
   for (let second = 0; second < 10; second += 1) {
     offset.take(second * 1000, second * 1000 + 5000 + (second === 4 ? 3 : 400))

@@ -26,7 +26,7 @@ const hello = (sequence: number, resumed = 'fresh', start = 's1') =>
 const snapshot = (sequence: number, value: number, start = 's1', node = 'a') =>
   event(sequence, 'snapshot', { state: { value }, story: [] }, node, start)
 
-test('StreamReader: the state is that of the snapshot or status with the highest sequence', () => {
+test('StreamReader: a node’s state comes from its highest-numbered state event, even if an older one arrives later', () => {
   const stream = reader()
   stream.take(hello(4), 1)
   stream.take(snapshot(4, 40), 1)
@@ -35,7 +35,7 @@ test('StreamReader: the state is that of the snapshot or status with the highest
   assert.deepEqual(stream.node('a')?.state, { value: 50 })
 })
 
-test('StreamReader: only state events change the state, and older events count as duplicates', () => {
+test('StreamReader: an ordinary event does not change a node’s known state, and one with an old sequence number is marked as a duplicate', () => {
   const stream = reader()
   stream.take(snapshot(4, 40), 1)
   stream.take(event(5, 'plain', { state: { value: 51 } }), 1)
@@ -53,7 +53,7 @@ test('StreamReader: missing sequence numbers are counted as a gap', () => {
   assert.equal(stream.node('a')?.missed, 3)
 })
 
-test('StreamReader: events omitted at the start of a stream do not count as a gap, but later omissions do', () => {
+test('StreamReader: skipped sequence numbers count as lost events only after the partial history that a new stream begins with', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)
@@ -65,7 +65,7 @@ test('StreamReader: events omitted at the start of a stream do not count as a ga
   assert.equal(stream.take(event(36, 'plain', {}, 'b'), 1)?.gap, 2)
 })
 
-test('StreamReader: the initial replay of a stream ends with its second status event', () => {
+test('StreamReader: a node’s second status update ends the catch-up phase of a new stream, so later sequence gaps count as lost events', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)
@@ -74,7 +74,7 @@ test('StreamReader: the initial replay of a stream ends with its second status e
   assert.equal(stream.take(event(30, 'rare', {}, 'b'), 1)?.gap, 7)
 })
 
-test('StreamReader: a snapshot in the middle of a stream is a gap if events before it are missing', () => {
+test('StreamReader: a state snapshot in mid-stream does not hide that events before it were lost', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -83,7 +83,7 @@ test('StreamReader: a snapshot in the middle of a stream is a gap if events befo
   assert.equal(stream.take(event(9, 'plain'), 1)?.gap, 6)
 })
 
-test('StreamReader: after a resume, events older than the new snapshot count as neither duplicates nor a gap', () => {
+test('StreamReader: after a reconnect, missed events delivered after a newer state snapshot count as neither duplicates nor lost', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -99,7 +99,7 @@ test('StreamReader: after a resume, events older than the new snapshot count as 
   assert.equal(stream.node('a')?.missed, 0)
 })
 
-test('StreamReader: a resumed stream repeats the last events of other nodes first, and this counts as no gap', () => {
+test('StreamReader: after a reconnect, another node’s newest status may arrive ahead of its backlog without events being counted as lost', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(7, 0, 's1', 'b'), 1)
@@ -122,7 +122,7 @@ test('StreamReader: a resumed stream shows how many events were lost', () => {
   assert.equal(stream.take(event(9, 'plain'), 1)?.gap, 6)
 })
 
-test('StreamReader: the gap after a report of dropped events is not counted again', () => {
+test('StreamReader: events that the server reported as dropped are not counted again at the resulting gap in sequence numbers', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -154,7 +154,7 @@ test('StreamReader: an event from an earlier incarnation of a process does not c
   assert.equal(stream.node('a')?.restarts, 1)
 })
 
-test('StreamReader: dropped events are counted as the sender reports them', () => {
+test('StreamReader: the server’s counts of dropped events are added up, and a non-numeric count is ignored', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(event(1, 'dropped', { count: 40 }), 1)
@@ -171,7 +171,7 @@ test('StreamReader: something that is not an event is ignored', () => {
   assert.deepEqual([...stream.nodes], [])
 })
 
-test('StreamReader: a snapshot without a state does not change the known state', () => {
+test('StreamReader: a status event with a null state leaves the node’s last known state unchanged', () => {
   const stream = reader()
   stream.take(snapshot(1, 5), 1)
   stream.take(event(2, 'status', { state: null }), 1)

@@ -15,7 +15,7 @@ test('lab: a recording is read the same, packed or unpacked', async () => {
   assert.deepEqual(await readRecording(new Blob([gzipSync(text)]).stream()), plain)
 })
 
-test('a recording with five full-size parts is accepted: the size limit applies per node', async () => {
+test('lab: a recording with 256 MiB of trace from each of five nodes is accepted, because the size limit applies per node', async () => {
   const mebibyte = Buffer.from(`[1,["${'x'.repeat(2 ** 20 - 15)}"],[],[]]\n`)
   const chunks = [1, 2, 3, 4, 5].flatMap((node) => [
     Buffer.from(part(node, 0)),

@@ -19,11 +19,11 @@ test('stored recordings replay identically on this build and violate no invarian
 /** grpc-node1 votes yes and is killed. A restarted coordinator tells it the commit, before the handshake. */
 const ofRelease = () => kept('../lab/test/recorded/970b523b.recording')
 
-test('lab: a recording of release 970b523b replays to its end, although that release accepted a commit earlier than this build', async () => {
+test('lab: a recording of old release 970b523b replays fully, although a participant in it accepts a commit before the coordinator’s handshake', async () => {
   assert.match(repeated(openCommit(await ofRelease())).why, ALL)
 })
 
-test('lab: a recording of release c5c72d9b replays through the leadership transfers that its core started', async () => {
+test('lab: a recording of old release c5c72d9b that contains automatic leadership transfers replays to its end', async () => {
   const file = await kept('../lab/test/recorded/c5c72d9b-hand-overs.recording')
   const { why, recording } = repeated(openRaft(file))
   assert.match(why, ALL)
@@ -89,7 +89,7 @@ test('lab: the replay ends where one node’s recording reached its size limit',
   assert.deepEqual(seen.power, [])
 })
 
-test('lab: requests in an older recording are captioned with only the details that it recorded', () => {
+test('lab: a client request in an old-format recording is described from just its command type and its song title or id', () => {
   const words = new RequestWords()
   const told = (command: string, text = '') => words.of({ command, text })?.what
   assert.equal(told('ADD', 'Hey, Jude'), 'song Hey, Jude')

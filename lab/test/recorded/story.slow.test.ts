@@ -29,7 +29,7 @@ function told(recording: Recording) {
   }
 }
 
-test('lab: a recording’s chapters list elections, stops and starts, and it opens just before the kill', () => {
+test('lab: a replay’s table of contents lists elections, node stops and restarts, and playback starts just before the leader is killed', () => {
   const { seen, chapters } = told(music)
   const [kill, election] = chapters.filter(({ title }) => /stops|term 2/.test(title))
   assert.deepEqual(
@@ -48,7 +48,7 @@ test('lab: a recording’s chapters list elections, stops and starts, and it ope
   assert.ok(openingOf(chapters) < kill.at && openingOf(chapters) > kill.at - 1_000)
 })
 
-test('lab: the chapters of a 2PC recording name transactions and in-doubt periods', () => {
+test('lab: the table of contents of a 2PC replay lists transactions and in-doubt periods', () => {
   const titles = chaptersOf(commit, repeated(openCommit(pictures)).recording).map(
     ({ title }) => title,
   )
@@ -58,7 +58,7 @@ test('lab: the chapters of a 2PC recording name transactions and in-doubt period
   )
 })
 
-test('lab: starts and stops in an older recording show their wall-clock times, although the replay is stretched', () => {
+test('lab: node stops and restarts in an old recording show their real wall-clock times, although the replay runs longer than the real run', () => {
   const { seen } = told(music)
   const [first, second] = music.parts.filter(({ node }) => node === KILLED)
   const [stop, start] = seen.power
@@ -75,7 +75,7 @@ test('lab: starts and stops in an older recording show their wall-clock times, a
   assert.equal(momentWords(seen, end, end + 2500), '+2.5\u00a0s')
 })
 
-test('lab: an unobserved stop in a recording is dated between the node’s last input and its next start', () => {
+test('lab: if a recording lacks the time of a node’s crash, the replay shows a time range that ends at the node’s restart', () => {
   const run = openCommit(pictures)
   const { power } = repeated(run).recording
   const restart = pictures.parts.findLast(({ part }) => part === 'coordinator')?.wallTime ?? 0
@@ -84,7 +84,7 @@ test('lab: an unobserved stop in a recording is dated between the node’s last 
   assert.match(lines.join('\n'), /The coordinator stopped between [\d:.]{10} and [\d:.]{10}\./)
 })
 
-test('lab: consecutive transactions in a recording are grouped into one chapter', () => {
+test('lab: consecutive transactions are grouped into one entry of a replay’s table of contents', () => {
   const lesson = { ...freePlay.commit, pictures: Array.from({ length: 30 }, (_, n) => `${n}.png`) }
   const run = new Run({ lesson, bug: null, actions: [] }, commit.protocol(lesson, null))
   for (const filename of lesson.pictures) {
@@ -103,7 +103,7 @@ test('lab: playback of a recording skips idle time, but not the time around an e
   assert.deepEqual(shown, [1_200, 399_200, 399_900, 500_000])
 })
 
-test('lab: the term, songs and stop of a leader missing from a recording are inferred from its followers', () => {
+test('lab: if a recording lacks the leader’s trace, the replay infers its term, its log entries and its crash from the followers’ traces', () => {
   const parts = music.parts.filter(({ node }) => node !== KILLED)
   const { seen, lines, story, chapters } = told({ ...music, parts, missing: [KILLED] })
   assert.match(
@@ -121,13 +121,13 @@ test('lab: the term, songs and stop of a leader missing from a recording are inf
   assert.equal(lookAt(silent?.at ?? assert.fail()), 'Unknown, Not heard')
 })
 
-test('lab: replicas are not counted if the followers are missing from the recording', () => {
+test('lab: if a recording lacks the followers’ traces, a committed entry is described as "on most disks" instead of with an exact count', () => {
   const parts = music.parts.filter(({ node }) => node === KILLED)
   const { story } = told({ ...music, parts, missing: ['1', '2', '4', '5'] })
   assert.match(story, /Song Heartbeat is on most disks/)
 })
 
-test('lab: a node whose recording was read from its folder is shown as stopped where that ends', () => {
+test('lab: a replay shows a node as stopped if its trace was collected from its disk after it died', () => {
   const [first, second] = music.parts.filter(({ node }) => node === KILLED)
   assert(first !== undefined)
   const others = music.parts.filter((part) => part !== first && part !== second)
@@ -142,7 +142,7 @@ test('lab: the vote of a participant missing from a recording is taken from the 
   assert.ok(new Lines(commit, run).all().some(({ text }) => text.endsWith('from node 2: yes.')))
 })
 
-test('lab: replayed log records name their transaction, and a locked picture stays visible among many', () => {
+test('lab: a participant’s log records are shown grouped by transaction, and a shortened picture list still includes the locked picture', () => {
   const lesson = { ...freePlay.commit, pictures: ['a.jpg', 'b.jpg', 'c.jpg', 'd.jpg', 'e.jpg'] }
   const run = new Run({ lesson, bug: null, actions: [] }, commit.protocol(lesson, null))
   const { recording } = run.world

@@ -42,7 +42,7 @@ function assertStop<T extends Types>(
   assert.ok(seen.clockAt(at) >= from, 'it is not shown dead while it lived')
 }
 
-test('lab: a replay shows an idle participant stopping when it was killed, not at its last input', async () => {
+test('lab: a replay dates an idle participant’s crash to when it was killed, not to its last recorded activity', async () => {
   await using cluster = await PictureCluster.start({ env })
   const uploaded = await timed(() => cluster.upload('a.png', 'bytes'))
   await sleep(3000)
@@ -71,7 +71,7 @@ test('lab: a replay shows an idle participant stopping when it was killed, not a
   )
 })
 
-test('lab: a replay captions each kind of queue command, and stops the leader at the time of the kill', async () => {
+test('lab: the replay of a real cluster’s run describes each add, vote, play and remove, and shows the leader’s crash at its real time', async () => {
   await using cluster = await RaftCluster.start({ env })
   const leader = await cluster.leader()
   const tracks = Array.from({ length: 10 }, (_, n) => ({

@@ -13,7 +13,7 @@ import { run } from '../program.ts'
 import { FakeCluster, FakeTerminal } from './fake-cluster.ts'
 
 for (const command of ['vote', 'load']) {
-  test(`${command}: a change that a stopping node has applied is not said to have had no effect`, async (t) => {
+  test(`music-queue ${command}: if a node applies the write but shuts down before replying, the outcome is reported as unknown`, async (t) => {
     const cluster = await FakeCluster.start(1)
     const folder = temporaryFolder('failing-nodes-')
     t.after(() => {

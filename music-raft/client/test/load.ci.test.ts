@@ -146,7 +146,7 @@ test('music-queue load: a song is reported if its id is already queued under ano
   assert.deepEqual(names, ['row 2 (line 3) left out: its id a1 is already queued as Blue / Me'])
 })
 
-test('music-queue load: songs whose ids collide with another file’s row numbers are rejected, and the suggested fix queues each once', async () => {
+test('music-queue load: if two files both use row numbers as ids, colliding songs are rejected, and the suggested option adds each once', async () => {
   const numbered = (titles: readonly string[]) =>
     `id,title,artist\n${titles.map((title, at) => `${at + 1},${title},Me\n`).join('')}`
   await writeFile(file, numbered(names(0, 600)))
@@ -171,7 +171,7 @@ test('music-queue load: songs whose ids collide with another file’s row number
   assert.deepEqual(cluster.tracks.map(({ title }) => title).sort(), names(0, 1300).sort())
 })
 
-test('music-queue load: a song with a conflicting id counts as refused, not as queued, also when the queue fills up', async () => {
+test('music-queue load: a song whose id belongs to another song counts as refused, not as already queued, even if the queue then fills up', async () => {
   await writeFile(file, 'id,title\na,Blue\na,Red\nb,Grey\nc,Tin\n')
   cluster.maxTracks = 2
   assert.equal((await load()).stdout, '3 rows: 2 added, 0 already queued, 1 refused\n')
@@ -237,7 +237,7 @@ test('music-queue load: standard input can be a socket, as for children of Node 
   assert.deepEqual(queued(), names(0, 3))
 })
 
-test('music-queue load: seconds that may be meant as milliseconds are loaded with a warning', async () => {
+test('music-queue load: a duration so large that it may be milliseconds is read as seconds, with a warning', async () => {
   await writeFile(file, 'id,title,artist,duration\na,Book,Me,50400\n')
   const { code, stderr } = await load()
   assert.deepEqual([code, cluster.tracks[0]?.duration], [0, 50400])
@@ -246,7 +246,7 @@ test('music-queue load: seconds that may be meant as milliseconds are loaded wit
   assert.doesNotMatch((await load()).stderr, /--durations/)
 })
 
-test('music-queue load: the options suggested by a rejection make the list load', async () => {
+test('music-queue load: a playlist rejected for ambiguous columns is accepted with the options that the error suggests', async () => {
   await writeFile(file, '7,Me,Blue,225\n8,You,Red,183\n')
   const refused = await load()
   const [, options = ''] = /Say (.*?)(?: or |$)/m.exec(refused.stderr) ?? []
@@ -261,7 +261,7 @@ test('music-queue load: the options suggested by a rejection make the list load'
   )
 })
 
-test('load exits with 2 if npm has swallowed --no-heading', async () => {
+test('music-queue load exits with 2 and shows the correct command if npm consumed --no-heading instead of passing it on', async () => {
   await writeFile(file, rows(1))
   const terminal = new FakeTerminal(cluster)
   const environment = { ...terminal.environment, npm_config_heading: 'false' }

@@ -14,10 +14,10 @@ function lateRead(loop: { isPaused: boolean }): Promise<void> {
   return reading
 }
 
-test('library: a read is retried if its deadline expired while the node paused for a snapshot', async () => {
+test('library: a read that timed out while the node was blocked by a snapshot is retried and succeeds', async () => {
   await assert.doesNotReject(lateRead({ isPaused: true }))
 })
 
-test('library: a read fails at its deadline if the node did not pause for a snapshot', async () => {
+test('library: a read that timed out fails if the delay was not caused by a snapshot', async () => {
   await assert.rejects(lateRead({ isPaused: false }), Refused)
 })

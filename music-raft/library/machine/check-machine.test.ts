@@ -40,7 +40,7 @@ test('checkMachine accepts the example state machine, even with a command that t
   ])
 })
 
-test('checkMachine: a state machine with harmless quirks passes the check', () => {
+test('checkMachine accepts a deterministic state machine that uses undefined fields, prototype-less objects or a fixed date', () => {
   check(() => ({ missing: undefined }))
   check(() => Object.assign(Object.create(null), { a: 1 }))
   check(() => new Date(5).toISOString())
@@ -73,7 +73,7 @@ for (const [what, value, report] of [
   })
 }
 
-test('checkMachine detects a field that save() omits, even if no command returns it', () => {
+test('checkMachine detects a state field that save() leaves out of the snapshot, even if no command’s result exposes it', () => {
   const save = ({ items }: State) => [{ items: [...items] }]
   assert.throws(() => check(() => 1, { save }), /state\.count is 0 in place of 1/)
 })
@@ -93,7 +93,7 @@ test('checkMachine detects a private field that save() omits', () => {
   assert.throws(() => checkMachine(machine, [['take'], ['take']]), /command 2.*save and load/)
 })
 
-test('checkMachine finds an initial state that is shared, or random, or no object', () => {
+test('checkMachine rejects a state machine whose initial() reuses one object, calls Math.random, or returns a non-object', () => {
   const shared = { items: new Map(), count: 0 }
   assert.throws(() => check(() => 1, { initial: () => shared }), /a new state each time/)
   const initial = () => ({ ...shared, count: Math.random() })

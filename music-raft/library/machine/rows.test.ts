@@ -46,7 +46,7 @@ for (const [kind, derive] of Object.entries({
   Map: (text: string) => new Map([[1, { letters: asSet(text) }]]),
   Letters: (text: string) => new Letters(text),
 })) {
-  test(`library snapshot: a ${kind} in a row is accepted only while load() rebuilds it, which is checked on every save`, () => {
+  test(`library snapshot: state with a ${kind} object, which JSON cannot hold, is saved only if load() rebuilds it, checked on every save`, () => {
     const { machine, replica, seen } = opened(derive)
     for (const chunks of [replica.snapshot(), replica.backup()]) {
       assert.match(String(Buffer.concat([...chunks])), /\n\{"text":"cd","derived":\{\}\}\n$/)
@@ -63,7 +63,7 @@ for (const [kind, derive] of Object.entries({
   })
 }
 
-test('library snapshot: load() may reorder rows and keys, or add a field, but not move a value to another row', () => {
+test('library snapshot: the save/load round-trip check allows reordered records and added fields, but not values swapped between records', () => {
   const save = (after: (items: Item[]) => Item[]) => [...opened(asSet, after).replica.snapshot()]
   save((items) => items.map(({ text, derived }) => ({ derived, text })).reverse())
   save((items) => items.map((item) => ({ ...item, added: 1 })))
@@ -74,13 +74,13 @@ test('library snapshot: load() may reorder rows and keys, or add a field, but no
   }
 })
 
-test('library snapshot: a value whose content cannot be compared is not saved', () => {
+test('library snapshot: saving fails if the state holds a WeakMap or an iterator, whose round trip cannot be verified', () => {
   for (const derive of [() => new WeakMap(), (text: string) => asSet(text).values()]) {
     assert.throws(() => [...opened(derive).replica.snapshot()], { name: 'StateNotSaved' })
   }
 })
 
-test('library snapshot: saving rows of plain data does not call load() to verify them', () => {
+test('library snapshot: a state of plain JSON values is saved without a round-trip check through load()', () => {
   const { replica, seen } = opened((text) => [...text])
   Array.from(replica.snapshot())
   assert.deepEqual(seen, { loads: 0, warnings: [] })

@@ -51,7 +51,7 @@ async function restored(chunks: Iterable<Uint8Array>): Promise<Replica> {
   return replica
 }
 
-test('library: a random value round-trips through serialization as documented, or is reported', async () => {
+test('library: random command inputs, results and states survive JSON serialization, or the loss causes a warning or an error', async () => {
   for (let seed = 1; seed <= 500; seed += 1) {
     const { value, json, dropped, isNulled } = sample(new Random(seed, 'value'), 0.2)
     const isLossy = dropped !== null || isNulled
@@ -77,7 +77,7 @@ test('library: a random value round-trips through serialization as documented, o
   }
 })
 
-test('library: an input at the nesting limit can be saved, and a deeper one is rejected', async () => {
+test('library: a command argument nested to the maximum depth can be saved in a snapshot, and a deeper one is rejected', async () => {
   const { replica, write } = opened()
   write('push', nested(MAX_INPUT_DEPTH))
   assert.equal(
@@ -93,13 +93,13 @@ test('library: an input at the nesting limit can be saved, and a deeper one is r
   }
 })
 
-test('library: a logged input beyond the nesting limit is applied, but makes snapshots fail', () => {
+test('library: a too deeply nested command argument that is already in the Raft log is applied, but makes snapshots fail', () => {
   const { replica, send } = opened()
   assert.deepEqual(send([`["push",${'['.repeat(100_000)}${']'.repeat(100_000)}]`]), ['[]'])
   assert.throws(() => [...replica.snapshot()], { name: 'StateNotSaved', message: /too deeply/ })
 })
 
-test('library: a session caches results up to a size limit, but the state hash covers all results', async () => {
+test('library: a command result over the size limit is not cached for client retries, but still enters the replica’s state hash', async () => {
   const { replica, apply } = opened()
   const fits = MAX_KEPT_LENGTH - '[""]'.length
   const batch = (request: number, ...sizes: number[]) =>

@@ -49,7 +49,7 @@ test('Replica: a batch is applied once, and each result reflects the state right
   assert.deepEqual(notesOf(replica), ['x', 'y'])
 })
 
-test('Replica: an abandoned batch of commands is not applied after a later batch', () => {
+test('Replica: a client’s delayed batch of commands is not applied once a batch with a higher request number has been', () => {
   const replica = registered()
   apply(replica, notes(3, 'later'))
   assert.throws(() => replica.respond(apply(replica, notes(2, 'late'))), {
@@ -58,7 +58,7 @@ test('Replica: an abandoned batch of commands is not applied after a later batch
   assert.deepEqual(notesOf(replica), ['later'])
 })
 
-test('Replica: after its session has expired, a first attempt has no effect, and a retry is not applied again', () => {
+test('Replica: after a client’s session is evicted, neither its new requests nor its retries are applied', () => {
   const replica = registered()
   const others = (count: number) => {
     for (let at = 0; at < count; at++) apply(replica, registration(`${count}-${at}`))
@@ -110,14 +110,14 @@ test('Replica: the state hash depends on command results, but not on error messa
   assert.equal(throwing('one'), throwing('other'))
 })
 
-test('Replica: a batch with a command that the machine lacks is not applied in part', () => {
+test('Replica: if a batch contains a command that the state machine does not define, none of its commands is applied', () => {
   const replica = registered()
   const data = encodeWrites('a', 2, ['["note","x"]', '["toString"]'])
   assert.throws(() => apply(replica, data), /holds the command "toString"/)
   assert.equal(notesOf(replica), undefined)
 })
 
-test('Replica: the leader takes only batches that every node can read', () => {
+test('Replica: the leader’s check before proposing rejects a malformed batch of commands with INVALID_ARGUMENT', () => {
   const check = (text: string | Uint8Array, command = BATCH) =>
     new Replica(machine).check({
       command,
@@ -136,7 +136,7 @@ test('Replica: the leader takes only batches that every node can read', () => {
   }
 })
 
-test('Replica: a state machine version that lacks an applied command logs an error, also after a snapshot or backup', async () => {
+test('Replica: restoring a snapshot or backup logs an error if downgraded state machine code lacks a command that was already applied', async () => {
   const told: string[] = []
   const rolledBack = async (chunks: Iterable<Uint8Array>): Promise<Replica> => {
     const warnings = new Warnings((text, level) => told.push(`${level} ${text.slice(0, 18)}`))

@@ -255,7 +255,7 @@ test('playlist import: a rejection lists the column headings to choose from', as
   await assert.rejects(open('Kappale,Kesto\nBlue,225'), { headings: ['Kappale', 'Kesto'] })
 })
 
-test('playlist import: a song name that is too long for an id is replaced by its SHA-256 in the id', async () => {
+test('playlist import: if a title is too long to serve as the track id, its SHA-256 becomes the id', async () => {
   const title = 'é'.repeat(65)
   const id = createHash('sha256').update(title).digest('hex')
   assert.deepEqual(await read(`title\n${title}`), [`${id}: ${title} /  / 0`])

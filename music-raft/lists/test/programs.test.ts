@@ -57,7 +57,7 @@ test('playlist import: the text export of iTunes and Apple Music is read correct
   assert.deepEqual(await songs(utf16(list.replaceAll('|', '\t'))), [BLUE])
 })
 
-test('playlist import: the M3U export of iTunes and Music has the title first, in every entry', async () => {
+test('playlist import: every entry of an M3U file from iTunes or Apple Music is read as "title - artist"', async () => {
   const list = [
     '#EXTM3U',
     '#EXTINF:225,Blue - Me',
@@ -79,7 +79,7 @@ test('playlist import: the text export of rekordbox is read correctly', async ()
   assert.deepEqual(await songs(utf16(list.replaceAll('|', '\t'))), [BLUE])
 })
 
-test('playlist import: the session row of a Serato history is skipped and reported', async () => {
+test('playlist import: in a Serato DJ history, the row that describes the whole DJ set is skipped and reported', async () => {
   const played = 'Blue,Me,21:00:10,21:03:55,00:03:45,1,\nRed,You,21:03:40,21:06:43,00:03:03,2,\n'
   for (const session of [
     'Party,DJ Ann,"4.5.2024, 21:00:02 CEST","4.5.2024, 23:00:02 CEST",02:00:00,,',

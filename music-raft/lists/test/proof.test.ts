@@ -28,12 +28,12 @@ test('playlist import: entries are read as "title - artist" only if most file pa
   }
 })
 
-test('playlist import: an entry that shows its own artist-title order is read that way, even late in the file', async () => {
+test('playlist import: an M3U entry is read as "title - artist" if its file path proves that order, even after 3,000 ambiguous entries', async () => {
   const read = await songs(OPEN.repeat(3000) + turned('Blue'))
   assert.deepEqual(read.slice(-2), ['Right / Left / 200', 'Blue / Me / 200'])
 })
 
-test('playlist import: repeated names do not swap artist and title, but cause a warning', async () => {
+test('playlist import: if all "A - B" lines share the same B, they are still read as "artist - title", with a warning about the order', async () => {
   const names = ['Ann', 'Bob', 'Cid', 'Dee'].map((artist) => `${artist} - Bells`)
   for (const list of [names.join('\n'), names.map((name) => entry(name, 'track')).join('')]) {
     assert.match((await songs(list))[0] ?? '', /^Bells \/ Ann/)
@@ -66,7 +66,7 @@ for (const [forms, written, kept, isInDoubt] of [
   ['file', '03 |||', '|||', false],
   ['line tags', '03 |||', '03 |||', true],
 ] as const) {
-  test(`playlist import: the leading numbers ${written} in song names become ${kept}`, async () => {
+  test(`playlist import: track numbers are stripped from the start of entries, other prefixes are kept: ${written} become ${kept}`, async () => {
     const names = written.split('|').map((number) => `${number}Larks - Blue`)
     const lists: Record<string, string[]> = {
       file: names.map((name) => `${name}.mp3`),
@@ -82,7 +82,7 @@ for (const [forms, written, kept, isInDoubt] of [
   })
 }
 
-test('playlist import: a leading number stays in the name if the file path repeats it', async () => {
+test('playlist import: a leading number is not stripped as a track number if the file path shows it is part of the title or artist', async () => {
   const ofITunes = (title: string) => entry(`${title} - Me`, `/Me/First/06 ${title}`)
   for (const titles of [
     ['21', '22'],
@@ -95,7 +95,7 @@ test('playlist import: a leading number stays in the name if the file path repea
   assert.deepEqual(await songs(paths), ['Blue / 2 Owls / 0', 'Red / 3 Larks / 0', 'Grey /  / 0'])
 })
 
-test('playlist import: a number after the artist stays in the title, unless it is zero-padded or sequential', async () => {
+test('playlist import: in "artist - 22 - title", the number is stripped as a track number only if it is zero-padded or sequential', async () => {
   assert.deepEqual(await songs('Me - 22 - Live.mp3'), ['22 - Live / Me / 0'])
   assert.match(await warnings('Me - 22 - Live.mp3'), /the number in "Me - 22 - Live"/)
   for (const list of ['Me - 04 - Blue.mp3', 'Me - 11 - Blue.mp3\nMe - First - 12 - Blue.mp3']) {
@@ -103,7 +103,7 @@ test('playlist import: a number after the artist stays in the title, unless it i
   }
 })
 
-test('playlist import: an exact column name is preferred to a similar one, unless its values do not fit', async () => {
+test('playlist import: a column with a known heading is preferred to one with a merely similar heading, unless its values are implausible', async () => {
   for (const [list, doubt] of [
     ['Title,Lead Singer,Album Artist,Length\nBlue,Ann,Me,225', /artist .* may be "Lead Singer"/],
     ['Len,Title,Artist,Time\n4,Blue,Me,3:45', /duration .* may be "Len"/],
@@ -152,7 +152,7 @@ test('playlist import: an exporter’s placeholder for a missing duration is rea
   }
 })
 
-test('playlist import: VirtualDJ tags supply artist and title, unless #EXTINF or the file name has more', async () => {
+test('playlist import: VirtualDJ’s M3U tags supply artist and title, unless there is an #EXTINF line or only the file name has the artist', async () => {
   const list = [
     '#EXTVDJ:<artist>40 - Me</artist><title>07 Blue</title><remix>Live</remix><songlength>5.123</songlength>',
     'netsearch://dz1',
@@ -171,7 +171,7 @@ test('playlist import: VirtualDJ tags supply artist and title, unless #EXTINF or
   ])
 })
 
-test('playlist import: Serato’s session row is recognized by its separator lines, or by a date in any format', async () => {
+test('playlist import: the row that describes a whole Serato DJ set is skipped, recognized by the dashed lines around it or by its date', async () => {
   const ruled = (...rows: string[]) => rows.join('\n---------\n')
   for (const list of [
     ruled('name    artist', 'Party', 'Blue    Me\nRed     You'),
@@ -201,7 +201,7 @@ test('playlist import: when the encoding is unknown, the error suggests the most
   }
 })
 
-test('playlist import: ids are recognized as row numbers if they increase by one from 0 or 1', async () => {
+test('playlist import: an id column is recognized as mere row numbering if its values mostly count up from 0 or 1', async () => {
   const countsRows = async (ids: string) =>
     (await open(`id,title\n${ids.replaceAll(' ', ',Blue\n')},Blue`)).decision.countsRows
   for (const ids of ['1', '0 1', '001 002', '3 1 2', '1 2 1 2', '1 2 3 4 5 7', '1 2 Total']) {
@@ -212,7 +212,7 @@ test('playlist import: ids are recognized as row numbers if they increase by one
   }
 })
 
-test('playlist import: tracks are the same song unless their titles or their artists differ', () => {
+test('playlist import: duplicate detection compares title and artist, ignoring case, Unicode normalization and empty fields', () => {
   const same = (title: string, artist: string) =>
     isSameSong({ title: 'Été', artist: 'Me' }, { title, artist })
   assert(same('e\u0301té', 'ME') && same('Été', '') && same('', '') && same('Me - Été', ''))

@@ -8,7 +8,7 @@ async function warning(content: string): Promise<string> {
   return list.decision.warnings.find(({ reason }) => reason.includes('first cell'))?.reason ?? ''
 }
 
-test('playlist import: a whole row saved in the id cell is rejected, and the error names that cause', async () => {
+test('playlist import: a CSV row quoted as a whole, so that it all lands in the id column, is rejected with that explanation', async () => {
   for (const emptyCells of [',,,', '']) {
     const list = `id,artist,title,year\n1,Me,Blue,2001\n"2,The Two,""Go, Go"",1999"${emptyCells}\n`
     assert.deepEqual(await songs(list), [
@@ -18,7 +18,7 @@ test('playlist import: a whole row saved in the id cell is rejected, and the err
   }
 })
 
-test('playlist import: a whole row in the title cell is still read as a title, with a warning', async () => {
+test('playlist import: a CSV row quoted as a whole, so that it all lands in the title column, is read as a title with a warning', async () => {
   for (const row of ['Red,You,3:00', 'Red;You;3:00']) {
     const list = `title,artist,duration\nBlue,Me,2:00\n"${row}",,\n`
     assert.deepEqual(await songs(list), ['Blue / Me / 120', `${row} /  / 0`])
@@ -26,13 +26,13 @@ test('playlist import: a whole row in the title cell is still read as a title, w
   }
 })
 
-test('playlist import: the warning about rows in one cell names five lines and counts the rest', async () => {
+test('playlist import: the warning about CSV rows quoted into a single cell lists five line numbers and counts the rest', async () => {
   const list = (rows: number): string => `title,artist\n${'"Red,You",\n'.repeat(rows)}`
   assert.match(await warning(list(5)), /^in lines 2, 3, 4, 5, 6, it/)
   assert.match(await warning(list(6)), /^in lines 2, 3, 4, 5, 6 and 1 more, it/)
 })
 
-test('playlist import: a title with commas is not taken for a whole row', async () => {
+test('playlist import: a title with commas is not mistaken for a whole CSV row quoted into a single cell', async () => {
   for (const row of ['"Go, Go, Go",,', '"10,000 Steps",,', '"1,2,3",You,']) {
     assert.equal(await warning(`title,artist,duration\nBlue,Me,2:00\n${row}\n`), '', row)
   }

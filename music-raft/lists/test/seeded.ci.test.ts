@@ -15,7 +15,7 @@ function expected(known: readonly Song[], isTimed: boolean): string[] {
 }
 
 for (const [name, { file, isTimed, write }] of Object.entries(FORMS)) {
-  test(`the songs of a generated ${name} playlist are read back, also after following each warning’s first advice`, async () => {
+  test(`playlist import: random songs written as a ${name} playlist are read back, also with the first fix that each warning suggests`, async () => {
     const readsBack = async (known: Song[]) => {
       const list = write(known)
       const { warnings } = (await open(list, {}, file)).decision
@@ -52,7 +52,7 @@ const NO_DURATIONS: Readonly<Record<string, (at: number) => number | string>> = 
 }
 
 for (const [what, number] of Object.entries(NO_DURATIONS)) {
-  test(`playlist import: following the advice never reads ${what} as a duration, or a heading as a song`, async () => {
+  test(`playlist import: with the options that its errors and warnings suggest, ${what} are never read as durations, nor a header as a song`, async () => {
     const known = Array.from({ length: 70 }, (_, at) => ({
       title: `Song No. ${at}`,
       artist: `The ${at % 5} Larks`,

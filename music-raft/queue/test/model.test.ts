@@ -64,7 +64,7 @@ test('a queue snapshot is unaffected by commands applied after it was taken', ()
   )
 })
 
-test('two replicas whose states differ have different hashes, from then on', () => {
+test('queue: if one replica skips a command and ends up with a different queue, its state hash differs too', () => {
   fc.assert(
     fc.property(histories, fc.nat(), (commands, at) => {
       const [one, two] = [new QueueMachine(), new QueueMachine()]

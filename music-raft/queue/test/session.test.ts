@@ -178,7 +178,7 @@ test('a retry is not applied if its session may have been evicted; a new request
 
 // Snapshots hold these hashes, and the nodes of a cluster compare them while it is upgraded. So what is added to a
 // request may change its hash only if the client sends it.
-test('client sessions: a request has the same hash in every build', () => {
+test('client sessions: the request hash that tells a retry from a reused request id stays the same across releases', () => {
   const requests = [ADD('a'), ADDS(['a', 'b']), REMOVE('a'), VOTE('a'), PLAY()]
   assert.deepEqual(
     requests.map(digestOf),

@@ -24,7 +24,7 @@ test('TestLeaderStepdownWhenQuorumLost: the leader steps down after an election 
   assert(change?.kind === 'roleChanged' && change.reason === 'quorumLost')
 })
 
-test('a new leader does not claim to have heard a follower that has not answered it', () => {
+test('a new leader’s status shows no time since last contact for a follower that has not answered it yet', () => {
   const server = new SingleNode().lead().acknowledge(2)
   server.tick(2)
   const silent = server.status.peers.map(({ id, silentTicks }) => [id, silentTicks])

@@ -242,7 +242,7 @@ for (const name of ['TestCandidateResetTermMsgHeartbeat', 'TestCandidateResetTer
   })
 }
 
-test('TestCandidateDeliversPreCandidateSelfVoteAfterBecomingCandidate: a save of an old term elects nobody', () => {
+test('TestCandidateDeliversPreCandidateSelfVoteAfterBecomingCandidate: persisting the self-vote of an earlier term does not win the election', () => {
   const cluster = new Cluster({ size: 1, preVote: true })
   const server = cluster.server(1)
   server.slowDisk = true
@@ -349,7 +349,7 @@ test('votedFor survives a restart', () => {
   assert.deepEqual([cluster.server(3).status.votedFor, term(cluster, 3)], [2, 1])
 })
 
-test('ticks missed in a pause are not caught up: a paused follower does not campaign', () => {
+test('a follower that is repeatedly paused does not campaign, because the clock ticks it missed do not count towards its election timeout', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   for (let pause = 0; pause < 100; pause += 1) {

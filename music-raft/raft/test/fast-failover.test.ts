@@ -29,7 +29,7 @@ function having(cluster: Cluster, kind: 'electionTimeout' | 'leaderSuspected'): 
 
 const leadership = ({ leader }: Cluster) => [leader?.id, leader?.status.currentTerm]
 
-test('after a leader-down hint, the follower with the lowest id is elected, and no other campaigns', () => {
+test('when followers are notified that the leader is down, the one with the lowest id is elected early, and no other campaigns', () => {
   const cluster = led()
   cluster.crash(3)
   hint(cluster, [1, 2, 4, 5])
@@ -41,7 +41,7 @@ test('after a leader-down hint, the follower with the lowest id is elected, and 
   assert.deepEqual(having(cluster, 'electionTimeout'), [1])
 })
 
-test('in a fast failover, the second candidate campaigns one interval later if the first is down too', () => {
+test('when notified that the leader is down, followers campaign in id order: if the first is down too, the second wins after a fixed delay', () => {
   const cluster = led()
   cluster.crash(3)
   cluster.crash(1)
@@ -52,7 +52,7 @@ test('in a fast failover, the second candidate campaigns one interval later if t
   assert.deepEqual(leadership(cluster), [2, 2])
 })
 
-test('a leader-down hint does not elect a stale log, and the campaign order skips the dead leader', () => {
+test('when notified that the leader is down, followers campaign in id order, and the first with an up-to-date log wins', () => {
   const cluster = led()
   cluster.isolate(1, 2)
   cluster.propose(3, 'committed without 1 and 2')
@@ -66,7 +66,7 @@ test('a leader-down hint does not elect a stale log, and the campaign order skip
   assert.deepEqual(leadership(cluster), [4, 2])
 })
 
-test('a false leader-down hint at a minority does not depose the leader or raise a term', () => {
+test('falsely notifying a minority of followers that the leader is down neither deposes the leader nor raises a term', () => {
   const cluster = led()
   hint(cluster, [1, 2])
   cluster.tick(300)
@@ -76,7 +76,7 @@ test('a false leader-down hint at a minority does not depose the leader or raise
   }
 })
 
-test('the leader’s next message cancels a false leader-down hint at all followers', () => {
+test('if all followers are falsely notified that the leader is down, its next message cancels their early election', () => {
   const cluster = led()
   hint(cluster, [1, 2, 4, 5])
   cluster.propose(3, 'alive')
@@ -85,7 +85,7 @@ test('the leader’s next message cancels a false leader-down hint at all follow
   assert.deepEqual(having(cluster, 'electionTimeout'), [])
 })
 
-test('a leader-down hint never postpones an election, and counts once', () => {
+test('a notification that the leader is down never postpones a follower’s election timeout, and a repeated one is ignored', () => {
   const cluster = led()
   cluster.crash(3)
   const ticksLeft = () => cluster.server(5).status.electionTicksLeft
@@ -96,7 +96,7 @@ test('a leader-down hint never postpones an election, and counts once', () => {
   assert.deepEqual(having(cluster, 'leaderSuspected'), [5])
 })
 
-test('a leader-down hint is ignored if it names a follower, reaches the leader, or pre-vote is off', () => {
+test('a peer-down notification starts no early election if the peer is a follower, the receiver is the leader, or pre-vote is off', () => {
   const aboutFollower = led()
   hint(aboutFollower, [1, 2, 3, 4], 5)
   const withoutPreVote = led({ preVote: false })

@@ -56,7 +56,7 @@ describe('probing', () => {
     )
   })
 
-  test('log replication: a probe still succeeds if a heartbeat response confirms its index first', () => {
+  test('log replication: a follower moves from the probe to the replicate state even if a heartbeat’s ack overtakes the probe’s ack', () => {
     const server = replicating()
     server.step({ kind: 'unreachable', peer: 2 }).tick()
     const [probe] = toTwo(server)
@@ -216,7 +216,7 @@ describe('the in-flight window', () => {
     assert.equal(cluster.server(2).commands.length, 10)
   })
 
-  test('log replication: entries are sent contiguously, however they are batched', () => {
+  test('log replication: entries split over several AppendEntries messages are sent in order, without gaps or overlaps', () => {
     const server = replicating({ maxMessageEntries: 3 })
     for (let i = 0; i < 10; i += 1) server.propose()
     const sent = toTwo(server)
@@ -273,7 +273,7 @@ describe('bounds', () => {
     assert.deepEqual(kinds, ['accepted', 'tailFull', 'entryTooLarge'])
   })
 
-  test('proposals are rejected when the uncompacted log is full; NOOP and CONFIG cannot be proposed', () => {
+  test('a proposal is rejected if the uncompacted log is at its size limit, or if it uses the reserved command NOOP or CONFIG', () => {
     const server = replicating({ maxLogBytes: 100 })
     for (let i = 0; i < 30; i += 1) server.propose().acknowledge(2, 3)
     server.propose().propose('NOOP').propose('CONFIG')

@@ -14,7 +14,7 @@ test('RaftLog accepts only contiguous entries with non-decreasing terms', () => 
   assert.deepEqual([own.firstIndex, own.lastIndex, own.term(0), own.term(4)], [1, 3, 0, null])
 })
 
-test('RaftLog: compaction and truncation keep indexes, terms and bytes right', () => {
+test('RaftLog reports the correct index range, terms and byte size after compaction and truncation', () => {
   const entries = log(1, 1, 2, 2, 3)
   const own = new RaftLog({ index: 0, term: 0 }, entries)
   own.compactTo(3)
@@ -28,7 +28,7 @@ test('RaftLog: compaction and truncation keep indexes, terms and bytes right', (
   assert.deepEqual([own.lastIndex, own.bytes, own.term(9)], [9, 0, 5])
 })
 
-test('RaftLog.lastOfTerm and firstOfTerm agree with a plain search', () => {
+test('RaftLog finds the first and last index of a term, also after compaction', () => {
   for (const start of [0, 2]) {
     const own = new RaftLog({ index: 0, term: 0 }, log(1, 1, 3, 3, 3, 6))
     own.compactTo(start)
@@ -302,7 +302,7 @@ test('TestProposal, TestProposalByProxy: a proposal commits only with a majority
   assert.deepEqual(cluster.answer(2, requestId), refusal)
 })
 
-test('TestLeaderAppResp: matchIndex never decreases; a rejection moves only the probe position', () => {
+test('TestLeaderAppResp: stale or impossible AppendEntries responses change neither matchIndex nor nextIndex', () => {
   const server = new SingleNode({ entries: log(1, 1), currentTerm: 1 }).lead()
   const [first] = server.sent('AppendEntries')
   assert(first)

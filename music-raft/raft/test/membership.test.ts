@@ -173,7 +173,7 @@ describe('membership changes', () => {
     assert.deepEqual(cluster.server(1).commands, ['ADD a'])
   })
 
-  test('for a membership change, a new leader counts as live only voters that have answered it', () => {
+  test('a new leader refuses to remove a voter if the remaining majority would need a server that has never answered it', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.crash(3)
     cluster.elect(1)

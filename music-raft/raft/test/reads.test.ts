@@ -175,7 +175,7 @@ test('a follower retries a lost ReadIndex request, and eventually gives up', () 
   assert.equal(cluster.server(2).status.pendingReads, 0)
 })
 
-test('a late response to a retried ReadIndex request counts, but not for later reads', () => {
+test('a late ReadIndex response confirms the read it was requested for, even after a retry, but no read that began later', () => {
   const server = new SingleNode({})
   const heartbeat = () => server.receive('AppendEntries', { from: 2, term: 1 })
   heartbeat().drainReady()
@@ -204,7 +204,7 @@ test('a ReadIndex response from before a restart matches no request after it', (
   assert.deepEqual(after.server.drainReady().answers, [])
 })
 
-test('ReadIndex: pending reads are bounded, with at most one per follower', () => {
+test('ReadIndex: reads beyond maxPendingReads are rejected, and so is a request from a non-member', () => {
   const server = new SingleNode({ maxPendingReads: 5 })
   for (let requestId = 1; requestId <= 7; requestId += 1) server.step({ kind: 'read', requestId })
   const reasons = server.drainReady().answers.map((a) => a.kind === 'refused' && a.reason)
@@ -230,7 +230,7 @@ test('a read index advances a follower’s commit index only over entries known 
   assert.equal(server.receive('AppendEntries', given).drainReady().answers[0]?.kind, 'read')
 })
 
-test('ReadIndex: a thrifty leader contacts only the quorum of the last read at first, and all followers at the next tick', () => {
+test('with thriftyReads, a leader confirms a read with just the last read’s quorum, and asks all followers if that takes a tick', () => {
   const cluster = new Cluster({ size: 5, thriftyReads: true })
   cluster.elect(1)
   let silent = 0

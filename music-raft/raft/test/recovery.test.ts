@@ -7,7 +7,7 @@ import { Cluster } from './cluster.ts'
 
 const lost = { restart: { lostDisk: true } }
 
-test('the openraft FAQ schedule: a wiped voter does not elect a leader that lacks what is committed', () => {
+test('the openraft FAQ schedule: a voter whose disk was wiped does not help elect a server that lacks a committed entry', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.isolate(2)
@@ -64,7 +64,7 @@ test('a server recovering from disk loss counts in no quorum for commits, leader
   assert.equal(cluster.leader, null, 'and keeps nobody in office')
 })
 
-test('a wiped server votes again once a majority without it has committed the barrier entry', () => {
+test('a server whose disk was wiped is a full voter again once the others commit a no-op appended after the wipe', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   for (let i = 0; i < 5; i += 1) cluster.propose(1, `${i}`)
@@ -82,7 +82,7 @@ test('a wiped server votes again once a majority without it has committed the ba
   assert.equal(cluster.server(1).commands.at(-1), 'ADD x')
 })
 
-test('a wiped server cannot vote twice in a term: it votes only after the barrier entry', () => {
+test('a server wiped during an election regains its vote only with a log that is ahead of that election’s candidate', () => {
   const cluster = new Cluster({ size: 5, preVote: false })
   cluster.elect(1)
   cluster.tick()
@@ -121,7 +121,7 @@ test('a response from before a disk wipe is ignored, and does not end the recove
   )
 })
 
-test('a second disk wipe needs a second barrier entry; a restart resumes the recovery', () => {
+test('a server’s recovery from disk loss continues after a restart, and completes even after a second disk wipe', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.tick()
@@ -159,7 +159,7 @@ test('a wiped server can recover by snapshot, and a learner is not promoted whil
   assert.equal(cluster.answer(1, cluster.change(1, { kind: 'promote', id: 4 }))?.kind, 'accepted')
 })
 
-test('a wiped voter without a configuration gets the initial members from the leader, and can lead', () => {
+test('a wiped voter that starts without a member list learns it from the leader, and can later be elected', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.tick()
@@ -175,7 +175,7 @@ test('a wiped voter without a configuration gets the initial members from the le
   assert.equal(cluster.waitForLeader().id, 3)
 })
 
-test('a voter without a configuration receives it in a log entry that a healthy cluster never appends', () => {
+test('the leader appends the initial member list to the log only if a voter started without it', () => {
   for (const isStuck of [false, true]) {
     const cluster = new Cluster({ size: 3 })
     if (isStuck) cluster.add(3, true)

@@ -253,7 +253,7 @@ describe('options and changes', () => {
     assert.doesNotThrow(checked({ trailingEntries: 0 }))
   })
 
-  test('a follower whose disk was rolled back is reported instead of silently getting stuck', () => {
+  test('the leader emits an event when a follower no longer has entries that it had acknowledged', () => {
     const server = new SingleNode().lead().acknowledge(2, 3)
     const [beat] = server.tick().sent('AppendEntries')
     assert(beat)
@@ -288,7 +288,7 @@ describe('options and changes', () => {
     assert(cluster.server(4).commands.includes('ADD b'), 'it is a member as before')
   })
 
-  test('the sixth server joins a running cluster, works, and leaves again', () => {
+  test('a sixth server can join a running cluster of five, catch up, and be removed again', () => {
     const cluster = new Cluster({ size: 5 })
     cluster.elect(1)
     cluster.propose(1, 'a')

@@ -8,7 +8,7 @@ describe('what a follower is sent', () => {
   const kibOf = (appends: ReturnType<typeof toTwo>) =>
     appends.reduce((sum, { entries }) => sum + entries.length, 0)
 
-  test('a follower’s replication window doubles with each round trip, and resets after an idle period', () => {
+  test('the limit on unacknowledged bytes sent to a follower doubles with each round trip, and resets after an idle period', () => {
     const server = new SingleNode().lead().acknowledge(2, 3)
     const load = () => {
       for (let i = 0; i < 2000; i += 1) server.propose('ADD', 'x'.repeat(KIB))

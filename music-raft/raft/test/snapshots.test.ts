@@ -190,7 +190,7 @@ describe('sending a snapshot', () => {
     assert.equal(peer3(cluster)?.state, 'replicate')
   })
 
-  test('snapshot_succeed_via_app_resp_behind: a matchIndex below the snapshot but within the log also ends the transfer', () => {
+  test('snapshot_succeed_via_app_resp_behind: the leader abandons a snapshot transfer if the follower can catch up from the log', () => {
     const restart = {
       snapshot: at(3),
       hardState: { currentTerm: 1, votedFor: null, recovering: 0 },
@@ -237,7 +237,7 @@ describe('sending a snapshot', () => {
     assert.equal(cluster.server(3).commands.length, 20)
   })
 
-  test('compaction keeps trailing entries of at most a quarter of the log’s byte budget', () => {
+  test('the entries that compaction retains for lagging followers take at most a quarter of maxLogBytes', () => {
     const { length } = entry(1, 10, 'ADD', bytes('song 10')).encoded
     const cluster = behind({ trailingEntries: 50, maxLogBytes: 40 * length })
     const { firstIndex, lastIndex, logBytes } = cluster.server(1).status
@@ -245,7 +245,7 @@ describe('sending a snapshot', () => {
     assert(logBytes <= 10 * length)
   })
 
-  test('a log without a size limit retains extra entries during a snapshot transfer, up to a bound', () => {
+  test('even if the log may outgrow maxLogBytes, compaction retains no more than that for a follower receiving a snapshot', () => {
     const { length } = entry(1, 10, 'ADD', bytes('song 10')).encoded
     const keepsAll = (entries: number): boolean => {
       const cluster = behind({ maxLogBytes: 40 * length, limitsLog: false })

@@ -55,7 +55,7 @@ test('the server with the longest log and the lowest term learns the current ter
   assert.equal(cluster.leader?.id, 3, 'n2 lacks an entry, so only n3 can')
 })
 
-test('a vote survives a crash even if its term had been persisted before the vote', () => {
+test('a vote survives a crash even if it was cast in a term that the server had already persisted', () => {
   const cluster = watched({ size: 5, ...original })
   for (const server of cluster.servers.values()) {
     server.crash()
@@ -81,7 +81,7 @@ test('a vote survives a crash even if its term had been persisted before the vot
   assert.notEqual(cluster.server(4).status.role, 'leader', 'n3 and n5 voted for n2')
 })
 
-test('two leaders remove each other: the majorities of their configurations always overlap', () => {
+test('Raft stays safe when a partitioned leader and its successor each try to remove the other from the cluster', () => {
   const cluster = watched({ size: 4, ...original })
   cluster.elect(1)
   cluster.tick()

@@ -180,7 +180,7 @@ test('leadership transfer: a proposal in the log before the transfer is committe
   assert.deepEqual(cluster.server(3).commands, ['ADD a'])
 })
 
-test('leadership transfer: a transfer to an unreachable target is aborted at once; the status names the next best', () => {
+test('a leadership transfer is aborted as soon as its target is reported unreachable, and proposals are accepted again', () => {
   const cluster = elected()
   cluster.isolate(2)
   cluster.propose(1, 'a')

@@ -62,7 +62,7 @@ const entry = (index: number, command: string): Entry => ({
   encoded: Buffer.alloc(0),
 })
 
-test('without viewers, message and entry events are skipped, but elections are retained', () => {
+test('while nobody subscribes to the event stream, only election events are kept, not those of messages or log entries', () => {
   const { events, clock, asked, look } = watched()
   for (let i = 0; i < 1000; i += 1) {
     events.sent(heartbeat(i))
@@ -81,7 +81,7 @@ test('without viewers, message and entry events are skipped, but elections are r
   )
 })
 
-test('RaftEvents only counts messages above its rate limit, except votes, and batches applied entries', () => {
+test('above its rate limit, the event stream reports Raft messages as counts, but still reports each RequestVote', () => {
   const { events, clock, look } = watched()
   const { told } = look()
   for (let i = 1; i <= 50; i += 1) {
@@ -106,7 +106,7 @@ test('RaftEvents only counts messages above its rate limit, except votes, and ba
   assert.equal(of('message').at(-1)?.number, 51, 'later there is room again')
 })
 
-test('leaderSince changes only with the leader', () => {
+test('the reported start time of the current leadership is not reset when only the node’s own role changes', () => {
   const { events, clock, look } = watched()
   clock.advance(1000)
   events.event({ kind: 'leaderChanged', leaderId: 2, term: 3 })

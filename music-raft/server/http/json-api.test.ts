@@ -75,7 +75,7 @@ async function world(t: TestContext, handlers: Readonly<Record<string, Handler>>
   return { calls, port, seen, post }
 }
 
-test('a JSON call has the same request, metadata, peer and trailer as a gRPC call', async (t) => {
+test('JSON API: a gRPC handler gets the HTTP body and headers as request and metadata, and its trailers become HTTP headers', async (t) => {
   const got: { request: object; call: CallContext }[] = []
   const { post, seen } = await world(t, {
     AddTrack: async (request, call) => {
@@ -111,7 +111,7 @@ test('a JSON call has the same request, metadata, peer and trailer as a gRPC cal
   assert.deepEqual([seen.length, seen[0]?.rpc, seen[0]?.peer], [1, 'AddTrack', 'page'])
 })
 
-test('GetQueue over HTTP emits no event, and has its own default and maximum limit', async (t) => {
+test('GetQueue over HTTP defaults to 100 tracks, rejects a limit above 1,000, and is not reported on the event stream', async (t) => {
   const asked: object[] = []
   const { post, seen } = await world(t, {
     GetQueue: async (request) => {
@@ -224,7 +224,7 @@ test('JSON API: a malformed request is rejected before it reaches a handler', as
   assert.equal(calls, 1)
 })
 
-test('JSON API: only the served methods have routes', async (t) => {
+test('JSON API: only exact paths of queue and admin methods are routed, not variant spellings, Watch or Raft RPCs', async (t) => {
   const { calls } = await world(t, {})
   for (const path of [
     '/api/queue/AddTrack',

@@ -59,7 +59,7 @@ test('readJson: a body is refused if its type is not JSON, or if it is no JSON i
   socket.destroy()
 })
 
-test('readJson: a body that is too large is refused, with or without its length, and the client gets the answer', async (t) => {
+test('readJson answers an oversized body with BODY_TOO_LARGE, whether it has a Content-Length or is chunked', async (t) => {
   const { port } = await reader(t)
   const text = JSON.stringify('x'.repeat(98))
   assert.match((await saying(port, head(text.length), text)).body, /xxx/)

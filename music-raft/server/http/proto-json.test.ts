@@ -70,7 +70,7 @@ test('ProtoJson: an invalid field is rejected and named in the error', () => {
   assert.throws(() => up.read({ up: 'true' }), refused(/up/))
 })
 
-test('ProtoJson reads the names of the proto, and those in camelCase, but not both for one field', () => {
+test('ProtoJson accepts a field name in snake_case or camelCase, but rejects a field given in both', () => {
   const member = of(admin, admin.definition.Status.responseType)
   assert.equal(member.read({ commitIndex: 4 })['commitIndex'], 4)
   assert.equal(member.read({ commit_index: '4' })['commitIndex'], 4)

@@ -35,7 +35,7 @@ test('encodeList stops at its byte limit, and reports whether more tracks follow
   assert.deepEqual(await page(100, 2000, 1), ['0100', 1, 1200, true], 'or a reader gets stuck')
 })
 
-test('a list of maximum-size tracks fits into one gRPC message and its reserved memory', async () => {
+test('a listing of maximum-size tracks is cut to fit one gRPC message, and takes at most MAX_TRACK_BYTES per track', async () => {
   const machine = queueOf(4000, MAX_ID_BYTES, 'x'.repeat(MAX_TEXT_BYTES))
   const bytes = await encodeList(machine.queuePage(ALL), 0)
   const { queue, more } = decode(bytes)

@@ -14,7 +14,7 @@ import { RaftStorage } from '../storage/raft-storage.ts'
 import { run, save } from '../storage/test/build.ts'
 import { lonelyNode } from '../test/open-node.ts'
 
-test('before its Raft core starts, a node answers peers with the state of its disk', async () => {
+test('a node that is still starting already tells peers the term and last log index on its disk', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'before-begin-'))
   const folder = await dataFolder(directory)
   const { storage } = await RaftStorage.open({ directory: folder })
@@ -30,7 +30,7 @@ test('before its Raft core starts, a node answers peers with the state of its di
   await rm(directory, { recursive: true })
 })
 
-test('before bootstrap is decided, a node adopts no cluster id and rejects messages with STARTING', async () => {
+test('until an empty node has decided whether to bootstrap or join, it adopts no cluster id and rejects Raft messages', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'before-begin-'))
   const { node, endpoint } = await lonelyNode({ directory }, 3)
   node.member.membership.adoptCluster('another')

@@ -64,7 +64,7 @@ test('an empty node joins no cluster while its peers report two different ones',
   assert.match(found.log, /hears of several clusters, old and new: stop the nodes of all but one/)
 })
 
-test('a peer whose log has only election entries does not block bootstrap, once every node has answered', async () => {
+test('a peer that has seen an election but holds no writes does not prevent bootstrap, once all nodes have answered', async () => {
   const elected = { ...empty, lastIndex: 1, term: 2 }
   const found = await concludes([elected, empty, empty, null], [elected, empty, empty, empty])
   assert.deepEqual([found.clusterId, found.term], ['', 2])
@@ -118,7 +118,7 @@ async function starts(answer: (id: number, now: number) => PositionInfo | null) 
   return { clusterId, now, answered }
 }
 
-test('discoverCluster: while one node does not listen yet, the others are asked only once', async () => {
+test('while cluster discovery waits for one node to start, it does not query the nodes that have answered again', async () => {
   const found = await starts((id, now) => (id === 5 && now < 800 ? null : empty))
   assert.deepEqual(found, { clusterId: '', now: 800, answered: 4 })
 })

@@ -108,7 +108,9 @@ export class FactCollector {
  * read proves little while no majority reaches it.
  */
 function isServed(raft: Status): boolean {
-  const asking = raft.peers.filter(({ id, hasAsked }) => hasAsked && isVoter(raft.configuration, id))
+  const asking = raft.peers.filter(
+    ({ id, hasAsked }) => hasAsked && isVoter(raft.configuration, id),
+  )
   return raft.readIndex !== null && (raft.role !== 'leader' || isMajority(raft, asking.length + 1))
 }
 

@@ -33,7 +33,7 @@ function firewall(cluster: Cluster, cutOff: readonly NodeId[], targets: readonly
 const leaderAndTerm = ({ leader }: Cluster) => [leader?.id, leader?.status.currentTerm]
 
 describe('a leader that cannot be reached', () => {
-  test('a firewalled leader transfers leadership to a follower outside the firewall, not to an equally current one inside', () => {
+  test('a leader whose inbound connections a firewall blocks transfers leadership to a follower outside that firewall', () => {
     const cluster = led(5)
     firewall(cluster, [3, 4, 5], [1, 2])
     cluster.tick(65)
@@ -55,7 +55,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual([cutOff(), cluster.server(4).status.unansweredTicks], [[], 0])
   })
 
-  test('an unreachable leader prefers a healthy successor, then one that cannot reach it, then a dead one', () => {
+  test('a leader ranks its successors: healthy followers first, then those that cannot connect to it, then dead ones', () => {
     const cluster = led(3)
     firewall(cluster, [2], ids(3))
     cluster.tick(200)
@@ -73,7 +73,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual(leaderAndTerm(cluster), [1, 1])
   })
 
-  test('an unreachable leader transfers leadership if a node that it cannot hear is seeking a leader', () => {
+  test('a leader partitioned from one follower hands over to the other if that one can answer it but not send it requests', () => {
     const cluster = led(3)
     cluster.partition([1], [3])
     firewall(cluster, [2], [1])
@@ -86,7 +86,7 @@ describe('a leader whose entries reach nobody', () => {
   const withoutEntries = (message: Message) =>
     message.type !== 'AppendEntries' || message.from !== 1 || message.entries.length === 0
 
-  test('a leader whose entries reach no follower gives up leadership at the deadline, and not before', () => {
+  test('a leader whose heartbeats arrive but whose entries are all lost gives up leadership after a timeout, and not before', () => {
     const cluster = led(3)
     cluster.filter = withoutEntries
     cluster.propose(1, 'stuck')
@@ -106,7 +106,7 @@ describe('a leader whose entries reach nobody', () => {
   })
 })
 
-test('a leader keeps leading while its followers’ requests arrive, however late its responses are', () => {
+test('a leader keeps leading while it receives its followers’ ReadIndex requests, even if its responses are lost', () => {
   const cluster = led(3)
   cluster.filter = ({ type }) => type !== 'ReadIndexResponse'
   for (const id of [2, 3]) cluster.read(id)
@@ -124,7 +124,7 @@ test('a leader transfers leadership when a write to its disk is overdue, and not
   assert.deepEqual(leaderAndTerm(cluster), [2, 2])
 })
 
-test('a leader transfers leadership with a full disk, a diverged state or after a long pause, and not otherwise', () => {
+test('a leader transfers leadership if its disk is full, its state machine has diverged, or applying has been paused for 1 s', () => {
   const facts = led(3).facts(1)
   assert.equal(transferOf(facts, { ...FIT, pausedMs: 999 }), null)
   for (const unfit of [{ pausedMs: 1000 }, { isDiskFull: true }, { hasDiverged: true }]) {
@@ -132,7 +132,7 @@ test('a leader transfers leadership with a full disk, a diverged state or after 
   }
 })
 
-test('a paused or diverged leader does not offer leadership to a silent follower', () => {
+test('a leader that steps aside because its state machine is paused or diverged does not pick an unresponsive successor', () => {
   const cluster = led(3)
   cluster.crash(3)
   cluster.tick(50)
@@ -141,7 +141,7 @@ test('a paused or diverged leader does not offer leadership to a silent follower
   }
 })
 
-test('a read served to a voter resets the leader’s backoff, and one served to a learner does not', () => {
+test('the backoff between automatic leadership transfers is reset by serving a voter’s read, but not a learner’s', () => {
   const { raft } = led(4).facts(1)
   const { voters } = raft.configuration
   const configuration = { voters: voters.slice(0, 3), learners: voters.slice(3) }

@@ -35,7 +35,7 @@ function compare(leader: Replica, follower: Replica, prevLogIndex = leader.log.l
   return verdict
 }
 
-test('log digests detect one differing entry at any index, wherever AppendEntries begins', () => {
+test('comparing the leader’s and a follower’s log hashes detects a differing entry, whatever the prevLogIndex', () => {
   for (let prev = 0; prev <= 4; prev += 1) {
     assert.equal(compare(replica('abcd'), replica('abcd'), prev), 'same')
     for (const other of ['Xbcd', 'aXcd', 'abcX', 'bacd']) {
@@ -44,7 +44,7 @@ test('log digests detect one differing entry at any index, wherever AppendEntrie
   }
 })
 
-test('a log digest survives compaction: in memory, on disk, or taken from the leader', () => {
+test('log hashes still detect a differing entry after it was compacted, also after a restart', () => {
   for (const [texts, verdict] of [
     ['abcd', 'same'],
     ['Xbcd', 'different'],

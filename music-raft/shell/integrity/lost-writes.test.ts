@@ -82,7 +82,7 @@ function readIndex(term: number, index: number, sequence = 1): Message {
   }
 }
 
-test('a later leader that conflicts with a committed entry proves a lost write, which is reported once', () => {
+test('if a later leader’s log conflicts with an entry that a node knows was committed, the node reports a lost write, once', () => {
   for (const message of [append(5, 4, 2, 5), append(5, 5, 5), append(5, 3, 3), append(5, 6, 1)]) {
     const { detector, member, errors } = restarted()
     detector.applied(entry(1, 1))
@@ -114,7 +114,7 @@ test('a node stops if it has applied an entry that the cluster has since lost', 
   assert(fatals[0] instanceof CorruptLog)
 })
 
-test('a node that keeps running after it detects a lost write does not stop when it applies that index', () => {
+test('if the cluster lost a committed entry that a node has not applied, the node applies its replacement and keeps running', () => {
   const { detector, member, fatals } = restarted(4)
   assert(detector.admits(append(5, 4, 2, 5)))
   detector.applied(entry(5, 5))
@@ -135,7 +135,7 @@ test('different entries with the same term and index stop the node permanently, 
   }
 })
 
-test('a log digest mismatch counts only if it comes from the leader', () => {
+test('a log hash mismatch is evidence of a lost write only if the hash comes from the leader', () => {
   const message = from('abcXe', append(2, 5, 2))
   assert(restarted(5, 3).detector.admits(message), 'a leader of an earlier term')
   assert(restarted(5, 2, 3).detector.admits(message), 'a second leader of this term')
@@ -143,7 +143,7 @@ test('a log digest mismatch counts only if it comes from the leader', () => {
   assert(!restarted(5, 2, 2).detector.admits(message))
 })
 
-test('a read index below the commit index proves a lost write, unless the read was requested earlier', () => {
+test('a follower detects a lost write if the leader’s read index is below what the follower had applied when it asked', () => {
   const { detector, member } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })
@@ -156,7 +156,7 @@ test('a read index below the commit index proves a lost write, unless the read w
   assert.equal(member.identity.forked, true)
 })
 
-test('lost-write detection dates a retried ReadIndex by its first attempt, even if an older request was sent in between', () => {
+test('a retried ReadIndex raises no false lost-write alarm if its answer omits entries applied since the first attempt', () => {
   const { detector } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })

@@ -76,7 +76,7 @@ test('a disk that lacks acknowledged entries is detected as rolled back, even af
   assert.equal(await restarted.accepts({ disk: 'a', term: 3, index: 8 }), true)
 })
 
-test('StaleDiskDetector: a disk that has been replaced is never accepted again', async () => {
+test('once a peer has rejoined with a new disk, it is rejected if it comes back with its previous disk', async () => {
   const { accepts, again } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
   assert.equal(await accepts({ disk: 'b', term: 2, index: 10 }), true)
@@ -84,14 +84,14 @@ test('StaleDiskDetector: a disk that has been replaced is never accepted again',
   assert.equal(await (await again()).accepts({ disk: 'a', term: 9, index: 9 }), false)
 })
 
-test('StaleDiskDetector: a node that may belong to another cluster does not replace a member’s known disk id', async () => {
+test('a member’s disk stays accepted after a node of an unverified cluster presents another disk under that member’s id', async () => {
   const { accepts } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
   assert.equal(await accepts({ disk: 'stranger', term: 1, index: 1 }, false), true)
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
 })
 
-test('StaleDiskDetector: saving the peers’ positions leaves the rest of the identity file unchanged', async () => {
+test('saving a peer’s last known disk id, term and log index leaves the rest of the node’s identity file unchanged', async () => {
   const { accepts, fileSystem } = await node1()
   const before = (await readIdentity('/node1', fileSystem)) as Identity
   await accepts({ disk: 'a', term: 2, index: 9 })
@@ -99,14 +99,14 @@ test('StaleDiskDetector: saving the peers’ positions leaves the rest of the id
   assert.deepEqual(await readIdentity('/node1', fileSystem), { ...before, cluster: 'c', heard })
 })
 
-test('StaleDiskDetector: an old disk with an unknown id does not get the current disk rejected', async () => {
+test('a peer’s current disk stays accepted after the peer briefly appears with an older disk never seen before', async () => {
   const { accepts } = await node1()
   await accepts({ disk: 'right', term: 2, index: 9 })
   await accepts({ disk: 'old', term: 2, index: 3 })
   assert.equal(await accepts({ disk: 'right', term: 2, index: 9 }), true)
 })
 
-test('a peer that missed the rollback check at startup is asked again before its requests are accepted', async () => {
+test('before serving a peer that was unreachable at startup, a node checks with it that its own disk was not rolled back', async () => {
   for (const knownIndex of [0, 5]) {
     const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false, absentAt: 0 }
     const answers = [null, { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex }]
@@ -123,14 +123,14 @@ test('a peer that missed the rollback check at startup is asked again before its
   }
 })
 
-test('a peer’s acks count for rollback detection even before its disk id is known', async () => {
+test('a peer’s disk is rejected if it lacks entries that the peer acknowledged, even if the disk’s id was not yet known', async () => {
   const { accepts, confirms } = await node1()
   confirms(1, 4)
   assert.equal(await accepts({ disk: 'a', term: 1, index: 3 }), false)
   assert.equal(await accepts({ disk: 'a', term: 1, index: 4 }), true)
 })
 
-test('StaleDiskDetector: after forced recovery, the sole member checks for disk rollback with the nodes that are to rejoin', async () => {
+test('a node forced into a single-member cluster still learns from former members that its disk was rolled back', async () => {
   const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false, absentAt: 0 }
   const known = { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex: 5 }
   const peers = { position: async (id: number) => (id === 4 ? known : null) }
@@ -140,7 +140,7 @@ test('StaleDiskDetector: after forced recovery, the sole member checks for disk 
   await assert.rejects(node.start(), OlderCopy)
 })
 
-test('a disk copy from before the first election is detected as rolled back', async () => {
+test('a node whose disk is in term 0 refuses to start if a peer remembers it in a later term', async () => {
   const log = { clusterId: 'c', lastIndex: 7, term: 1, hasNoWrites: false, absentAt: 0 }
   for (const knownTerm of [0, 1]) {
     const peers = { position: async () => ({ ...log, ...NOTHING_KNOWN, knownTerm }) }

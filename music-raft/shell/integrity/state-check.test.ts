@@ -22,7 +22,7 @@ test('matching state hashes report no divergence and store nothing', () => {
   assert.equal(String(check.latest), '2048 aa 1')
 })
 
-test('a diverged state is detected, and only a matching hash from another node clears it', () => {
+test('a node whose state hash differs from the leader’s is flagged as diverged until a hash from another node matches', () => {
   const { compare } = replica('bb')
   const divergence = { index: 1024, own: 'bb', leader: 'aa' }
   assert.deepEqual(compare(1024, 'aa'), divergence)
@@ -30,7 +30,7 @@ test('a diverged state is detected, and only a matching hash from another node c
   assert.equal(compare(2048, 'bb', 3), null)
 })
 
-test('StateCheck: replaying an older hash comparison neither clears nor restores the diverged flag', () => {
+test('replaying a state hash check older than the last recorded one does not change whether a node is flagged as diverged', () => {
   const stored = { index: 2048, own: 'bb', leader: 'aa' }
   assert.deepEqual(replica('bb', 1, stored).compare(1024, 'bb'), stored)
   assert.equal(replica('bb', 1, { ...stored, leader: 'bb' }).compare(1024, 'aa'), null)
@@ -40,7 +40,7 @@ test('StateCheck: the diverged flag is cleared if a log replay now matches the l
   assert.equal(replica('aa', 1, { index: 2048, own: 'bb', leader: 'aa' }).compare(2048, 'aa'), null)
 })
 
-test('StateCheck: a new leader’s no-op triggers a state hash only after log index 1,024', () => {
+test('a new leader’s no-op makes a node hash its state for the divergence check, except in the first 1,024 log entries', () => {
   const check = new StateCheck(1, { stateHash: () => 'aa' })
   const latest = [1023, 1025].map((index) => {
     check.applied({ ...add(index, 1, ''), command: NOOP })

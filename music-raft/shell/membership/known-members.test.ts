@@ -28,19 +28,19 @@ function follower(third: KnownMembers): KnownMembers {
   return second
 }
 
-test('a new leader accepts new entry kinds if the previous leader knew that all members support them', () => {
+test('rolling upgrade: a follower learns from the leader whether all members support a new log entry type', () => {
   assert.equal(follower(node(3)).allSupport('NEW'), true)
   assert.equal(follower(node(3, { OLD: 1 })).allSupport('NEW'), false)
   assert.equal(node(2).allSupport('NEW'), false)
 })
 
-test('a member’s own report of the entry kinds it supports overrides the leader’s', () => {
+test('rolling upgrade: a member’s own report of the log entry types it supports overrides what the leader said about it', () => {
   const second = follower(node(3))
   send(node(3, { OLD: 1 }), second)
   assert.equal(second.allSupport('NEW'), false)
 })
 
-test('the leader’s report of supported entry kinds does not cover a member added later', () => {
+test('rolling upgrade: the leader’s report that all members support a log entry type does not cover a member added later', () => {
   const second = follower(node(3))
   second.configuration = { ...second.configuration, learners: [member(4)] }
   assert.equal(second.allSupport('NEW'), false)

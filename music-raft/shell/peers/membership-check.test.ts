@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { listNode } from '../test/sender.ts'
 import { checkMembership } from './membership-check.ts'
 
-test('the version reported by a node of another cluster or state machine is ignored', () => {
+test('a message from another cluster or state machine is rejected without recording which log format its sender supports', () => {
   const versions = new Map<number, number>()
   const membership = {
     id: 1,

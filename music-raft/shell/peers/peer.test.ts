@@ -153,7 +153,7 @@ function granted(message: Request): Response {
   }
 }
 
-test('Peer: each message on a stream is matched to its response by number, and logged as a separate RPC', async (t) => {
+test('Peer: Raft messages that share a gRPC stream each get a response with their sequence number, and their own log line', async (t) => {
   const { peer, heard, lines } = await start(t, { core: granted })
   peer.send(heartbeat(1))
   peer.send({ type: 'ReadIndex', from: 1, to: 2, term: 3, sequence: 2 })
@@ -199,7 +199,7 @@ test('writes of one event-loop turn are forwarded in one message, and answered i
   assert.equal(lines.filter((line) => line.includes('sends RPC AddTrack to Node 2')).length, 2)
 })
 
-test('Peer: responses of one event-loop turn all arrive, even if they exceed one message', async (t) => {
+test('Peer: simultaneous responses to forwarded writes all arrive, even if together they exceed the gRPC message size limit', async (t) => {
   let apply: () => void = () => undefined
   const applied = new Promise<void>((resolve) => {
     apply = resolve
@@ -245,7 +245,7 @@ test('a write that waits for a connection to a dead leader is refused as soon as
   assert((await Promise.race([refusal, nextTurn])) instanceof Refused)
 })
 
-test('forwarding resumes once the leader’s name resolves to it again, after another node answered there', async (t) => {
+test('forwarded writes are refused while the leader’s address leads to a different node, and succeed once it is right again', async (t) => {
   const other = await serveNode(t, { id: 3 })
   const leader = await serveNode(t, {
     write: async ({ data }) => responding(data),
@@ -326,7 +326,7 @@ test('a node without a cluster id adopts that of a leader, not that of a candida
   assert.deepEqual(adopted, ['c1'])
 })
 
-test('polls of a peer that is down fail at once and are rate-limited, but a probe is always sent', async (t) => {
+test('log status queries to a peer that is down are sent at most every 5 s, but a liveness probe is always sent', async (t) => {
   let now = 0
   t.mock.method(performance, 'now', () => now)
   const port = await freePort()

@@ -32,7 +32,7 @@ async function entryOf(command: string, triedFrom: number, oldest: number): Prom
   return code || written
 }
 
-test('a write waits until all members support its entry kind, even when it is wrapped in a retry', async () => {
+test('rolling upgrade: a write of a new log entry type is refused until all members support the type, and so is its retry', async () => {
   const byVersion = (command: string, triedFrom: number) =>
     Promise.all([1, 2, 3].map((oldest) => entryOf(command, triedFrom, oldest)))
   const WAITS = 'UPGRADE_UNFINISHED'

@@ -119,7 +119,7 @@ test('Router: a client is told before its deadline that its write was not sent',
   for (const ms of patience) assert(ms <= 900, `${ms} of 1000 ms`)
 })
 
-test('Router: an idempotent write with an unknown outcome is retried on the next leader; a rejection there leaves it unknown', async () => {
+test('Router: only idempotent writes are retried after an unknown outcome, which stays unknown if the retry is rejected', async () => {
   let leader = 2
   const lost = new CodedError('OUTCOME_UNKNOWN')
   const after = (second: () => Promise<ForwardResult>) =>
@@ -139,7 +139,7 @@ test('Router: an idempotent write with an unknown outcome is retried on the next
   await assert.rejects(answering.route(write, FOREVER), lost)
 })
 
-test('Router: a retry carries triedFrom, and fails with SessionExpired once its cached result is evicted', async () => {
+test('Router: a retry carries the earliest log index its first attempt could have, and fails if its client session was evicted', async () => {
   const sent: number[] = []
   const forgetful = router({
     leader: () => 2,
@@ -155,7 +155,7 @@ test('Router: a retry carries triedFrom, and fails with SessionExpired once its 
   assert.deepEqual(sent, [0, 42, 7])
 })
 
-test('Router: a write with isPatient waits for a leader, and is retried until it is answered or times out', async () => {
+test('Router: a write can opt to wait for a leader and be retried on transient errors until its deadline', async () => {
   const patient = { ...write, isIdempotent: true, isPatient: true }
   const errors = ['OUTCOME_UNKNOWN', 'STARTING', 'DISK_FULL', 'NOT_LEADER', 'OUTCOME_UNKNOWN']
   let waits = 0
@@ -174,7 +174,7 @@ test('Router: a write with isPatient waits for a leader, and is retried until it
   await assert.rejects(leaderless.route(patient, 150), Refused)
 })
 
-test('Router: a retry is logged with a dedicated entry kind once all members support that kind', async () => {
+test('rolling upgrade: a retried write is appended as an ordinary entry until all members support the entry type for retries', async () => {
   const proposed: string[] = []
   const known = ['ADD']
   const proposer = new Proposer<number>({

@@ -120,14 +120,14 @@ describe('the log is compacted by entry count, by bytes, or by time', () => {
     assert(Math.min(...apart) >= 20, `snapshots at ${points}`)
   })
 
-  test('a snapshot is due when half of the log’s budget is used, however large the state is', async () => {
+  test('a snapshot is due when the log reaches half of its size limit, however large the state is', async () => {
     const { length } = entry(1, 10).encoded
     const { taken, apply } = compactor({ maxLogBytes: 20 * length, entries: 1 }, 1e9)
     await apply(35)
     assert.equal(taken.length, 3)
   })
 
-  test('a log that grows with the state is compacted when it reaches a fraction of the snapshot size', async () => {
+  test('with growsWithState, no snapshot is taken until the log reaches a set fraction of the last snapshot’s size', async () => {
     const { length } = entry(1, 200).encoded
     const policy = { maxLogBytes: 20 * length, growsWithState: true, growth: 2 }
     const { taken, apply } = compactor(policy, 400 * length)

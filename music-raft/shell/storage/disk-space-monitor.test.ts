@@ -28,7 +28,7 @@ test('DiskSpaceMonitor detects a full disk, and detects when space is freed', as
   assert.match(lines[1] ?? '', /INFO {2}the disk has room again/)
 })
 
-test('concurrently admitted writes do not use up the disk reserve', async () => {
+test('on a nearly full disk, concurrent writes that would together use up the reserved free space fail with DISK_FULL', async () => {
   const { log } = createLogger({ node: '1', level: 'silent', format: 'json' })
   let room = Number.POSITIVE_INFINITY
   let looks = 0

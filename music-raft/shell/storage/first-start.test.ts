@@ -32,20 +32,20 @@ test('a first start that is killed at any step can be repeated, on a machine tha
   assert(steps > 15, `only ${steps} steps`)
 })
 
-test('a disk left by an interrupted first start of commit d9225b2 opens as not bootstrapped', async () => {
+test('a disk where an older build’s interrupted first start left only the data folder pointer opens as not bootstrapped', async () => {
   const disk = new MemoryDisk()
   disk.put('/node1/current', Buffer.from('data-1\n'))
   assert.equal((await open(disk)).identity.hasBegun, false)
 })
 
-test('the disk of a picture node is not mistaken for an empty one', async () => {
+test('a Raft node refuses a data directory that belongs to a picture store node, and adds no file to it', async () => {
   const disk = new MemoryDisk()
   disk.put('/node1/identity.json', Buffer.from('{"name":"grpc-node1"}'))
   await assert.rejects(open(disk), { name: 'ConfigError', message: /a process of the pictures/ })
   assert.deepEqual(disk.paths, ['/node1/identity.json'])
 })
 
-test('no corrupted byte in the `current` file makes a used disk look empty', async () => {
+test('no corrupted byte in the file that points to the active data folder makes a used disk look empty', async () => {
   const disk = new MemoryDisk()
   await (await open(disk)).storage.close()
   const sound = Buffer.from(disk.bytes('/node1/current'))
@@ -58,7 +58,7 @@ test('no corrupted byte in the `current` file makes a used disk look empty', asy
   }
 })
 
-test('a repaired disk that has lost its `current` file is not mistaken for an empty one', async () => {
+test('a repaired disk that has lost the file pointing to its active data folder is reported as corrupt, not taken as empty', async () => {
   const disk = new MemoryDisk()
   await disk.makeDirectory('/node1/data-2')
   disk.put('/node1/data-2/identity.json', Buffer.from('{}'))

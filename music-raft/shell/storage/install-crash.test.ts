@@ -70,7 +70,7 @@ const ends = {
 
 for (const [before, begin] of Object.entries(beginnings)) {
   for (const [what, left] of Object.entries(ends)) {
-    test(`a node recovers if a snapshot is installed over ${before}, and at any step ${what}`, async () => {
+    test(`installing a snapshot over ${before} leaves a usable disk if, at any step, ${what}`, async () => {
       const begun = await begin()
       const seen = new Set<number>()
       for (let at = 1, isOver = false; !isOver; at += 1) {

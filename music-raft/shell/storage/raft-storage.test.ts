@@ -107,7 +107,7 @@ for (const kind of ['memory', 'file'] as const) {
       )
     })
 
-    test('RaftStorage: an empty votedFor and a recovery nonce survive reopening', async () => {
+    test('RaftStorage: a null votedFor and the marker of an unfinished recovery from disk loss survive reopening', async () => {
       const storage = await open()
       const hardState = { currentTerm: 7, votedFor: null, recovering: 2 ** 40 + 1 }
       await storage.save(save({ hardState }))
@@ -125,7 +125,7 @@ for (const kind of ['memory', 'file'] as const) {
       assert.deepEqual(positions(found.entries), positions(run(21, 22, 1)))
     })
 
-    test('RaftStorage: a local snapshot leaves the log intact until the log is released', async () => {
+    test('RaftStorage: taking a snapshot deletes no entries, and compacting afterwards keeps the hard state and later entries', async () => {
       const storage = await open()
       const hardState = { currentTerm: 1, votedFor: 1, recovering: 0 }
       await storage.save(save({ hardState, entries: run(1, 200, 1) }))
@@ -416,7 +416,7 @@ test('RaftStorage: an unknown record type is reported as coming from a newer bui
   await assert.rejects(RaftStorage.open(options), refused)
 })
 
-test('RaftStorage: a full disk does not end a node after a snapshot, where even overwriting needs space', async () => {
+test('RaftStorage stays usable if every write fails with ENOSPC while it compacts the log after a snapshot', async () => {
   const fileSystem = new MemoryDisk()
   const options = { directory: '/disk', segmentBytes: SEGMENT_BYTES, fileSystem }
   const { storage } = await RaftStorage.open(options)

@@ -25,7 +25,7 @@ async function all(chunks: AsyncIterable<Uint8Array>): Promise<number[]> {
   return bytes
 }
 
-test('readAhead yields between chunks, and waits for a hung disk no longer than serializing took', async () => {
+test('serializing a snapshot yields to the event loop, and a hung disk at most doubles the time it takes', async () => {
   const { seen, chunks, options } = source()
   let turns = 0
   const hung = async (made: AsyncIterable<Uint8Array>) => {
@@ -37,7 +37,7 @@ test('readAhead yields between chunks, and waits for a hung disk no longer than 
   assert(seen.sleptMs > 90 && seen.sleptMs <= 100, `${seen.sleptMs} ms`)
 })
 
-test('readAhead ends the snapshot pause exactly once on a source error, a disk error or an abort', async () => {
+test('readAhead signals the end of snapshot serialization exactly once after a serializer error, a disk error or an abort', async () => {
   const failing = source(true)
   await assert.rejects(readAhead(failing.chunks, all, failing.options), /no more/)
   const full = source()

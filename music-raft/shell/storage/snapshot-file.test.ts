@@ -24,7 +24,7 @@ async function diskWith(index: number, bytes: Uint8Array) {
 }
 
 describe('a snapshot is one file', () => {
-  test('a snapshot file contains its metadata, and is ignored until it is adopted', async () => {
+  test('after a crash, a snapshot that was written but not yet made current is ignored, and the previous one is read back', async () => {
     const bytes = Buffer.alloc(200_000, 9)
     const { disk, file } = await diskWith(9, bytes)
     await file.write(metadata(12, Buffer.of()), [Buffer.of(1)])

@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { defineMachine } from '../../library/index.ts'
 import { Cluster } from './cluster.ts'
 
-test('a query runs in the AsyncLocalStorage context of its caller, and commands and listeners in none', async (context) => {
+test('library: a read callback sees its caller’s AsyncLocalStorage context; commands and listeners see no caller’s context', async (context) => {
   const user = new AsyncLocalStorage<string>()
   const seen = new Set<string>()
   const see = (who: string): number[] => {

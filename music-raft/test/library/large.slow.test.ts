@@ -32,7 +32,7 @@ async function fill(node: NodeOf<typeof list>, writes: number): Promise<void> {
   for (let at = 0; at < writes; at += 1) await node.write('fill', FILLER)
 }
 
-test('library: random values come back after a snapshot, a restart and a backup', async (context) => {
+test('library: randomly generated values are read back in their JSON form after a restart from a snapshot, and from a backup', async (context) => {
   const cluster = await Cluster.start(context, list, 1)
   const samples = Array.from({ length: 300 }, (_, at) => sample(new Random(at + 1, 'value'), 0.2))
   const pushAll = () =>
@@ -53,7 +53,7 @@ test('library: random values come back after a snapshot, a restart and a backup'
   assert.deepEqual(await (await fresh.open(1)).read((items) => items), expected)
 })
 
-test('library: an unserializable Set in the state makes snapshots and backups fail, and the uncompacted log preserves it', async (context) => {
+test('library: a Set in the state, which JSON cannot hold, makes snapshots and backups fail, but survives a restart by log replay', async (context) => {
   const cluster = await Cluster.start(context, list, 1)
   const file = join(cluster.folder, 'backup')
   await cluster.node(1).write('pushSet', 'kept')
@@ -68,7 +68,7 @@ test('library: an unserializable Set in the state makes snapshots and backups fa
   await cluster.logs(/took a snapshot/)
 })
 
-test('library: a Map in the initial state and a second input argument are reported as mistakes', async (context) => {
+test('library: an unserializable Map in the initial state logs an error, and an extra argument to write() logs a warning', async (context) => {
   const cluster = await Cluster.plan(
     context,
     { ...list, initial: () => [{ a: new Map() }] } as typeof list,
@@ -147,7 +147,7 @@ test('library: the cluster serves while a snapshot or a backup pauses its leader
   for (const node of cluster.nodes) assert.equal(await node.read((items) => items.length), length)
 })
 
-test('library: calls on a single-node cluster survive a snapshot pause longer than their timeout', async (context) => {
+test('library: reads and writes on a single node succeed even if serializing a backup blocks them beyond their timeout', async (context) => {
   let until = 0
   function* save() {
     while (performance.now() < until) {

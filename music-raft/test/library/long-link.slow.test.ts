@@ -80,7 +80,7 @@ async function transfer(
   return { ms: Math.round(performance.now() - began), inFlight: inFlight() }
 }
 
-test('on a high-latency link, a snapshot transfer has several default HTTP/2 windows in flight', async (context) => {
+test('on a high-latency link, a snapshot transfer is not throttled by HTTP/2’s default 64 KiB flow-control window', async (context) => {
   const measured = await transfer(context, current)
   context.diagnostic(`this build: ${JSON.stringify(measured)}`)
   assert(measured.inFlight > 3 * 64 * 1024, `${measured.inFlight} bytes`)

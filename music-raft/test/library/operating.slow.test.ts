@@ -95,7 +95,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     for (const node of fresh.nodes) assert.deepEqual(await node.read(all), { kept: ['€'], new: 2 })
   })
 
-  test('library: a disk is rejected by another state machine, by another node, and when it is already open', async (context) => {
+  test('library: a data directory cannot be opened twice, with a different state machine, or under a different node id', async (context) => {
     const cluster = await Cluster.start(context, machine, 1)
     const options = cluster.options(1)
     await cluster.node(1).write('put', { key: 'a', value: 1 })

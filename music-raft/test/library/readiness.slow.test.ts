@@ -63,7 +63,7 @@ test('library: a node is not ready while successive attempts of a write time out
   assert(isReady(first))
 })
 
-test('library: nodes stay ready while each call is delayed by two slow batches of commands', async () => {
+test('library: nodes stay ready when the leader takes 2.5 s to handle each forwarded write', async () => {
   const { leader, first, write } = await cluster()
   const endpoint = leader.running?.network.transport?.endpoint ?? assert.fail()
   const { forwarded } = endpoint
@@ -80,7 +80,7 @@ test('library: nodes stay ready while a full disk refuses their writes', async (
   assert.deepEqual(await write(first, 30_000), [])
 })
 
-test('library: a leader that pauses for a snapshot hands over and stays ready, until the pause is too long', async () => {
+test('library: a leader blocked by taking a snapshot transfers leadership, and turns unready only after several seconds', async () => {
   const { leader, first, write } = await cluster()
   pause(leader)
   await write(first, 1500)
@@ -107,7 +107,7 @@ test('library: a leader that pauses for a snapshot serves reads and keeps leadin
   assert(leads(leader) && isReady(leader))
 })
 
-test('library: a read that would miss a write waits for the snapshot pause to end, even past its deadline', async () => {
+test('library: a read on a follower that lags while taking a snapshot waits, even past its deadline, and sees the latest write', async () => {
   const { world, workload, leader, first, write } = await cluster()
   const resume = first.server?.loop?.pause() ?? assert.fail()
   await write(leader, 100)

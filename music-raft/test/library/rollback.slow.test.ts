@@ -7,7 +7,7 @@ import { restoreBackup } from '../../library/index.ts'
 import { Cluster } from './cluster.ts'
 import { bankOf } from './operator/bank.ts'
 
-test('after a downgrade past a snapshot, a node logs the missing command, and a load() that throws leaves the disk unchanged', async (context) => {
+test('a downgraded state machine logs an error if its snapshot used a newer command, and leaves the disk intact if it cannot load it', async (context) => {
   const first = await Cluster.start(context, bankOf(3), 1)
   await first.node(1).write('fee', 7 as never)
   const file = join(first.folder, 'backup')

@@ -43,7 +43,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await node.write('add', ONE), 3, 'it votes again')
   })
 
-  test('a wiped node with an outdated peer list rejoins its cluster, even together with the other initial member', async (context) => {
+  test('both founders of a cluster that has since grown rejoin it after a disk wipe, although they list only each other as peers', async (context) => {
     const { cluster, first } = await grown(context, 2, 5)
     for (const id of [1, 2]) await cluster.wipe(id)
     await cluster.node(3).write('put', { key: 'a leader', value: 'is elected' })
@@ -52,7 +52,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await cluster.node(1).write('add', ONE), 2)
   })
 
-  test('a wiped node does not bootstrap while a member of its old cluster calls it, even one without a majority', async (context) => {
+  test('a wiped node starts no new cluster while a member of its old cluster contacts it, even if that cluster has no majority', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.wipe(1)
     await cluster.node(3).close()
@@ -64,7 +64,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await node.write('add', ONE), 2)
   })
 
-  test('a wiped node that bootstrapped a second cluster while the first was down stops, also after a restart', async (context) => {
+  test('a wiped node that founded a second cluster stops when its original cluster returns, and refuses to restart', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.close()
     await cluster.wipe(1)
@@ -113,11 +113,11 @@ describe('a call from another cluster', { concurrency: true }, () => {
     await callFromOutside(context, restored)
   })
 
-  test('a call from another cluster does not stop a bootstrap node whose cluster has other members', async (context) => {
+  test('a node that founded a cluster alone and has since added a member keeps serving when another cluster contacts it', async (context) => {
     await callFromOutside(context, (await grown(context, 1, 2)).cluster)
   })
 
-  test('a call from another cluster does not stop the last member of a larger cluster', async (context) => {
+  test('a node left alone by the removal of the other member keeps serving when another cluster contacts it', async (context) => {
     const cluster = await Cluster.start(context, machine, 2)
     await (await cluster.leader()).removeMember(2)
     await callFromOutside(context, cluster)

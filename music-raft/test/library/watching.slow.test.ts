@@ -140,7 +140,7 @@ describe('what a node tells its program', { concurrency: 3 }, () => {
     })
   }
 
-  test('library: a node with an empty disk does not overwrite a backup', async (context) => {
+  test('library: backup() fails on a node that holds no data yet, instead of writing an empty backup', async (context) => {
     const cluster = await Cluster.plan(context, machine, 3)
     const node = await cluster.open(1)
     assert.equal(await node.read(count, STALE), undefined)

@@ -30,7 +30,7 @@ function verdict(...history: QueueOperation[]): string {
   return check(queueModel, history).kind
 }
 
-test('linearizability checker: a read that returns less than an earlier read is stale', () => {
+test('linearizability checker: a read that misses a write which an earlier, finished read saw is a violation', () => {
   const added = operation(1, [0, 10], add('a'), applied(1, 1))
   const fresh = operation(2, [1, 2], queue, list('a'))
   assert.equal(verdict(added, fresh, operation(3, [3, 4], queue, list())), 'violation')
@@ -92,7 +92,7 @@ test('linearizability checker: the model keeps the arrival order of tracks acros
   assert.equal(verdict(...history, operation(1, [8, 9], queue, list('b', 'a'))), 'violation')
 })
 
-test('linearizability checker: a violation names the blocked operation, the concurrent ones, and where every linearization ends', () => {
+test('linearizability checker: a violation names the operation that fits no order, those concurrent with it, and the possible states', () => {
   const history = [
     operation(1, [0, 1], add('a'), applied(1, 1)),
     operation(2, [2, 9], add('b'), applied(2, 2)),

@@ -13,7 +13,7 @@ test('a few seeded simulations are safe under random faults, and live once they 
   }
 })
 
-test('a few simulations with partial failures keep the readiness rules while the faults last', async () => {
+test('in a few simulations of partial failures, nodes that report ready serve requests, and a healthy majority reports ready', async () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const { failure } = await runHalfFailures(seed)
     if (failure !== null) assert.fail(await story(seed, undefined, runHalfFailures))

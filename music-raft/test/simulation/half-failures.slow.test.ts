@@ -37,7 +37,7 @@ async function run(fixed: number, workload?: () => Workload): Promise<Map<string
   return totals
 }
 
-test('under lasting faults, ready queue nodes serve, and a healthy majority is ready', async () => {
+test('under lasting partial failures, music queue nodes that report ready serve requests, and a healthy majority reports ready', async () => {
   const totals = await run(100)
   for (const [what, least] of given === undefined ? Object.entries(worthwhile) : []) {
     assert((totals.get(what) ?? 0) >= least, `${what}: only ${totals.get(what)} times`)
@@ -54,10 +54,10 @@ test('a follower is not ready while its forwarded writes are stuck in the leader
   assert.equal((await runHalfFailures(2005054649)).failure, null)
 })
 
-test('under lasting faults, ready library nodes serve, and a healthy majority is ready', async () => {
+test('under lasting partial failures, Raft library nodes that report ready serve requests, and a healthy majority reports ready', async () => {
   await run(60, () => keyValueWorkload(machine, 0))
 })
 
-test('ready library nodes serve, and a healthy majority is ready, while nodes pause for snapshots', async () => {
+test('even while snapshots block them, Raft library nodes that report ready serve requests, and a healthy majority reports ready', async () => {
   await run(60, () => keyValueWorkload(machine))
 })

@@ -51,7 +51,7 @@ async function elect(leader: NodeProcess, nodes: readonly NodeProcess[]): Promis
   return leader.server.leadership.term
 }
 
-test('a disk copy from before the first election is rejected before its node takes part', async () => {
+test('a node whose disk is rolled back to before the first election refuses to start', async () => {
   const world = quietWorld({ voters: 3 })
   const [leader, , third] = world.nodes
   assert(leader !== undefined && third !== undefined)
@@ -148,7 +148,7 @@ const LEADERS = [
   [3, 3],
 ] as const
 
-test('divergent logs in one term: the returning nodes stop, and the others continue', async () => {
+test('if a disk rollback lets two majorities commit different entries in one term, nodes that return with the earlier entries stop', async () => {
   const songs = [
     ['a', 'x'],
     ['a', 'xyz'],
@@ -186,7 +186,7 @@ test('divergent logs in one term are detected even if the leader has fewer entri
   }
 })
 
-test('divergent logs in one term: if a returning node is elected, the others stop and nothing is served', async () => {
+test('if a disk rollback forked the log and a node of the abandoned branch is elected, the other branch’s nodes stop and none serves', async () => {
   const found = await fork({
     leaders: [1, 4],
     songs: ['a', 'x'],
@@ -197,7 +197,7 @@ test('divergent logs in one term: if a returning node is elected, the others sto
   assert.deepEqual(found, { queues: [], ended: [3, 4, 5] })
 })
 
-test('divergent logs in one term are detected even if the rolled-back node leads again with fewer entries', async () => {
+test('a log forked within one term is detected even if the same node led both branches and the later branch is shorter', async () => {
   const { ended } = await fork({
     leaders: [3, 3],
     songs: ['abc', 'x'],

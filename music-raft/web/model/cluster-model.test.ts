@@ -159,7 +159,7 @@ test('cluster page: a disconnected page shows neither a leader nor commits', () 
   assert.deepEqual([...model.blind], [{ from: BEGIN, until: BEGIN + 700 }])
 })
 
-test('cluster page: reachability is reset when the gateway switches to another node', () => {
+test('cluster page: when the event stream switches to another node, the previous node’s view of who is reachable is discarded', () => {
   const { model, tellers, take, now } = cluster()
   take(peer(tellers[0], 3, false, null))
   const { sequence } = tellers[1]
@@ -173,7 +173,7 @@ test('cluster page: reachability is reset when the gateway switches to another n
   assert.equal(clusterView(model, now()).nodes.find(({ id }) => id === 3)?.freshness, 'live')
 })
 
-test('cluster page: a leader that dies together with the page’s node is no longer shown as leader', () => {
+test('cluster page: a leader that dies together with the node streaming events to the browser is shown as not heard from', () => {
   const model = new ClusterModel({ kind: 'live', since: BEGIN })
   const [first, asked, next] = [new EventFactory(1), new EventFactory(2), new EventFactory(3)]
   model.take([hello(asked), asked.snapshot(state(2)), first.snapshot(leader())], BEGIN)
@@ -183,7 +183,7 @@ test('cluster page: a leader that dies together with the page’s node is no lon
   assert.deepEqual(roles.at(-1), { time: BEGIN, state: 'unheard', term: 0, until: null })
 })
 
-test('cluster page: a restart ends a node’s role, even if its downtime went unnoticed', () => {
+test('cluster page: a node’s period as leader ends in the timeline when it restarts, even if it was never seen to be down', () => {
   const { model, take } = cluster()
   take(new EventFactory(1, 'another', BEGIN + 9000).snapshot(state(1)))
   const led = model.roles.segments(1, BEGIN, BEGIN + 9000).find((each) => each.state === 'leader')

@@ -26,13 +26,13 @@ test('queue page: an empty queue is shown on first load only if a leader confirm
   assert.equal(page().confirmed('a', 1, 0), true)
 })
 
-test('queue page: the indexes of a restored cluster are not compared with those of the old one', () => {
+test('queue page: when the cluster id changes, a read is not discarded for having a lower log index than the old cluster’s reads', () => {
   const { confirmed, stale } = page()
   confirmed('a', 20)
   assert.deepEqual([stale('b', 0, 0), stale('b', 3), stale('b', 2)], [false, true, false])
 })
 
-test('queue page: a list from a node of an older release is shown only if the read was linearizable', () => {
+test('queue page: a queue listing without cluster id and log index, as older releases send, is shown only if read linearizably', () => {
   const { confirmed, stale } = page()
   confirmed('a', 20)
   assert.deepEqual([stale('', 0), confirmed('', 0), stale('a', 20)], [false, true, false])

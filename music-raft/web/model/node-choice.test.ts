@@ -14,7 +14,7 @@ function choose(said: readonly (number | null | 'silent' | 'locked')[], present:
   return chooseRoute(new Map(probes), 2, present)
 }
 
-test('queue page: the page prefers the node that served it, also during an election, and returns to it after a failover', () => {
+test('queue page: requests go to the node the page was loaded from, also during an election, and return to it once it recovers', () => {
   assert.deepEqual(choose([1, 1, 1]), OWN)
   assert.deepEqual(choose(['silent', null, 1]), OWN, 'node 3 still believes in the dead leader')
   assert.deepEqual(choose([null, null, null]), OWN)
@@ -33,7 +33,7 @@ test('queue page: the page leaves a node that is partitioned from the leader', (
   assert.deepEqual(choose([3, 4, 3, 'silent', 3]), other(1, true))
 })
 
-test('queue page: if no node serves the page, those that only require the token are identified', () => {
+test('queue page: if no node is usable, nodes that merely demand the API token are reported as alive, unlike silent ones', () => {
   assert.deepEqual(choose(['silent', 'silent', 'locked']), { kind: 'none', alive: [3] })
   assert.deepEqual(choose(['silent', 'silent', 'silent']), { kind: 'none', alive: [] })
 })

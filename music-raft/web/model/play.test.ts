@@ -34,7 +34,7 @@ test('queue page: playing a song that somebody else has just played does not pla
   assert.equal(await play(null, UNFINISHED), 'PlayTrack, later')
 })
 
-test('queue page: with older nodes, playing falls back to PlayNext, and reports if a different song was played', async () => {
+test('queue page: if the nodes are too old for PlayTrack, the page calls PlayNext, and reports if that played a different song', async () => {
   for (const refusal of [UNFINISHED, OLD_NODE]) {
     assert.equal(await play('a', refusal, [200, { id: 'a' }]), 'PlayTrack, PlayNext, done')
   }

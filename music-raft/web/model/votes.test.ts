@@ -28,14 +28,14 @@ test('queue page: withdrawn votes are not stored, and the oldest are evicted at 
   assert.deepEqual([votes.size, votes.has('t0'), votes.has('new')], [MAX_REMEMBERED, false, true])
 })
 
-test('queue page: a track counts as no longer queued only after the whole queue was read', () => {
+test('queue page: a track that the user voted for counts as gone only if it is missing from a complete listing of the queue', () => {
   const votes = counted(NONE, 'a', 1, 0)
   assert.deepEqual(notQueued(votes, part(1, 'b')), ['a'])
   assert.deepEqual(notQueued(votes, part(2, 'b')), [])
   assert.deepEqual(notQueued(votes, part(1, 'a')), [])
 })
 
-test('queue page: a vote expires only when its track is played after the vote', () => {
+test('queue page: the browser forgets a user’s vote if the track was played after the vote, but not if it was played before', () => {
   const votes = counted(NONE, 'a', 1, 7)
   assert.deepEqual(playedSince(votes, part(8, 'a', 'b')), [])
   assert.deepEqual(playedSince(votes, part(8, 'b', 'a')), ['a'])

@@ -42,7 +42,7 @@ async function slice(start: number, end: number, failure?: Error) {
   }
 }
 
-test('sliceOf yields the bytes of any range, but never completes if the source fails at its end', async () => {
+test('sliceOf yields any byte range of a stream, but withholds the last bytes and throws if the stream ends in an error', async () => {
   const damage = new Error('damaged')
   for (let start = 0; start < 10; start += 1) {
     for (let end = start + 1; end <= 10; end += 1) {

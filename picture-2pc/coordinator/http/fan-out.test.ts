@@ -70,7 +70,7 @@ async function* body(...parts: readonly Buffer[]) {
 
 const large = Buffer.from(Array.from({ length: 600_000 }, (_, index) => index % 251))
 
-test('upload fan-out: every receiver gets the header, the same bytes in bounded chunks, then the last message', async () => {
+test('upload fan-out: every receiver gets the header, the whole body in bounded chunks, and an end marker only on finish()', async () => {
   const receivers = [receiver(), receiver()]
   const fan = fanOut(receivers.map(({ sink }) => sink))
   const { size, sha256 } = await fan.send(body(large, Buffer.from('end')))

@@ -28,7 +28,7 @@ test('the number of ETags in If-Match is limited', () => {
   assert.throws(() => parseIfMatch([...tags, tag(255)].join()), { code: 'INVALID_ARGUMENT' })
 })
 
-test('if an older participant rejects a conditional change, the client is told to upgrade it', () => {
+test('if a participant is too old to support If-Match, its rejection reaches the client as UPGRADE_UNFINISHED', () => {
   assert.equal(refusalOf(new CodedError('INVALID_NAME'), '*').code, 'UPGRADE_UNFINISHED')
   assert.equal(refusalOf(new CodedError('INVALID_NAME'), undefined).code, 'INVALID_NAME')
   assert.equal(refusalOf(new CodedError('PICTURE_LOCKED'), '*').code, 'PICTURE_LOCKED')

@@ -67,7 +67,7 @@ test('thumbnails: a decoder process is reused, and replaced when its memory has 
   pidIn(await make(gif('c')))
 })
 
-test('thumbnails: the original of a picture with known dimensions is served if the decoder declines it or crashes', async (t) => {
+test('thumbnails: if the decoder rejects a picture or crashes, the original is served instead, provided it is known to be small', async (t) => {
   const { thumbnails, make } = setUp(t)
   const first = pidIn(await make(gif('a')))
   assert.equal(await make(gif('small odd')), 'original')
@@ -114,7 +114,7 @@ test('thumbnails: the job queue is bounded, drops abandoned jobs, and ends all j
   await ended(pid)
 })
 
-test('thumbnails: a picture that was replaced or does not arrive is not cached, and frees its permit', async (t) => {
+test('thumbnails: if a picture is replaced or times out while being fetched, nothing is cached and the next request succeeds', async (t) => {
   const { thumbnails, make, reader } = setUp(t, { decoders: 1, readMs: 10 })
   assert.equal(await make(gif('a'), undefined, reader(gif('b'))), 'changed')
   const silent: PictureReader = () => ({ next: () => new Promise(() => undefined) })

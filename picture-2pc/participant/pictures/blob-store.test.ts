@@ -36,7 +36,7 @@ test('the bytes of a picture are stored in a file with a random name', async () 
   assert.notEqual(again.blob, staged.blob, 'a file is never written twice')
 })
 
-test('BlobStore: at most two syncs run at a time, and senders that pause hold up no other', async () => {
+test('BlobStore: at most two fsyncs run at a time, and stalled uploads do not block other uploads', async () => {
   const syncs = { now: 0, most: 0 }
   const slow = await BlobStore.open(folder, {
     async watch(kind, work) {
@@ -78,7 +78,7 @@ test('BlobStore: a sweep removes orphaned files, and reports missing ones', asyn
   assert.deepEqual(await files(), [kept.blob])
 })
 
-test('BlobStore: a file can be removed twice; while it is being read, it stays readable', async () => {
+test('BlobStore: removing a file is idempotent, and a reader that has it open can still read it', async () => {
   const { blob } = await store.receive(chunks('abcd'), 4)
   const file = await store.read(blob)
   await store.remove(blob)

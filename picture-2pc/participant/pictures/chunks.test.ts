@@ -29,7 +29,7 @@ async function sizeOf(stream: ReturnType<typeof requests>): Promise<number> {
   return size
 }
 
-test('an upload stream is split into its header and the bytes up to the completion message', async () => {
+test('an upload stream yields the bytes between its header and its completion message, without waiting for the stream to end', async () => {
   assert.equal(await sizeOf(requests([name, data(3), data(0), data(4), last])), 7)
   assert.equal(await sizeOf(requests([name, last])), 0)
   assert.equal(

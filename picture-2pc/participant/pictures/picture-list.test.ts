@@ -24,7 +24,7 @@ test('PictureList: without any option it returns all pictures in the order of th
   assert.deepEqual([more, total], [false, 2])
 })
 
-test('PictureList: a page has no more pictures than fit into a message', () => {
+test('PictureList: one page of results has at most 10,000 pictures, whatever limit is requested', () => {
   const state = stateOf(Array.from({ length: 10_500 }, (_, index) => `n${index}`))
   for (const limit of [0, -1, 1_000_000]) {
     const { pictures, more, total } = new PictureList().page(state, { ...all, limit })
@@ -32,7 +32,7 @@ test('PictureList: a page has no more pictures than fit into a message', () => {
   }
 })
 
-test('PictureList: the list follows added and removed names; likes do not change its order', () => {
+test('PictureList: the listing reflects uploads and deletes, and likes do not change its order', () => {
   const list = new PictureList()
   const state = stateOf(['b'])
   assert.deepEqual(Object.keys(list.page(state, all).pictures), ['b'])
@@ -44,7 +44,7 @@ test('PictureList: the list follows added and removed names; likes do not change
   assert.deepEqual([Object.keys(pictures), total], [['a'], 1])
 })
 
-test('PictureList: pages of any size together have every name once, in order', () => {
+test('PictureList: paginating with any page size returns every picture exactly once, sorted by name', () => {
   const odd = fc.constantFrom('__proto__', 'constructor', '10', '9', 'é', '日本', 'a', 'Z', ' ')
   const names = fc.uniqueArray(fc.oneof(odd, fc.string({ minLength: 1, maxLength: 4 })))
   fc.assert(

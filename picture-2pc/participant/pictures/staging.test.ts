@@ -36,7 +36,7 @@ function halted() {
   return { body: body(), go }
 }
 
-test('upload staging: staged bytes are available to a vote only when all have arrived', async () => {
+test('upload staging: a transaction’s picture can be looked up only after all its bytes have arrived', async () => {
   const { body, go } = halted()
   assert.equal(staging.find('t'), null)
   const received = staging.receive('t', body, 10)
@@ -62,7 +62,7 @@ test('upload staging: bytes that could not be stored can be sent again', async (
   assert.equal((await staging.receive('t', chunks('ab'), 2)).size, 2)
 })
 
-test('upload staging: when the transaction is over, its bytes are removed, also those that are still coming', async () => {
+test('upload staging: dropping a transaction deletes its uploaded file, even while the upload is in progress', async () => {
   await staging.receive('t', chunks('ab'), 10)
   staging.drop('t')
   assert.equal(staging.find('t'), null)
@@ -76,7 +76,7 @@ test('upload staging: when the transaction is over, its bytes are removed, also 
   staging.drop('never heard of')
 })
 
-test('upload staging: the file of a prepared transaction stays when the other bytes are removed', async () => {
+test('upload staging: a file claimed by a prepared transaction stays on disk when its staging entry is dropped', async () => {
   await staging.receive('t', chunks('ab'), 10)
   staging.claim('t')
   staging.drop('t')
@@ -84,7 +84,7 @@ test('upload staging: the file of a prepared transaction stays when the other by
   assert.equal(await files(), 1)
 })
 
-test('upload staging: when the call ends, bytes that no vote has used are removed', async () => {
+test('upload staging: when the upload RPC ends, its file is deleted unless a prepared transaction has claimed it', async () => {
   await staging.receive('t', chunks('ab'), 10)
   await staging.withdraw('t', () => Promise.resolve())
   assert.equal(staging.find('t'), null)
@@ -92,7 +92,7 @@ test('upload staging: when the call ends, bytes that no vote has used are remove
   await staging.withdraw('never heard of', () => Promise.resolve())
 })
 
-test('upload staging: a vote that claimed the staged bytes before the upload call ended can still use them', async () => {
+test('upload staging: the file is kept if the upload RPC ends while its transaction is being prepared', async () => {
   const staged = await staging.receive('t', chunks('ab'), 10)
   assert.deepEqual(staging.find('t'), staged)
   await staging.withdraw('t', async () => {

@@ -46,7 +46,7 @@ test('openDisk: a first start succeeds even if creating the log uses the last fr
   assert.equal((await open(disk)).records.length, 1)
 })
 
-test('openDisk: a disk of another node, or of a newer build, is refused as such', async () => {
+test('openDisk: a data directory written by another node or by a newer build is refused with an error that says so', async () => {
   const disk = new MemoryDisk()
   await begin(disk)
   await assert.rejects(open(disk, 'b'), { name: 'ConfigError', message: /belongs to a/ })
@@ -70,7 +70,7 @@ test('openDisk fails if the log has an operation that only a newer build knows',
   await assert.rejects(open(disk), { name: 'ConfigError', message: /newer build.*the kind rename/ })
 })
 
-test('openDisk: the disk of a music node is not taken for an empty one', async () => {
+test('openDisk: a Raft node’s data directory is refused, not mistaken for an empty one', async () => {
   const disk = new MemoryDisk()
   disk.put('/data/current', Buffer.from('data-1\n'))
   await assert.rejects(open(disk), { name: 'ConfigError', message: /belongs to a music node/ })

@@ -15,13 +15,13 @@ for (const [name, bounds] of Object.entries(SMALL)) {
   })
 }
 
-test('the model checker’s allowed exceptions match the limits in the manual', () => {
+test('the violations that the model checker tolerates are exactly the limitations documented in WRONG-DISKS.md', () => {
   const page = readFileSync(join(import.meta.dirname, '../../../../docs/WRONG-DISKS.md'), 'utf8')
   const named = [...page.matchAll(/^\| \*\*([A-Z][^*]+)\*\* \|/gm)].map(([, name]) => name)
   assert.deepEqual(named.sort(), Object.keys(LIMITS).sort())
 })
 
-test('the model checker finds a counterexample for each documented limit once its exemption is removed', () => {
+test('with no violation tolerated, the model checker finds that losing the coordinator’s disk leaves a participant in doubt forever', () => {
   const { violation } = explore(cores, { ...SMALL['a changed disk'], only: ['c:empty'] }, {})
   assert.match(violation ?? '', /^in doubt for ever: n1: T1\n.*c starts on an empty disk/s)
 })

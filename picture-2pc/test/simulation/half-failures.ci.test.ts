@@ -4,7 +4,7 @@ import { runHalfFailures } from './half-failures.ts'
 
 const { SEED, SEEDS = '100' } = process.env
 
-test('under lasting faults, a 2PC cluster that reports ready commits transactions and serves pictures', async () => {
+test('with persistently slow or hung disks and faulty links, a 2PC cluster that reports ready does commit and serve pictures', async () => {
   const seen = new Set<string>()
   const seeds = SEED ? [Number(SEED)] : Array.from({ length: Number(SEEDS) }, (_, at) => at + 1)
   for (const seed of seeds) {

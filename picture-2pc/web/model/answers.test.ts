@@ -32,7 +32,7 @@ test('gallery: the answer to an abort has the vote and the reason of each partic
   })
 })
 
-test('gallery: an answer without a transaction names the nodes where the change took effect', () => {
+test('gallery: the result of an upload that bypasses 2PC lists the nodes that stored it and those that failed', () => {
   const one = { success: true, filename: 'a.png', node: 'grpc-node2' }
   assert.deepEqual(stateOfAnswer(200, one), { kind: 'done', nodes: ['grpc-node2'], failed: [] })
   const nodes = [
@@ -46,7 +46,7 @@ test('gallery: an answer without a transaction names the nodes where the change 
   })
 })
 
-test('gallery: a change without effect is shown as refused, and one that may have taken effect as unknown', () => {
+test('gallery: a 413 response is shown as refused; an unreachable node, internal error or malformed response as outcome unknown', () => {
   const kind = (status: number, body: unknown) => stateOfAnswer(status, body).kind
   assert.equal(kind(413, { error: 'too large', code: 'PICTURE_TOO_LARGE' }), 'refused')
   assert.equal(kind(503, { error: 'no answer', code: 'UNREACHABLE' }), 'unknown')
@@ -66,7 +66,7 @@ test('gallery: an unrecognized error, or one that may follow a commit, leaves th
   }
 })
 
-test('gallery: an unknown outcome is resolved only by a commit or an abort with the same idempotency key', () => {
+test('gallery: an unknown outcome stays unknown if the retry is refused, and is resolved if it returns commit or abort', () => {
   const kind = (body: object) => afterUnknown(stateOfAnswer(409, body)).kind
   for (const code of ['STOPPING', 'OVERLOADED', 'DISK_FULL', 'FILE_NOT_FOUND', 'PICTURE_EXISTS']) {
     assert.equal(kind({ code }), 'unknown', code)

@@ -85,7 +85,7 @@ test('transaction board: while the coordinator is dead, the page says which pict
   assert.match(lockedWords(told.board, 0), /, a\.png was locked\. .* may not decide alone/)
 })
 
-test('transaction board: the lock summary and the node cards agree, whichever event came last', () => {
+test('transaction board: all lock displays clear on commit, whether the participant’s or the coordinator’s event reports it', () => {
   const told = new FakeCluster()
   const assertLocked = (count: number) => {
     assert.equal(told.board.nodes.get(ONE)?.locksTotal, count)
@@ -111,7 +111,7 @@ test('transaction board: the lock summary and the node cards agree, whichever ev
   }
 })
 
-test('transaction board: a commit found on the disk after a restart is delivered again, and its outcome is known', () => {
+test('transaction board: a commit that a restarted coordinator resends is shown as committing, then as committed', () => {
   const told = new FakeCluster()
   told.begin('t1')
   for (const node of PARTICIPANTS) told.vote('t1', node)
@@ -155,7 +155,7 @@ test('transaction board: missing events are shown as a gap only in the lane of t
   )
 })
 
-test('transaction board: after a reconnect without resume, each node’s lane shows a gap for the time without events', () => {
+test('transaction board: if the event stream reconnects without replaying missed events, the timeline marks the gap', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
@@ -186,7 +186,7 @@ test('transaction board: events that a resumed stream repeats do not count twice
   assert.equal(told.transaction('t1').parts.get(ONE)?.failures, 1)
 })
 
-test('transaction board: events of an earlier incarnation that a resumed stream repeats do not mean a restart', () => {
+test('transaction board: a replayed event from before a node’s restart is not counted as another restart', () => {
   const told = new FakeCluster()
   told.begin('t1')
   const old = told.say(ONE, { kind: 'prepared', transactionId: 't1', filename: 'a.png' })
@@ -197,7 +197,7 @@ test('transaction board: events of an earlier incarnation that a resumed stream 
   assert.equal(told.board.nodes.get(ONE)?.restarts, 1)
 })
 
-test('transaction board: a page opened later learns from the states which transactions are open and which pictures are locked', () => {
+test('transaction board: when opened in mid-transaction, it learns of open transactions and locks from the nodes’ status reports', () => {
   const told = new FakeCluster()
   const open = openTransaction('t1', 400)
   told.status(COORDINATOR, { open: 1, transactions: [open] })

@@ -9,7 +9,7 @@ test('every picture name round-trips through its link', () => {
   }
 })
 
-test('gallery: an empty URL fragment opens the protocol view, an unknown one is no route, and a bare % stays in the name', () => {
+test('URL routing: an empty fragment opens the home view, an unknown one matches nothing, and a bare % in a picture name is kept', () => {
   assert.deepEqual(
     ['', '#main', '#gallery/5%'].map((hash) => routeOf(hash)),
     [HOME, null, { view: 'gallery', picture: '5%' }],

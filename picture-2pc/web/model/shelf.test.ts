@@ -24,7 +24,7 @@ test('gallery: pages of the picture list are appended in order, and a reloaded p
   assert.deepEqual(names(shelf), ['b', 'c'])
 })
 
-test('gallery: a picture is added, changed and removed at its place, but not beyond the loaded part of the list', () => {
+test('gallery: live updates add, change and remove pictures in name order, but add none past the part of the list loaded so far', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a', 'm'], 'm'))
   const [found] = page(['f'], null).pictures
@@ -50,7 +50,7 @@ test('gallery: a picture’s generation number changes when its content is repla
   assert.equal(shelf.pictures[0]?.generation, 1)
 })
 
-test('gallery: a replaced picture drops its old size and upload time, and a new upload time counts as a replacement', () => {
+test('gallery: replacing a picture clears its cached size and upload time, and a changed upload time is treated as a replacement', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a'], null))
   const [found] = page(['a'], null).pictures
@@ -87,7 +87,7 @@ test('gallery: after any changes the names are sorted, and each is there once', 
   )
 })
 
-test('gallery: pinned pictures are shown first and once, also beyond the pages that were read', () => {
+test('gallery: pictures pinned to the top appear first and only once, even if pagination has not reached them yet', () => {
   const shelf = new Shelf()
   const found = (name: string) => ({
     name,
@@ -112,7 +112,7 @@ test('gallery: pinned pictures are shown first and once, also beyond the pages t
   assert.deepEqual([shown(), shelf.unlisted.length], ['abc', 24])
 })
 
-test('gallery: a lagging participant’s list removes no picture or like while the other participants are unreachable', () => {
+test('gallery: while an up-to-date participant is unreachable, a lagging one’s listing does not roll back the pictures and likes shown', () => {
   const shelf = new Shelf()
   const after = (body: object, silent: readonly string[]) => {
     shelf.take('', pageOf(body, null, silent))

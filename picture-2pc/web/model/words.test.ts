@@ -10,7 +10,7 @@ function line(node: string, what: Moment['what']) {
   return lineOf({ node, start: 'a', sequence: 1, time: 0, what }, transaction)
 }
 
-test('gallery: sending and receiving a message each have a description that uses its name from the logs', () => {
+test('gallery: each sent or received 2PC message is described in a sentence that includes its type, such as VoteRequest', () => {
   const asked = { type: 'VoteRequest', from: 'http-node1', to: 'grpc-node1', number: 1 }
   const answered = { type: 'VoteAbort', from: 'grpc-node1', to: 'http-node1', number: 1 }
   assert.deepEqual(

@@ -49,7 +49,7 @@ test('graceful restarts do not make a diverged follower leader, and wiping its d
   await site.settle()
 })
 
-test('a diverged node stays unready after a snapshot and a restart, unless an older release set the flag', async () => {
+test('a node whose state has diverged stays unready after a snapshot and restart, unless an older release recorded the divergence', async () => {
   const { site, wrong } = await diverged('follower')
   await site.snapshot(wrong)
   await restart(site, wrong)
@@ -70,7 +70,7 @@ test('a diverged node that wins an election transfers leadership before healthy 
 })
 
 for (const hasSnapshots of [false, true]) {
-  test(`once a diverged leader stops, the other nodes become ready without a write, ${hasSnapshots ? 'after' : 'before'} a snapshot`, async () => {
+  test(`followers flagged for differing from a diverged leader become ready once it stops, ${hasSnapshots ? 'after' : 'before'} a snapshot`, async () => {
     const { site, wrong, sound } = await diverged('leader')
     for (const member of hasSnapshots ? sound : []) {
       await site.snapshot(member)

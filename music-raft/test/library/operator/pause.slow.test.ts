@@ -4,7 +4,7 @@ import { TIMEOUT_MS } from '../../../library/calls/call-queue.ts'
 import { Site } from './site.ts'
 
 for (const size of [1, 3]) {
-  test(`library: calls survive a long snapshot pause right after a restart, in a cluster of ${size}`, async () => {
+  test(`library: calls right after a restart succeed even if a snapshot blocks them beyond their timeout, in a cluster of ${size}`, async () => {
     const site = new Site(1)
     await site.found(size)
     const member = site.anyMember()
@@ -27,7 +27,7 @@ for (const size of [1, 3]) {
   })
 }
 
-test('library: without a majority, a write still fails in time despite repeated short snapshot pauses', async () => {
+test('library: without a majority, a write still times out promptly although the node keeps pausing briefly for snapshots', async () => {
   const site = new Site(1)
   await site.found(3)
   for (const member of site.members) await site.stop(member)

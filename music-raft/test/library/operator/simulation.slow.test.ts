@@ -6,7 +6,7 @@ import { operate } from './simulate.ts'
 const FIRST = Number(process.env['SEED'] ?? 1)
 const SEEDS = Number(process.env['SEEDS'] ?? 30)
 
-test('library: after each procedure of the manual, all members are ready and have every acknowledged write', async () => {
+test('library: after each documented operator procedure, all members are ready and have every acknowledged write', async () => {
   const seen = new Set<string>()
   for (let seed = FIRST; seed < FIRST + SEEDS; seed += 1) {
     for (const what of (await operate(seed, SEEDS === 1)).keys()) seen.add(what)

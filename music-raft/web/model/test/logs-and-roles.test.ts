@@ -56,7 +56,7 @@ test('cluster page: the segments of a log bar are contiguous and end at the last
   )
 })
 
-test('cluster page: the log tail shows the shortest and the longest log on one axis', () => {
+test('cluster page: zoomed to the ends of the logs, the index axis includes every node’s last index, however far apart', () => {
   const index = fc.integer({ min: 1, max: 5_000_000 })
   fc.assert(
     fc.property(index, index, (one, other) => {

@@ -42,7 +42,7 @@ test('message diagram: a request and its response are drawn as separate messages
   assert.deepEqual([...log.arrows].map(styleOf), ['election', 'refusal'])
 })
 
-test('message diagram: a send or receive event alone implies nothing about the other end', () => {
+test('message diagram: a message that only its sender has reported has no arrival time', () => {
   const log = new MessageLog()
   log.takeMessage(append(1), 100)
   assert.equal(log.arrows.at(0)?.receivedAt, null)
@@ -104,7 +104,7 @@ test('message diagram: many messages are drawn as bundles without omitting any, 
   )
 })
 
-test('message diagram: the time slices of the diagram keep their messages as time advances', () => {
+test('message diagram: a bundle of messages keeps its time span and contents as the diagram scrolls', () => {
   const log = new MessageLog()
   for (let number = 0; number < 5000; number += 1) log.takeMessage(append(number), 1000 + number)
   const middle = (begin: number) =>
@@ -166,7 +166,7 @@ test('message diagram: pausing freezes the diagram, and resuming returns to the 
   assert.equal(clock.end(15_000, 0), 15_000 - DELAY_MS)
 })
 
-test('message diagram: slow motion slows down and zooms in by the same factor, from the moment shown', () => {
+test('message diagram: at a tenth of the speed, the diagram advances ten times slower and shows a tenth of the time span', () => {
   const clock = new ViewClock()
   clock.setSpeed(0.1)
   assert.equal(clock.span, SPAN_MS / 10)

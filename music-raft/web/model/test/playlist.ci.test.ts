@@ -29,7 +29,7 @@ test('playlist import: an interrupted load resumes at the first track not known 
   assert.notEqual(afterBatch(NOT_BEGUN, { state: 'done', message: '', codes: [] }).problem, '')
 })
 
-test('playlist import: rows that are no songs are counted, and a list is read up to its limit', async () => {
+test('playlist import: invalid rows are skipped and counted, and the file is cut off after MAX_ROWS rows', async () => {
   const list = await read(`id,title,duration\nbad,B,soon\n${'a,A,200\n'.repeat(MAX_ROWS)}`)
   assert.ok(list.kind === 'understood')
   const { tracks, skipped, problems, isCut } = list

@@ -10,7 +10,7 @@ const DONE = { kind: 'done', message: '' } as const
 const UNKNOWN = { kind: 'unknown', message: 'no answer' } as const
 const LATER = { kind: 'later', message: 'no leader' } as const
 
-test('the outbox sends one write at a time, in order, with increasing request ids', () => {
+test('queue page: pending writes are sent one at a time, in order, with increasing request ids', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.add(ADD)
@@ -21,7 +21,7 @@ test('the outbox sends one write at a time, in order, with increasing request id
   assert.equal(outbox.next()?.requestId, 2)
 })
 
-test('queue page: completed writes become uncertain when the cluster is replaced', () => {
+test('queue page: when a different cluster takes over, acknowledged writes are marked as uncertain, and unsent ones keep waiting', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.add(ADD)
@@ -60,7 +60,7 @@ test('queue page: an unknown outcome stays unknown when a later attempt has no e
   assert.equal(outbox.writes[0]?.state, 'abandoned', 'never called refused')
 })
 
-test('queue page: a write that had no effect is retried, and shown as such', () => {
+test('queue page: a write that was temporarily refused is marked as retrying until it is sent again', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.sent(1)
@@ -87,7 +87,7 @@ test('queue page: an abandoned write is reported as having no effect only if no 
   assert.equal(outbox.writes[0]?.state, 'abandoned', 'a late answer changes nothing')
 })
 
-test('queue page: the outbox bounds both pending and finished writes', () => {
+test('queue page: the lists of pending and of finished writes are both bounded', () => {
   const outbox = new Outbox()
   for (let times = 0; times < MAX_OPEN; times += 1) assert.ok(outbox.add(ADD))
   assert.equal(outbox.add(ADD), null)
@@ -184,7 +184,7 @@ test('queue page: a write whose session has expired ends as unknown, and the nex
   }
 })
 
-test('queue page: the duplicate check finds a song under any id, but not by a part of its title', () => {
+test('queue page: the duplicate check matches the whole title and artist, ignoring case and track id', () => {
   const tracks = [
     { id: '1', title: 'Retry', artist: 'Others' },
     { id: '2', title: 'Retry', artist: 'The  Followers' },

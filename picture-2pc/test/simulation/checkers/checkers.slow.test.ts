@@ -74,7 +74,7 @@ test('the checker detects an abort although all voted yes and nothing failed', a
   await assertSees(nonTriviality, /^non-triviality: /, aborts, true)
 })
 
-test('the termination checker detects a leftover lock, an undecided node and an unsettled run', async () => {
+test('the termination checker detects a leftover lock, a node that never decides, and a simulation that never quiesces', async () => {
   await assertSees(termination, /^termination: n1 holds a lock/, (world) => {
     n1(world).core.state.locks.set('p0.png', 'T0')
   })
