@@ -27,7 +27,7 @@ test('bench: p99 latency is computed from the calls of all rounds together, so a
   assert.deepEqual([ours?.p50Ms, ours?.p99Ms], [1, 50])
 })
 
-test('bench: a round during which the machine stalled changes neither the mean nor its error margin', () => {
+test('bench: one extremely slow outlier round changes neither the mean nor its error margin', () => {
   const { mean, error } = spreadOf([0.9, 1, 1.1, 1.2, 0.8])
   const disturbed = spreadOf([0.9, 1, 1.1, 1.2, 0.01])
   assert.deepEqual([disturbed.mean, disturbed.error, disturbed.least], [mean, error, 0.01])

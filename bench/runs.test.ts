@@ -14,7 +14,7 @@ function measured(ours: number) {
   return { rounds: 10, versions: {}, rows: [row], facts: [fact] }
 }
 
-test('bench: repeated runs alternate which system is measured first to cancel order bias, and their spread gives the error margin', async () => {
+test('bench: repeated runs alternate which of the two compared systems is measured first, so that order bias cancels out', async () => {
   const { runs, rows, facts } = await repeat(6, async (reversed) => measured(reversed ? 80 : 125))
   const { ratio, figures } = rows[0] ?? assert.fail()
   assert.deepEqual([runs, ratio?.mean, ratio?.least, ratio?.most], [6, 1, 0.8, 1.25])

@@ -43,7 +43,7 @@ test('AdmissionQueue: new clients are admitted after one stall timeout, even beh
   }
 })
 
-test('AdmissionQueue: a client loses its permit only if its transfer has stalled and a waiting client can use the permit', (t) => {
+test('AdmissionQueue: an admitted client is evicted only if its transfer has stalled and the eviction lets a waiting client in', (t) => {
   const { enter, pass, evicted } = start(t, 4, 1)
   let bytes = 0
   enter('moving', () => (bytes += 20))

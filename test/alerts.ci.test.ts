@@ -32,7 +32,7 @@ test('each Prometheus alert fires when it is due and not before, and the configu
   }
 })
 
-test('the clusters export the metrics that the alerts use, and a lost majority is detected', {
+test('the clusters export every metric that the Prometheus alerts use, and NoLeader fires when Raft loses its majority', {
   skip,
 }, async () => {
   await using music = await RaftCluster.start({ size: 3 })

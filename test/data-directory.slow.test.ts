@@ -85,7 +85,9 @@ describe('an unusable data directory is a configuration error', () => {
   })
 })
 
-test('data recovered by root stay usable for the node’s user', { skip: noOther }, async () => {
+test('after root runs the recovery tool, the data files still belong to the node’s OS user, and the node starts with its songs', {
+  skip: noOther,
+}, async () => {
   await using cluster = await RaftCluster.create({ size: 1 })
   const { child, dataDir } = cluster.node(1)
   chmodSync(cluster.folder, 0o755)

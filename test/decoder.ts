@@ -94,7 +94,7 @@ export function testDecoder<T>(name: string, decoder: Decoder<T>): void {
   const wrong = damaged(valid, words)
   const mend = (bytes: Buffer) => decoder.mend?.(bytes) ?? bytes
   const examples = once.map((bytes): [Buffer] => [mend(Buffer.from(bytes))])
-  void test(`${name}: the decoder accepts valid input, and damaged input only if the result can be encoded again`, async () => {
+  void test(`${name}: the decoder accepts valid input, and either rejects corrupted input or returns a value that can be encoded again`, async () => {
     await fc.assert(
       fc.asyncProperty(valid, async (bytes) => assert(await accepts(bytes))),
       { ...LOOK, numRuns: 30 },

@@ -50,7 +50,7 @@ function assertExits(child: Child, request: () => Promise<unknown>): Promise<voi
   })
 }
 
-describe('another cluster’s directory stays unchanged when it is swapped in', {
+describe('a running node whose data directory is replaced by another cluster’s', {
   skip: needsShell,
 }, () => {
   before(async () => {
@@ -66,12 +66,12 @@ describe('another cluster’s directory stays unchanged when it is swapped in', 
     await writeSavedState(join(foreign, 'http-node1'), { core: { lineage: { log: 'other' } } })
   })
 
-  test('another cluster’s data directory stays unchanged if swapped in under a music node that gets requests', async () => {
+  test('a music node that receives requests does not modify the other cluster’s files', async () => {
     await using cluster = await RaftCluster.start({ size: 1 })
     await assertExits(cluster.node(1).child, () => cluster.node(1).add(`${Math.random()}`))
   })
 
-  test('another cluster’s data directory stays unchanged if swapped in under an idle music node whose snapshot is due', async () => {
+  test('an idle music node exits when its snapshot is due, without modifying the other cluster’s files', async () => {
     await using cluster = await RaftCluster.start({
       size: 1,
       env: { SNAPSHOT_INTERVAL_MS: '15000' },
@@ -80,19 +80,19 @@ describe('another cluster’s directory stays unchanged when it is swapped in', 
     await assertExits(cluster.node(1).child, async () => undefined)
   })
 
-  test('another cluster’s data directory stays unchanged if swapped in under a participant that gets a picture', async () => {
+  test('a participant that receives an upload does not modify the other cluster’s files', async () => {
     await using cluster = await PictureCluster.start({ participants: 1 })
     await assertExits(cluster.participant('grpc-node1'), () => cluster.upload('a', 'bytes'))
   })
 
-  test('another cluster’s data directory stays unchanged if swapped in under a participant that removes a picture', async () => {
+  test('a participant that deletes a picture does not modify the other cluster’s files', async () => {
     await using cluster = await PictureCluster.start({ participants: 1 })
     await cluster.upload('a', 'bytes')
     await assertExits(cluster.participant('grpc-node1'), () => cluster.deleteEverywhere('a'))
   })
 
   for (const node of ['http-node1', 'grpc-node1']) {
-    test(`another cluster’s data directory stays unchanged if swapped in under ${node}, whose log grows`, async () => {
+    test(`${node} does not modify the other cluster’s files when its log grows`, async () => {
       await using cluster = await PictureCluster.start({ participants: 1 })
       const names = Array.from({ length: 40 }, (_, at) => `${at}`.padEnd(255, 'x'))
       for (const name of names) await cluster.upload(name, 'bytes')
@@ -113,7 +113,7 @@ describe('another cluster’s directory stays unchanged when it is swapped in', 
     })
   })
 
-  test('another cluster’s data directory stays unchanged if swapped in under each kind of process that shuts down', async () => {
+  test('a music node, coordinator or participant that shuts down does not modify the other cluster’s files', async () => {
     await using pictures = await PictureCluster.start({ participants: 1 })
     await pictures.upload('a', 'bytes')
     await using music = await RaftCluster.start({ size: 1 })

@@ -27,7 +27,7 @@ test('an ordinary user installs the program from a Git address', {
   await findAgain(user)
 })
 
-test('npm pack in a fresh clone makes a file that npx runs, also the second time', {
+test('npm pack can be run twice in a fresh clone, and npx runs the resulting tarball', {
   skip: needsLinux || needsThorough,
 }, async (context) => {
   const user = await OrdinaryUser.create(context)

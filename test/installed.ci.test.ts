@@ -12,7 +12,7 @@ import { findAgain, tryOut } from './tried-out.ts'
 
 const run = promisify(execFile)
 
-test('an ordinary user installs the package anywhere, and a newer one over it, and keeps all data', {
+test('a non-root user can install the npm package, run it, and upgrade it without losing data', {
   skip: needsLinux,
 }, async (context) => {
   const user = await OrdinaryUser.create(context)

@@ -40,7 +40,7 @@ test('one Raft node’s fault injection API can make another node start an elect
   assert.deepEqual(await other.child.exit, { code: null, signal: 'SIGKILL' })
 })
 
-test('a partitioned participant does not vote; a cross-site page cannot inject faults', async (context) => {
+test('the fault injection API can partition a participant so that uploads abort, and rejects cross-site requests', async (context) => {
   const cluster = await PictureCluster.start({ participants: 2, env: FAULTS })
   context.after(() => cluster.stop())
   const { url } = cluster

@@ -65,7 +65,7 @@ test('the closed-loop load generator keeps the requested number of calls in flig
   assert.equal(counts.failed, 0)
 })
 
-test('closedLoop: calls that end during the warm-up do not count, and neither does their time', async () => {
+test('closedLoop: the warm-up is excluded from the measured call count, duration and latencies', async () => {
   // 90 ms each while cold, 10 ms after.
   const { counts } = await run(1, { warmMs: 185, ms: 100 }, (time) =>
     time.sleep(time.now() < 180 ? 90 : 10),

@@ -42,7 +42,7 @@ test('npm start: ports.json may have the encodings that PowerShell writes', asyn
   }
 })
 
-test('npm start: ports.json is honored also in a checkout that must be built first', {
+test('npm start: the check for ports in use applies the overrides in ports.json even before the project has been built', {
   skip: needsShell,
 }, async (context) => {
   const clone = temporaryFolder('unbuilt-')

@@ -4,7 +4,7 @@ import { RAFT_RETAINED_KINDS } from '../../music-raft/server/event-stream/types.
 import { EventFactory, hello, leader, peer, state } from '../../music-raft/web/model/test/events.ts'
 import { StreamState } from './stream-state.ts'
 
-test('gateway: a new event subscriber gets each node’s latest state and past elections, but nothing of a node that has gone silent', () => {
+test('gateway: a new event subscriber first gets the latest state and past election events of each node that was heard from recently', () => {
   const [first, second, third] = [new EventFactory(1), new EventFactory(2), new EventFactory(3)]
   const known = new StreamState(hello(first), RAFT_RETAINED_KINDS)
   const won = second.tell('becameLeader', { term: 4 })

@@ -27,7 +27,7 @@ for (const engine of ['compose', 'swarm']) {
     }
   })
 
-  test(`${engine}: the suggested commands to restore a backup cover all nodes, starting with the one whose container prints them`, () => {
+  test(`${engine}: the backup-restore commands that a node suggests restore that node first, then all the others`, () => {
     const commands = clusterOf(engine).commands({ do: 'restore' })
     assert.deepEqual(commands.join().match(/node\d/g), ['node2', 'node3', 'node1'])
   })

@@ -101,7 +101,7 @@ test('npm start: a node is killed, started and stopped on request', async (conte
   assert.ok(runner.lines.includes('second | second stops'))
 })
 
-test('npm start: a node is paused and resumed on request, and stops also while it is paused', {
+test('npm start: a node can be paused and resumed, and a paused node can still be shut down gracefully', {
   skip: isWindows && 'Windows cannot pause a process',
 }, async (context) => {
   const { runner, order, state } = await started(context)

@@ -62,7 +62,7 @@ for (const inner of ['.', 'data-1']) {
       await assertRefused(data, StorageFailure)
     })
 
-    test('DirectoryGuard: writes fail while the locked data directory is swapped for a copy of itself, and succeed once it is back', async (context) => {
+    test('DirectoryGuard: writes fail while a copy stands in place of the locked data directory, and succeed once the original is back', async (context) => {
       const data = await newDisk(context)
       await rename(data.path, `${data.path}-away`)
       await cp(`${data.path}-away`, data.path, { recursive: true })

@@ -36,7 +36,7 @@ test('a power cut at every step of replaceFile leaves the old or the new content
   }
 })
 
-test('a power cut while a file is replaced in parts leaves the old or the new one, whole', async () => {
+test('a power cut while replaceFile writes its content in several chunks leaves either the complete old file or the complete new one', async () => {
   const content = {
     chunks: [fresh.subarray(8, 1000), fresh.subarray(1000)],
     headerBytes: 8,

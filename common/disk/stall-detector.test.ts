@@ -27,7 +27,7 @@ function setUp() {
   return { disk, changes, pass, hasTimer: () => timer !== null }
 }
 
-test('StallDetector: a disk is stalled after 10 s without progress, and no longer when the work ends', async () => {
+test('StallDetector reports a disk as stalled once an operation has hung for 10 s, and as healthy again when it completes', async () => {
   const { disk, changes, pass, hasTimer } = setUp()
   let finish = () => {}
   const work = disk.watch('log', new Promise<void>((resolve) => (finish = resolve)))

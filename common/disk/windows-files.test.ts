@@ -7,7 +7,7 @@ import { replaceFile } from './durable-file.ts'
 import { nodeFileSystem } from './file-system.ts'
 import { openCopy, retryWhileOpen } from './windows-files.ts'
 
-test('on every system, a file that is being read can be replaced, and its reader goes on', async () => {
+test('on any operating system, a file that is open for reading can be replaced, and the reader still gets the old content', async () => {
   const path = join(temporaryFolder('replaced-'), 'snapshot')
   await replaceFile(path, Buffer.from('old'))
   const fd = await nodeFileSystem.open(path, 'read')

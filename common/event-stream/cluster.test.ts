@@ -41,7 +41,7 @@ function cluster() {
   return { ...own, all, listening, members, say }
 }
 
-test('ClusterFeed subscribes to other nodes only while it has viewers', () => {
+test('ClusterFeed subscribes to the other nodes’ events only while it has subscribers of its own', () => {
   const { all, listening, clock, log } = cluster()
   assert.equal(listening.size, 0)
   const attached = all.feed.attach(new TestSink())
@@ -88,7 +88,7 @@ test('ClusterFeed merges the events of all nodes, and reports which nodes are un
   )
 })
 
-test('ClusterFeed: a late viewer gets each node’s latest state, retained events and reachability', () => {
+test('ClusterFeed: a late subscriber first gets each node’s latest state, its past election events and whether it is reachable', () => {
   const { all, listening, clock, say } = cluster()
   all.feed.attach(new TestSink())
   const heard = [

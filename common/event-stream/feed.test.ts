@@ -55,7 +55,7 @@ test('event feed: every subscriber gets all events, numbered consecutively from 
   assert.deepEqual(later, ['status', 'status', 'status'], 'and one in every quiet second')
 })
 
-test('event feed: a viewer that lost its connection goes on after the last id, and is told how many events are missing', () => {
+test('event feed: a reconnecting subscriber resumes after its last event id, and is told how many events are no longer buffered', () => {
   const { log, clock, happen } = testLog({ capacity: 8 })
   const first = new TestSink()
   const attached = log.feed.attach(first)
@@ -83,7 +83,7 @@ test('event feed: a viewer that lost its connection goes on after the last id, a
   )
 })
 
-test('event feed: the number of missed events is unknown when resuming across a restart or a time without viewers', () => {
+test('event feed: a reconnecting subscriber’s missed-event count is unknown if the feed restarted, or was off for lack of subscribers', () => {
   const { log, clock, happen } = testLog()
   const first = new TestSink()
   const attached = log.feed.attach(first)
@@ -115,7 +115,7 @@ test('event feed: the number of missed events is unknown when resuming across a 
   }
 })
 
-test('event feed: a viewer that does not read holds little memory, and is told later how many events were dropped', () => {
+test('event feed: events do not pile up for a subscriber that stops reading; when it reads again, it is told how many were dropped', () => {
   const { log, clock, happen } = testLog({ capacity: 64 })
   const dead = new TestSink(1)
   const attached = log.feed.attach(dead)
@@ -139,7 +139,7 @@ test('event feed: a viewer that does not read holds little memory, and is told l
   assert.equal(rest.at(-1)?.sequence, log.sequence)
 })
 
-test('event feed: a viewer that reads nothing for a minute is disconnected; the others get keepalives', () => {
+test('event feed: a subscriber that reads nothing for a minute is disconnected, while the others get keepalives', () => {
   const { log, clock } = testLog()
   const dead = new TestSink(1)
   log.feed.attach(dead)
@@ -169,7 +169,7 @@ test('event feed: a subscriber beyond the limit is rejected, but a peer node tha
   assert.throws(() => log.feed.attach(new TestSink()), { code: 'TOO_MANY_VIEWERS' })
 })
 
-test('event feed: viewers that never read cannot keep a new viewer out', () => {
+test('event feed: at the subscriber limit, the oldest long-connected subscriber is disconnected to admit a new one', () => {
   const { log, clock, happen } = testLog()
   const silent = Array.from({ length: MAX_VIEWERS }, () => new TestSink())
   for (const sink of silent) log.feed.attach(sink)
@@ -200,7 +200,7 @@ test('event feed: closing ends every stream and leaves no timer', () => {
   assert.throws(() => log.feed.attach(new TestSink()), { code: 'STOPPING' })
 })
 
-test('event feed: text from users can neither break a line nor become HTML', () => {
+test('event feed: line breaks and HTML characters in user-supplied text are escaped in the serialized event', () => {
   const { log, clock } = testLog({ capacity: 1000 })
   const sink = new TestSink()
   log.feed.attach(sink)

@@ -5,7 +5,7 @@ import { withTap } from './rpc-tap.ts'
 
 const seen: RpcInfo = { rpc: 'AddTrack', node: '1', peer: '2', request: undefined }
 
-test('withTap reports RPCs to an observer only while it is active, and leaves their log lines unchanged', () => {
+test('withTap passes logged RPCs to an observer only while the observer is enabled, and does not change the log lines', () => {
   const shown: string[] = []
   const tap = {
     active: false,

@@ -73,7 +73,7 @@ test('serveEvents: a client that never reads its stream uses little server memor
   await eventually('both are gone', () => log.feed.viewers === 0)
 })
 
-test('serveEvents: a browser that lost the connection goes on with Last-Event-ID', async (t) => {
+test('serveEvents: a client that reconnects with Last-Event-ID gets the events it missed, without duplicates', async (t) => {
   const { log, url } = await serving(t)
   const first = await EventSourceClient.open(url)
   log.emit({ kind: 'thing', text: 'one' })
@@ -88,7 +88,7 @@ test('serveEvents: a browser that lost the connection goes on with Last-Event-ID
   second.close()
 })
 
-test('serveEvents: a viewer that closes its connection is forgotten at once', async (t) => {
+test('serveEvents: a client that closes its connection is unsubscribed', async (t) => {
   const { log, port } = await serving(t)
   const leaving = connect({ host: '127.0.0.1', port, allowHalfOpen: true })
   leaving.resume()

@@ -91,7 +91,7 @@ test('WatchClient reports the connection as lost when the watched process goes s
   client.close()
 })
 
-test('WatchClient: the stream ends if a process other than the expected one answers', async () => {
+test('WatchClient cancels its event stream if the server turns out not to be the process it meant to watch', async () => {
   const { client, told, way, pass, last } = watching()
   await pass(100)
   way.isRight = false

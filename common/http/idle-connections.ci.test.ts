@@ -27,7 +27,7 @@ async function serve(t: TestContext, maxConnections: number) {
 }
 
 describe('idle connections', { concurrency: true }, () => {
-  test('HTTP server: a used connection outlives a proxy’s keep-alive time of one minute', async (t) => {
+  test('HTTP server: after a request, an idle connection stays open for longer than a proxy’s one-minute keep-alive', async (t) => {
     const { socket, ask } = await (await serve(t, 8))()
     await ask()
     await sleep(PROXY_IDLE_MS + 1000)

@@ -43,7 +43,7 @@ test('refuseMisspelled accepts the correct query parameter and unrelated ones su
   )
 })
 
-test('refuseMisspelled accepts real words that resemble the expected query parameter', () => {
+test('refuseMisspelled does not mistake a real word such as "mode" for a typo of the query parameter "node"', () => {
   const words = `note mode code none nose nope Mode NOTE code[] code2 anode inode inode_count nodejs NodeJS node.js
     nodejs_version node-js-version NODE_ENV node_version nodelay noDelay no_delete nodebug no-default casino_deal`
   for (const name of words.split(/\s+/)) {

@@ -103,7 +103,7 @@ test('page server: HEAD returns the headers alone, and other methods are refused
   assert.equal(post.status, 404)
 })
 
-test('the lab’s content security policy allows only the scripts and styles in its own page', async (t) => {
+test('the lab page’s content security policy allows its inline scripts and styles by hash, without unsafe-inline', async (t) => {
   const folder = await built(t)
   await mkdir(join(folder, 'lab'))
   const page = '<style>a{}</style><script type="module">let a = 1\n</script><noscript>x</noscript>'

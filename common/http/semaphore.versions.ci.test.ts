@@ -91,7 +91,7 @@ function steadyReader(t: TestContext, port: number, rate: number): void {
   t.after(() => socket.destroy())
 }
 
-test('TransferSemaphore: while others wait, steady readers of 17 KiB a second and more go on, and slower ones are evicted', {
+test('TransferSemaphore: when requests are queued, a download at 4 KiB/s is evicted, but downloads at 17 KiB/s or more are not', {
   skip: process.platform !== 'linux' && 'only Linux lists what a client has yet to receive',
 }, async (t) => {
   const rates = [17, 28, 100, 4]

@@ -67,7 +67,7 @@ test('HTTP server: a request half received at shutdown is answered, as the last 
   assert.match(heard(), /connection: close.*done/is)
 })
 
-test('HTTP server: a request that is on its way when the server begins to close is answered', async (t) => {
+test('HTTP server: a request that arrives on an open connection just after shutdown begins is still answered', async (t) => {
   const { close, ask } = await serving(t, (_request, response) => {
     response.end('done')
   })

@@ -44,7 +44,7 @@ test('repair refuses to replace a disk if it would now lose more writes than the
   await assert.rejects(guarded.check(), /has changed since the plan was shown.*a 1\/6/)
 })
 
-test('repair reports no data loss merely because a still-running node’s disk has advanced since the cluster was inspected', async () => {
+test('repair does not warn of data loss merely because a running node has written more log entries since it was inspected', async () => {
   const guarded = await guard('n', async () => at('a', 1, 5), at('a', 1, 4), true)
   assert.deepEqual(guarded.losses, [])
   await guarded.check()

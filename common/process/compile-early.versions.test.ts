@@ -23,7 +23,7 @@ function setsFlags(code: string): boolean {
   return JSON.parse(stdout)
 }
 
-test('a node tunes V8’s compiler with valid flags once it has served a hundred RPCs', {
+test('a node sets its V8 JIT tuning flags after 100 RPCs in quick succession, and not before', {
   skip,
 }, () => {
   assert.equal(setsFlags('compileEarlyOnceBusy(); calls(99, 10)'), false)
@@ -38,6 +38,8 @@ test('a node’s V8 compiler flags are tuned only under load: a day of heartbeat
   assert.equal(setsFlags(`${idle}; calls(200, 10)`), true)
 })
 
-test('a program that is not a node sets no V8 flags', { skip }, () => {
+test('a process that has not opted in to JIT tuning sets no V8 flags, however many RPCs it handles', {
+  skip,
+}, () => {
   assert.equal(setsFlags('calls(1000, 1)'), false)
 })

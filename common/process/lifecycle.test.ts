@@ -71,7 +71,7 @@ for (const [event, why] of [
   ['SIGINT', 'SIGINT'],
   ['disconnect', 'the end of npm start'],
 ] as const) {
-  test(`${event} shuts down gracefully with exit 0, even during startup`, async () => {
+  test(`on ${event}, a process shuts down gracefully with exit code 0, even during startup`, async () => {
     const done: string[] = []
     const { code, lines } = await run(async (_fatal, process) => {
       process.emit(event)

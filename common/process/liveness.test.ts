@@ -13,7 +13,7 @@ const dockerfile = readFileSync(join(import.meta.dirname, '../../../Dockerfile')
 /** The shell command that a container runs every few seconds. */
 const [, check = ''] = /^HEALTHCHECK .*CMD (.+)$/m.exec(dockerfile) ?? []
 
-test('the health check of the image notices a process whose event loop or disk is stuck', {
+test('the container health check fails while the process’s event loop is blocked, or its disk fails or hangs', {
   skip: needsLinux,
 }, async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'sign-of-life-'))

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { test } from 'node:test'
 import { needsLinux } from '../../test/needs.ts'
 
-test('a process that cannot open any file still answers with its status', {
+test('residentBytes returns 0 instead of throwing when the process has run out of file descriptors', {
   skip: needsLinux,
 }, () => {
   const module = JSON.stringify(new URL('./resident-bytes.js', import.meta.url))

@@ -46,7 +46,7 @@ function fill(pipe: number): void {
   }
 }
 
-test('a process whose log nobody reads exits on SIGTERM, and when its disk fails', {
+test('a process whose log output is blocked still exits on SIGTERM or on a fatal disk error', {
   skip: needsShell,
 }, async () => {
   assert.deepEqual(await endOf('SIGTERM'), { code: 0 })

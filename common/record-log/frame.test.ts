@@ -73,14 +73,14 @@ test('RecordLog: every disk sector of an encoded frame has at least four non-zer
   )
 })
 
-test('RecordLog: a frame is only valid at the place and in the segment where it was written', () => {
+test('RecordLog: a frame’s header fails validation if it is read at another offset or in another segment than it was written to', () => {
   const segment = place([Buffer.from('hello')], 96)
   assert(readHeader(segment, key, 96))
   assert.equal(readHeader(segment, other, 96), null)
   assert.equal(readHeader(segment.subarray(32), key, 64), null)
 })
 
-test('RecordLog: every changed byte of a header is noticed', () => {
+test('RecordLog: changing any one byte of a frame header makes the header invalid', () => {
   const segment = place([Buffer.from('hello')], 32)
   for (let at = 32; at < 64; at++) {
     for (const change of [0x01, 0x80, 0xff]) {

@@ -73,7 +73,7 @@ async function check(disk: MemoryDisk, expected: Progress, message: string): Pro
   assert.equal(again.log.nextSequence - 1, after.acknowledged, message)
 }
 
-test('RecordLog: confirmed records survive a power cut at any step of opening, rotating, dropping or closing', async () => {
+test('RecordLog: acknowledged records survive a power cut at any step of opening, segment rotation, segment deletion or closing', async () => {
   const operations = await countOperations()
   assert(operations > 80)
   for (let index = 1; index <= operations; index++) {
@@ -119,7 +119,7 @@ test('RecordLog: confirmed records survive a second power cut during recovery', 
 })
 
 for (const fault of ['EIO', 'short'] as const) {
-  test(`RecordLog: after one ${fault} fault at any disk operation, that call and all later ones fail`, async () => {
+  test(`RecordLog: one ${fault} fault at any disk operation loses no acknowledged record, and any resulting error is a StorageFailure`, async () => {
     const operations = await countOperations()
     for (let index = 1; index <= operations; index++) {
       const progress = await interrupted(index, fault)
@@ -141,7 +141,7 @@ async function staysAfterPowerCut(disk: MemoryDisk, message: string): Promise<vo
 
 for (const evicts of [false, true]) {
   const cache = evicts ? 'the cache has lost' : 'the cache still holds'
-  test(`RecordLog: no record is lost after a failed write, whose bytes ${cache}, followed by a restart and a power cut`, async () => {
+  test(`RecordLog: records recovered after a failed write survive a later power cut, when ${cache} the bytes of that write`, async () => {
     const operations = await countOperations()
     let readOnly = 0
     for (let index = 1; index <= operations; index++) {
@@ -157,7 +157,7 @@ for (const evicts of [false, true]) {
   })
 }
 
-test('RecordLog: recovery after a failed write tolerates further I/O failures', async () => {
+test('RecordLog: if recovery from a failed write itself fails or crashes, the next recovery succeeds and its records are durable', async () => {
   const operations = await countOperations()
   for (let index = 1; index <= operations; index += 3) {
     for (let step = 1; step < 12; step++) {
@@ -196,7 +196,7 @@ test('RecordLog: after one EIO while a batch is written, the log writes nothing 
   assert.deepEqual(records, new Map([[1, record(1, 20)]]))
 })
 
-test('RecordLog: the rest of a short write is written too', async () => {
+test('RecordLog: if the OS writes only part of a buffer, append writes the remainder, and the record is stored intact', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   let faults = 0
@@ -217,7 +217,7 @@ function fullForAppends(): (operation: Operation) => Fault {
   }
 }
 
-test('RecordLog: on a full copy-on-write disk, the preallocated next segment is deleted to finish an append; later ones fail with DiskFull', async () => {
+test('RecordLog: if the disk fills up in mid-append, the preallocated spare segment is deleted so that the append can finish', async () => {
   for (let seed = 0; seed < 40; seed++) {
     const disk = new MemoryDisk()
     const { log } = await openLog(disk)

@@ -123,7 +123,7 @@ test('RecordLog: with a bit flipped in any byte, a closed log is read correctly 
   await flipEverywhere(disk, FIRST, records, oneBit)
 })
 
-test('RecordLog: with a bit flipped in any byte of a full or the last segment, the log is read correctly or refused', async () => {
+test('RecordLog: with a bit flipped in any byte of a middle or the last segment, the log is either read correctly or refused', async () => {
   const batches = Array.from({ length: 10 }, (_, i) => [record(i + 1, 450)])
   const { disk, records } = await written(batches)
   assert.equal(disk.paths.filter((path) => path.endsWith('.log')).length, 4)
@@ -153,7 +153,7 @@ test('RecordLog: a missing segment in the middle, or at the end, is corruption',
   }
 })
 
-test('RecordLog: a missing end-of-segment seal is reported as corruption if the next segment is in use', async () => {
+test('RecordLog: a segment that lacks its end marker is reported as corrupt if the next segment already holds records', async () => {
   const batches = Array.from({ length: 4 }, (_, i) => [record(i + 1, 450)]) // three to a segment
   const { disk } = await written(batches)
   const bytes = disk.bytes(FIRST)
@@ -198,7 +198,7 @@ test('RecordLog: swapped segments, and segments of another log, are reported as 
   await assert.rejects(openLog(mixedUp), CorruptLog)
 })
 
-test('RecordLog: whichever sectors of the last batch are lost, it counts as half-written, not as damage', async () => {
+test('RecordLog: whichever sectors of an append a power cut loses, the log reopens with all or none of that append’s records', async () => {
   for (const [earlier, filler] of [
     [30, 0],
     [400, 7],
@@ -229,7 +229,7 @@ test('RecordLog: whichever sectors of the last batch are lost, it counts as half
   }
 })
 
-test('RecordLog: a crash while a half-written batch is removed does no harm', async () => {
+test('RecordLog: repeated crashes while recovery discards a torn write lose no earlier record', async () => {
   for (let seed = 0; seed < 40; seed++) {
     const disk = new MemoryDisk()
     const { log } = await openLog(disk, { segmentBytes: 8192 })

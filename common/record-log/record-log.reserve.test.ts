@@ -47,7 +47,7 @@ test('RecordLog: preallocating the next segment file concurrently with segment r
   }
 })
 
-test('RecordLog: a full disk is never fatal, even where overwriting needs space, as on Btrfs and ZFS', async () => {
+test('RecordLog: running out of disk space at any write at worst fails appends with DiskFull; the log stays usable and intact', async () => {
   // The disk is full for a while, from every step on.
   for (let from = 1; from < 90; from += 1) {
     const disk = new MemoryDisk()

@@ -10,7 +10,7 @@ import { SEGMENT_HEADER_BYTES } from './segment.ts'
 import { MemoryDisk } from './test/memory-disk.ts'
 import { openLog, record, SEGMENT_BYTES, segmentPath } from './test/open-log.ts'
 
-test('RecordLog: random batches come back the same, over many segments and restarts', async () => {
+test('RecordLog: random batches of records are read back unchanged across segment rotations and restarts', async () => {
   const batches = fc.array(
     fc.array(fc.uint8Array({ maxLength: 300 }), { minLength: 1, maxLength: 5 }),
     { maxLength: 12 },
@@ -81,7 +81,7 @@ test('RecordLog: an empty last segment preserves the sequence number when all ea
   assert.deepEqual((await openLog(after.crash())).log.nextSequence, 4)
 })
 
-test('RecordLog: batches up to exactly the limit fit; one byte more is refused and changes nothing', async () => {
+test('RecordLog: a batch of exactly the maximum size is appended; one a byte larger is rejected and leaves the log unchanged', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   const largest = log.maxBatchBytes - 4
@@ -200,7 +200,7 @@ test('RecordLog: ten thousand records are replayed on reopening', async () => {
   assert.deepEqual(records.get(10_000), record(10_000, 160))
 })
 
-test('a log with the framing of a newer build is refused as such, and not as damaged', async () => {
+test('RecordLog: a log with a newer format version is rejected as written by a newer build, not as corrupt', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   await log.append([record(1, 20)])

@@ -65,7 +65,7 @@ const text = (value: string): Buffer => Buffer.from(value)
 const long = (letter: string): Buffer => Buffer.alloc(2500, letter)
 
 describe('recovery rules', () => {
-  test('log recovery rule 1: zeros after the last frame are a clean end', () => {
+  test('log recovery treats zeros after the last frame as the normal end of the log (rule 1)', () => {
     const log = new Builder()
     const { end } = log.add([text('one'), text('two')])
     const { records, ...scan } = log.scan()
@@ -80,7 +80,7 @@ describe('recovery rules', () => {
   })
 
   for (const kind of ['batch', 'close', 'seal'] as const) {
-    test(`log recovery rule 2: damage followed by a valid ${kind} frame is corruption`, () => {
+    test(`log recovery reports corruption, not a torn write, if a damaged frame is followed by a valid ${kind} frame (rule 2)`, () => {
       const log = new Builder()
       log.add([text('one')])
       const { start } = log.add([text('two')])
@@ -90,7 +90,7 @@ describe('recovery rules', () => {
     })
   }
 
-  test('log recovery rule 2: damage followed by a later frame is corruption even if that frame is incomplete', () => {
+  test('log recovery reports corruption, not a torn write, if a damaged frame is followed by even a partly written frame (rule 2)', () => {
     const log = new Builder()
     const { start } = log.add([text('one')])
     const later = log.add([long('b')])
@@ -99,7 +99,7 @@ describe('recovery rules', () => {
     log.assertCorrupt(start, /one was written after it/)
   })
 
-  test('log recovery rule 3: a batch that lacks only its trailer is kept, and the missing trailer is reported', () => {
+  test('log recovery keeps the records of a frame that lacks only its end marker, and reports the missing marker (rule 3)', () => {
     const log = new Builder()
     const { start } = log.add([text('four')]) // body of 8 bytes
     log.bytes.fill(0, start + 40, start + 44)
@@ -109,7 +109,7 @@ describe('recovery rules', () => {
     assert.equal(scan.ending, 'clean')
   })
 
-  test('log recovery rule 4a: a truncated frame body followed only by zeros is a torn write', () => {
+  test('log recovery discards the last frame as a torn write if its body breaks off and only zeros follow (rule 4a)', () => {
     const log = new Builder()
     log.add([text('one')])
     const { start, end } = log.add([text('two-two-two')])
@@ -118,7 +118,7 @@ describe('recovery rules', () => {
     assert.deepEqual([scan.records, scan.ending, scan.end], [['1:one'], 'torn', start])
   })
 
-  test('log recovery rule 4b: a frame with an unwritten middle sector is a torn write', () => {
+  test('log recovery discards the last frame as a torn write if a disk sector in its middle is all zeros (rule 4b)', () => {
     const log = new Builder()
     log.add([text('one')])
     const { start } = log.add([long('b')])
@@ -127,7 +127,7 @@ describe('recovery rules', () => {
     assert.deepEqual([scan.records, scan.ending, scan.end], [['1:one'], 'torn', start])
   })
 
-  test('log recovery rule 4b: a damaged frame is a torn write even if only its trailer’s sector is unwritten', () => {
+  test('log recovery discards the last frame as a torn write if its checksum is wrong and its final disk sector is all zeros (rule 4b)', () => {
     const log = new Builder()
     const { start } = log.add([Buffer.alloc(1536 - 64 - 32 - 4, 'a')]) // trailer starts a sector
     log.bytes.fill(0, 700, 701) // and rot, so that rule 3 does not apply
@@ -135,35 +135,35 @@ describe('recovery rules', () => {
     assert.deepEqual([log.scan().ending, log.scan().end], ['torn', start])
   })
 
-  test('log recovery rule 4c: a fully written frame with a wrong checksum is corruption', () => {
+  test('log recovery reports corruption if a fully written frame has a wrong checksum (rule 4c)', () => {
     const log = new Builder()
     const { start } = log.add([long('b')])
     log.bytes.writeUInt8(log.bytes.readUInt8(1000) ^ 1, 1000)
     log.assertCorrupt(start, /checksum/)
   })
 
-  test('log recovery rule 4c: a record of zeros is not mistaken for a lost sector', () => {
+  test('log recovery reports a flipped bit in an all-zero record as corruption, and does not mistake the zeros for a torn write (rule 4c)', () => {
     const log = new Builder()
     const { start } = log.add([Buffer.alloc(3000)])
     log.bytes.writeUInt8(log.bytes.readUInt8(1000) ^ 1, 1000)
     log.assertCorrupt(start, /checksum/)
   })
 
-  test('log recovery rule 5a: a frame whose header sector was never written is a torn write', () => {
+  test('log recovery discards the last frame as a torn write if the disk sector with its header was never written (rule 5a)', () => {
     const log = new Builder()
     const { start } = log.add([long('b')])
     log.bytes.fill(0, start, 512)
     assert.deepEqual([log.scan().ending, log.scan().end], ['torn', start])
   })
 
-  test('log recovery rule 5b: a frame truncated inside its header is a torn write', () => {
+  test('log recovery discards the last frame as a torn write if it breaks off inside its header (rule 5b)', () => {
     const log = new Builder()
     const { start } = log.add([long('b')])
     log.bytes.fill(0, start + 9)
     assert.deepEqual([log.scan().ending, log.scan().end], ['torn', start])
   })
 
-  test('log recovery rule 5c: an invalid frame header followed by its body is corruption', () => {
+  test('log recovery reports corruption if a frame has a flipped bit in its header and its body is present (rule 5c)', () => {
     const log = new Builder()
     const { start } = log.add([text('one')])
     log.bytes.writeUInt8(log.bytes.readUInt8(start + 1) ^ 4, start + 1)

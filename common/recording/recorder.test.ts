@@ -70,7 +70,7 @@ test('Recorder: song titles and file names are pseudonymized even if they look l
   ])
 })
 
-test('a compressed recording that unpacks to one endless line is rejected as too large', async () => {
+test('a gzipped trace file that decompresses to a single 65 MiB line is rejected as too large', async () => {
   const file = new Blob([gzipSync(Buffer.alloc(65 * 2 ** 20, 'a'), { level: 1 })]).stream()
   await assert.rejects(readRecording(file), /too large/)
 })

@@ -103,7 +103,7 @@ function begin(session: ClientHttp2Session, bytes: number, { path } = definition
   return call
 }
 
-test('gRPC admission control: many large messages on one connection all arrive, a few at a time', async (t) => {
+test('gRPC admission control: 40 large requests sent concurrently on one connection all succeed', async (t) => {
   const { client, take } = await start(t, {})
   const sizes = await Promise.all(Array.from({ length: 40 }, () => take(LARGE)))
   assert.deepEqual(new Set(sizes), new Set([LARGE]))
@@ -128,7 +128,7 @@ test('gRPC admission control: a request whose message does not arrive in time is
   assert.equal(await take(10), 10)
 })
 
-test('gRPC admission control: a small message of a streaming upload gets longer to arrive than other messages, but still times out', async (t) => {
+test('gRPC admission control: a small chunk of a streaming upload has a longer receive timeout than large chunks and unary requests', async (t) => {
   const { session } = await start(t, { receiveTimeoutMs: 300, chunkTimeoutMs: 4000 })
   const chunk = begin(session, 1000, definition.TakeAll)
   const others = [begin(session, 1000), begin(session, 500_000, definition.TakeAll)]
@@ -137,7 +137,7 @@ test('gRPC admission control: a small message of a streaming upload gets longer 
   await eventually('the chunk has ended', () => chunk.code === 'REQUEST_TIMEOUT')
 })
 
-test('gRPC admission control: over the byte budget for incomplete requests, the oldest are aborted and new ones are served', async (t) => {
+test('gRPC admission control: if partly received requests exceed the memory limit, the oldest are aborted and new ones are served', async (t) => {
   const { session, take } = await start(t, { bytes: 1024 * 1024, idleTimeoutMs: 60_000 })
   const calls = Array.from({ length: 100 }, () => begin(session, 50_000))
   const ended = () => calls.filter(({ code }) => code === 'OVERLOADED').length
@@ -216,7 +216,7 @@ test(
 )
 
 test(
-  'gRPC admission control: compressed calls all arrive, however many come at once',
+  'gRPC admission control: 30 concurrent gzip-compressed requests all succeed',
   SOON,
   async (t) => {
     const { session } = await start(t, {})

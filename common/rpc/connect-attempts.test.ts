@@ -31,7 +31,7 @@ test('gRPC: closing a client ends its connection to a server that has not answer
   await eventually('the connection has ended', () => socket.closed, 20_000)
 })
 
-test('gRPC: closing a server ends the connection of a client that does not react', async (context) => {
+test('gRPC: server shutdown force-closes the connection of an unresponsive client', async (context) => {
   const server = await startServer({ ...common, host: '127.0.0.1', port: 0, services: [] })
   const socket = connect({ host: '127.0.0.1', port: server.port, allowHalfOpen: true })
   context.after(() => socket.destroy())

@@ -20,7 +20,7 @@ function windowsAt(intervalMs: number): number[] {
   return windows
 }
 
-test('the HTTP/2 flow-control window grows to at most one second of traffic, capped at 6 MiB', () => {
+test('the HTTP/2 flow-control window grows with throughput, up to the bytes received in one second, and never beyond 6 MiB', () => {
   assert.deepEqual(windowsAt(501), [])
   assert.deepEqual(windowsAt(500), [96])
   assert.deepEqual(windowsAt(100), [96, 192, 384])

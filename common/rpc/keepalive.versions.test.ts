@@ -58,14 +58,14 @@ describe('keepalive', { concurrency: true }, () => {
   // A ping waits for three seconds, and HTTP/2 itself acknowledges nothing before 32 kB have arrived.
   const BYTES = 48_000
 
-  test('keepalive: a request on a link of 128 kbit/s keeps its connection', async (context) => {
+  test('keepalive does not drop a connection that is busy sending a large request over a 128 kbit/s link', async (context) => {
     const { client, relay } = await link(context)
     relay.throttle(128_000)
     await client.unary('DecisionRequest', { log: 'x'.repeat(BYTES) }, options)
     assert.equal(relay.carried, 1)
   })
 
-  test('keepalive: a response on a link of 128 kbit/s keeps its connection', async (context) => {
+  test('keepalive does not drop a connection that is busy receiving a large response over a 128 kbit/s link', async (context) => {
     const { client, relay } = await link(context)
     relay.throttle(128_000)
     const reply = await client.unary('DecisionRequest', { number: BYTES }, options)

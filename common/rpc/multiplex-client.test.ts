@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { inBatches } from './multiplex-client.ts'
 
-test('requests of one event-loop turn are batched into a message well below the size limit', () => {
+test('inBatches splits requests into batches that are limited in both count and total bytes', () => {
   const sizes = (items: number[]) =>
     inBatches(items, { bytesOf: (item) => item }).map(({ length }) => length)
   assert.deepEqual(sizes([10, 10, 10]), [3])

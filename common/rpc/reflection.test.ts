@@ -129,7 +129,7 @@ test('gRPC reflection: fields have the name of their .proto file, a JSON name an
   }
 })
 
-test('gRPC reflection: a client that does not read its answers is not served further until it does', async () => {
+test('gRPC reflection applies backpressure: the server stops reading a client’s requests until the client reads the responses', async () => {
   const requests = 2000
   const before = taken
   const call = open('v1')

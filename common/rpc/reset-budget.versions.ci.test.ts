@@ -73,7 +73,7 @@ async function start(t: TestContext) {
   return { client, seen, assertEchoes }
 }
 
-test('gRPC: thousands of calls that are cancelled at once do not end another call', async (t) => {
+test('gRPC: cancelling thousands of calls simultaneously does not break the client’s other calls', async (t) => {
   const { client, seen, assertEchoes } = await start(t)
   const begin = () => {
     const stop = new AbortController()

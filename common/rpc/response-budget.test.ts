@@ -108,7 +108,7 @@ describe('the memory budget for unread responses', () => {
     assert(seen.includes(1) && seen.includes(2), `made by turn: ${seen}`)
   })
 
-  test('ResponseBudget: a response larger than the budget is built if it is the only one; a failed one holds no budget', async () => {
+  test('ResponseBudget admits a response larger than the whole budget if no other is pending, and leaks no budget if building it fails', async () => {
     const lists = new ResponseBudget(BOUNDS)
     const call = new Call('big')
     assert.equal(await lists.respond(call, 5000, make), 'a list')

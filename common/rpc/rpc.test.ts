@@ -66,7 +66,7 @@ after(async () => {
 const ask = (deadlineMs = 5000, signal?: AbortSignal) =>
   client.unary('DecisionRequest', {}, { deadlineMs, ...(signal === undefined ? {} : { signal }) })
 
-test('both client and server log an RPC and its rejection', async () => {
+test('gRPC: a call is logged by both client and server, and the server also logs when it rejects one', async () => {
   act = () => Promise.resolve()
   lines.length = 0
   assert.equal((await ask()).decision, 'COMMIT')
@@ -181,7 +181,7 @@ test('gRPC: the reconnect backoff is at most one second, and a caller can await 
   await late.close(100)
 })
 
-test('gRPC: a node that has moved is found at its new address after some seconds', async () => {
+test('gRPC: a client stuck connecting to a node’s unresponsive old address reaches the new address within 15 s', async () => {
   act = () => Promise.resolve()
   const port = await freePort()
   const clients = [open(port), open(port)]

@@ -116,7 +116,7 @@ test('TLS: only clients with a certificate from the CA are accepted; rejections 
   await intrude(early, 'its certificate is not valid yet, or the clock of this machine is behind')
 })
 
-test('the health check of a container asks over TLS', async () => {
+test('the container health check succeeds against a gRPC server that uses TLS', async () => {
   server.setServing(true)
   const pem = file('own.pem')
   const env = { TLS_CERT: pem, TLS_KEY: pem, TLS_CA: file('ca.pem') }

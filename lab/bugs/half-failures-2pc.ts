@@ -64,7 +64,7 @@ export const halfFailures2pc: readonly Mutation[] = [
     ],
     killer: killedBy(
       'common/http/idle-connections.ci.test.ts',
-      'a used connection outlives a proxy’s keep-alive time of one minute',
+      'HTTP server: after a request, an idle connection stays open for longer than a proxy’s one-minute keep-alive',
       /closed/,
     ),
   },

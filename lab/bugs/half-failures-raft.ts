@@ -153,7 +153,7 @@ export const halfFailuresRaft: readonly Mutation[] = [
     ],
     killer: killedBy(
       'common/rpc/keepalive.versions.test.ts',
-      'a request on a link of 128 kbit/s',
+      'keepalive does not drop a connection that is busy sending a large request over a 128 kbit/s link',
       /Connection dropped/,
     ),
   },

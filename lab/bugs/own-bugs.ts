@@ -153,7 +153,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       oldDisks,
-      'if a disk rollback lets two majorities commit different entries in one term',
+      'if a disk reverted to an old copy lets the cluster overwrite committed entries',
       /Two histories/,
     ),
   },
@@ -171,7 +171,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/protocol/coordinator.test.ts',
-      'coordinator: a commit is not announced as finished until its end record is durable',
+      'coordinator: participants are not told that they may forget a commit until its end record is durable',
     ),
   },
   {
@@ -188,7 +188,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       handshakeSafety,
-      'once a restarted coordinator has told one participant of a commit',
+      'a coordinator on a stale disk clone is fenced if even one participant knows of a commit that the clone lacks',
       /agreement/,
     ),
   },
@@ -230,7 +230,7 @@ export const ownBugs: readonly Mutation[] = [
     edits: [edit('picture-2pc/protocol/handshake.ts', '[formerly, committed]', '[committed]')],
     killer: killedBy(
       handshakeSafety,
-      'a coordinator superseded by a clone of its disk is still fenced after a third coordinator has started on an empty disk',
+      'a coordinator replaced by a clone of itself is fenced when it returns',
       /agreement/,
     ),
   },

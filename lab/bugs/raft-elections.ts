@@ -82,7 +82,7 @@ export const raftElections: readonly Mutation[] = [
     ],
     killer: killedBy(
       `${tests}/async-storage.test.ts`,
-      'RequestVote and a granted vote leave only after',
+      'RequestVote and a response that grants a vote are sent only after currentTerm and votedFor are persisted',
     ),
   },
   {
@@ -136,7 +136,10 @@ export const raftElections: readonly Mutation[] = [
       'A server that lost its disk votes under its old id and elects a leader without the data.',
     rule: 'A server that lost its disk does not vote before it has caught up.',
     edits: [edit(election, "if (state.recovering !== 0) return 'recovering';", '')],
-    killer: killedBy(`${tests}/recovery.test.ts`, 'the openraft FAQ schedule'),
+    killer: killedBy(
+      `${tests}/recovery.test.ts`,
+      'a voter whose disk was wiped does not help elect a server that lacks a committed entry (scenario from the openraft FAQ)',
+    ),
   },
   {
     id: 'R18-only-members-vote',
@@ -169,7 +172,7 @@ export const raftElections: readonly Mutation[] = [
     ],
     killer: killedBy(
       stories,
-      'the server with the longest log and the lowest term learns the current term and is elected',
+      'a server with an outdated term is still elected if it is the only live one with an up-to-date log',
     ),
   },
   {
@@ -215,7 +218,7 @@ export const raftElections: readonly Mutation[] = [
     ],
     killer: killedBy(
       stories,
-      'a follower that hears its leader in time grants no vote to another candidate',
+      'no follower starts an election while the leader’s heartbeats arrive on time',
     ),
   },
   {

@@ -46,7 +46,7 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
     story: 'After a snapshot an uncommitted configuration of the old log is still in force.',
     rule: 'After a snapshot is installed, its configuration is in force, and none of the old log.',
     edits: [edit(follower, 'state.configurations.restore(index, configuration);', '')],
-    killer: killedBy(regressions, 'after a snapshot no configuration of the old log'),
+    killer: killedBy(regressions, 'when a snapshot replaces a conflicting log'),
   },
   {
     id: 'R5-snapshot-keeps-tail',
@@ -118,7 +118,7 @@ export const raftMembersReadsSnapshots: readonly Mutation[] = [
     ],
     killer: killedBy(
       reads,
-      'a read index advances a follower’s commit index only over entries known to match the current leader',
+      'a ReadIndex response does not make a follower commit entries that are not yet known to match the leader’s log',
     ),
   },
   {

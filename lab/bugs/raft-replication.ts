@@ -43,7 +43,10 @@ export const raftReplication: readonly Mutation[] = [
     edits: [
       edit(follower, 'return held !== null && held !== entry.term;', 'return held !== null;'),
     ],
-    killer: killedBy(regressions, 'AppendEntries with old entries'),
+    killer: killedBy(
+      regressions,
+      'a follower that receives entries it already has keeps its later entries',
+    ),
   },
   {
     id: 'O7-tail-commit',
@@ -57,7 +60,10 @@ export const raftReplication: readonly Mutation[] = [
         'commitTo(state, Math.min(leaderCommit, state.log.lastIndex));',
       ),
     ],
-    killer: killedBy(regressions, 'AppendEntries with old entries'),
+    killer: killedBy(
+      regressions,
+      'a follower that receives entries it already has keeps its later entries',
+    ),
     also: seenBy(/State Machine Safety/),
   },
   {
@@ -72,7 +78,10 @@ export const raftReplication: readonly Mutation[] = [
         'if (matchIndex === progress.matchIndex) return false;',
       ),
     ],
-    killer: killedBy(regressions, 'a delayed response does not move progress back'),
+    killer: killedBy(
+      regressions,
+      'a delayed AppendEntries response does not lower the leader’s matchIndex for that follower',
+    ),
   },
   {
     id: 'R1-commit-old-term',
@@ -173,6 +182,9 @@ export const raftReplication: readonly Mutation[] = [
       'After answers were lost, the leader sends a follower no more entries until it is restarted.',
     rule: 'If a follower does not answer for an election timeout, the leader asks whether its entries have arrived.',
     edits: [edit(leader, 'askForOverdue(state, progress);', ';')],
-    killer: killedBy(`${tests}/flow-control.test.ts`, 'if the acks of a full window are lost'),
+    killer: killedBy(
+      `${tests}/flow-control.test.ts`,
+      'log replication: if all acks for a full window are lost',
+    ),
   },
 ]

@@ -20,7 +20,7 @@ export const server: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/requests/pending-requests.test.ts',
-      'a request succeeds when its entry is applied with the same term',
+      'PendingRequests: a request succeeds when the entry applied at its index has the term in which it was proposed',
     ),
   },
   {
@@ -159,7 +159,7 @@ export const server: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/integrity/state-check.test.ts',
-      'a node whose state hash differs from the leader’s is flagged as diverged until a hash from another node matches',
+      'a node whose state machine hash differs from the leader’s marks itself inconsistent until another node’s later hash matches',
     ),
   },
 ]

@@ -22,7 +22,7 @@ export const storage: readonly Mutation[] = [
     ],
     killer: killedBy(
       crash,
-      'RecordLog: confirmed records survive a power cut at any step of opening',
+      'RecordLog: acknowledged records survive a power cut at any step of opening',
       /CorruptLog|ERR_ASSERTION/,
     ),
   },
@@ -75,7 +75,7 @@ export const storage: readonly Mutation[] = [
     ],
     killer: killedBy(
       crash,
-      'RecordLog: confirmed records survive a power cut at any step of opening',
+      'RecordLog: acknowledged records survive a power cut at any step of opening',
       /CorruptLog/,
     ),
   },
@@ -93,7 +93,7 @@ export const storage: readonly Mutation[] = [
       'After a failed write the next process reads the record from the cache of the system, though it is not on disk. A power cut loses it.',
     rule: 'Every start writes the last records again and calls fsync.',
     edits: [edit(replay, 'at < bytes.byteLength; at += WRITE_STEP_BYTES', 'at < 0; at += 1')],
-    killer: killedBy(crash, 'a failed write, whose bytes the cache still holds', /CorruptLog/),
+    killer: killedBy(crash, 'power cut, when the cache still holds', /CorruptLog/),
   },
   {
     id: 'S4-gap-accepted',
@@ -131,7 +131,7 @@ export const storage: readonly Mutation[] = [
     story: 'The system writes half of a batch, and all of it is acknowledged.',
     rule: 'If the system writes only a part, the rest is written next, or the call fails.',
     edits: [edit('common/disk/file-system.ts', 'done += written;', 'done = bytes.byteLength;')],
-    killer: killedBy(crash, 'the rest of a short write is written too'),
+    killer: killedBy(crash, 'RecordLog: if the OS writes only part of a buffer'),
   },
   {
     id: 'S16-two-histories',

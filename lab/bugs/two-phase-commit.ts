@@ -118,7 +118,10 @@ export const twoPhaseCommit: readonly Mutation[] = [
         "if (decision === 'abort') this.state.locks.delete(message.filename); if (this.state.committed.has(message.transactionId)) { return decision",
       ),
     ],
-    killer: killedBy(participantTest, 'the abort of T2 does not free the lock of T1'),
+    killer: killedBy(
+      participantTest,
+      'participant: aborting one transaction does not release a lock held by another',
+    ),
   },
   {
     id: 'P8-locks-do-not-hold',
@@ -242,7 +245,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/protocol/termination.test.ts',
-      'a participant answers a peer "unknown" if it may have voted before a restart',
+      'a restarted participant with no record of an earlier transaction answers a peer "unknown"',
     ),
   },
   {
@@ -253,7 +256,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     edits: [edit(participant, "verdict === 'stop'", 'false')],
     killer: killedBy(
       'picture-2pc/protocol/participant.test.ts',
-      'a participant on a rolled-back or replaced disk stops',
+      'a participant stops if the coordinator’s handshake shows that the participant’s disk was rolled back or superseded by another',
     ),
   },
   {
@@ -354,7 +357,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       participantTest,
-      'participant: a VoteRequest from a coordinator process without a handshake is refused',
+      'participant: a VoteRequest from a coordinator that skipped the handshake is refused',
     ),
   },
   {
@@ -362,7 +365,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     story: 'A picture can have the name "../../etc/passwd".',
     rule: 'The name of a picture has no slash and no control character, and is not a folder.',
     edits: [edit('picture-2pc/shell/picture-name.ts', 'FORBIDDEN.test(name) ||', '')],
-    killer: killedBy('picture-2pc/shell/picture-name.test.ts', 'a name must be text'),
+    killer: killedBy('picture-2pc/shell/picture-name.test.ts', 'pictureName rejects non-strings'),
   },
   {
     id: 'P2-presumes-for-others',
@@ -394,7 +397,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/shell/effect-loop.test.ts',
-      'effects after a forced record wait until it is on disk',
+      'EffectLoop: a message queued after a forced log record is not sent until the record is on disk',
     ),
   },
   {

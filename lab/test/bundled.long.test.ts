@@ -110,18 +110,18 @@ function clicks<T extends Types, L extends Lesson<T>>(
   return found
 }
 
-test('lab free play: random clicks violate no invariant while all safety rules are enabled', () => {
+test('lab sandbox: random user actions violate no invariant while no protocol bug is injected', () => {
   assert.equal(clicks(bundled.raft, freePlay.raft, null, 60), null)
   assert.equal(clicks(bundled.commit, freePlay.commit, null, 60), null)
 })
 
 for (const { bug } of freePlay.raft.rules ?? []) {
-  test(`lab free play: the counterexample search finds the invariant that ${bug} violates`, () => {
+  test(`lab sandbox: with the Raft bug ${bug} injected, an automatic search finds user actions that violate an invariant`, () => {
     assert.notEqual(clicks(bundled.raft, freePlay.raft, bug), null)
   })
 }
 for (const { bug } of freePlay.commit.rules ?? []) {
-  test(`lab free play: the counterexample search finds the invariant that ${bug} violates`, () => {
+  test(`lab sandbox: with the Raft bug ${bug} injected, an automatic search finds user actions that violate an invariant`, () => {
     assert.notEqual(clicks(bundled.commit, freePlay.commit, bug), null)
   })
 }

@@ -107,7 +107,7 @@ test('lab: the display of a powered-off node still shows its committed Raft entr
   assert.ok(dead.view.records.some(({ type }) => type === 'commit'))
 })
 
-test('lab: three coordinators cost more messages and forced writes than one', () => {
+test('lab: a 2PC delete takes more messages and forced writes with three Raft-replicated coordinators than with a single one', () => {
   const request = { kind: 'deleteAll', filename: 'sun' } as const
   const setup = { pictures: ['sun'] }
   const one = new World({ seed: 1, protocol: commitCluster(cores, setup), delay: [160, 220] })

@@ -11,7 +11,7 @@ const words: RequestCodec<Request> = {
 
 const NODES = ['n1', 'n2']
 
-test('lab: a shared link round-trips through encoding and decoding', () => {
+test('lab: a shareable URL preserves the lesson and the user’s actions through encoding and decoding', () => {
   const link: Link<Request> = {
     lesson: 'elect',
     build: '1a2b3c4d',
@@ -32,7 +32,7 @@ test('lab: a shared link round-trips through encoding and decoding', () => {
   assert.deepEqual(readLink(writeLink(plain, words), NODES, words), plain)
 })
 
-test('lab: a damaged link is refused', () => {
+test('lab: a malformed shareable URL is rejected', () => {
   const damaged = [
     '',
     'elect',

@@ -78,7 +78,7 @@ test('lab: a simulated partition drops a message only if the link is cut when th
   assert.deepEqual(got([cut(0), send, join(40)]), ['hello 100'])
 })
 
-test('lab: a node that is off receives nothing, and a frozen one receives the message when it goes on', () => {
+test('lab: a message to a crashed node is lost, and one to a paused node is delivered when the node resumes', () => {
   assert.deepEqual(got([send, { at: 10, kind: 'crash', node: 'b' }]), [])
   const frozen: TimedAction<string>[] = [
     { at: 10, kind: 'pause', node: 'b' },

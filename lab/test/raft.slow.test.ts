@@ -47,7 +47,7 @@ test('lab: a cluster elects one leader, which copies a song to every disk', () =
   assert.deepEqual(world.recording.violations, [])
 })
 
-test('lab: the same seed and actions give the same recording, in whatever steps time passes', () => {
+test('lab: the same seed and actions give the same simulation trace, whether time advances in small steps or large ones', () => {
   const actions: RaftAction[] = [
     { at: 5_000, kind: 'crash', node: 'n1' },
     { at: 6_000, kind: 'cut', a: 'n2', b: 'n3' },
@@ -90,7 +90,7 @@ test('lab: crashes, partitions and one lost disk at a time violate no invariant'
   }
 })
 
-test('lab: if three of five disks are lost, the page is told which invariant is violated', () => {
+test('lab: wiping three of five Raft disks is reported as an invariant violation, and leaves the cluster without a leader', () => {
   const wipe = (node: string): RaftAction => ({ at: 8_000, kind: 'wipe', node })
   const world = run(1, 30_000, [wipe('n1'), wipe('n2'), wipe('n3')])
   assert.deepEqual(

@@ -93,7 +93,7 @@ function faultSchedule(seed: number): ReplicatedAction[] {
   return actions
 }
 
-test('lab: with replicated coordinators, random faults violate no invariant unless the safety rule is disabled', () => {
+test('lab: with Raft-replicated coordinators, random faults violate an invariant only if a new leader may act before it knows all decisions', () => {
   let broken = 0
   for (let seed = 1; seed <= 25; seed += 1) {
     const world = run(seed, 60_000, faultSchedule(seed))

@@ -114,7 +114,7 @@ test('music-queue: a retry that reaches no leader does not claim that the first 
   assert.match(own.stderr, /says nothing about an earlier command/)
 })
 
-test('music-queue: the client goes through the proxy of grpc_proxy, and through no other', async (t) => {
+test('music-queue uses the proxy in the grpc_proxy environment variable, and ignores http_proxy and https_proxy', async (t) => {
   const tunnels: string[] = []
   const proxy = createServer().on('connect', ({ url = '' }, socket) => {
     tunnels.push(url)
@@ -245,7 +245,7 @@ test('music-queue status shows a node as a non-member if the leader does not lis
   assert.match((await cli('status')).stdout, /^ *2 +\S+ +no member /m)
 })
 
-test('status warns when two nodes hold different states at one index', async () => {
+test('music-queue status warns and exits with 1 if two nodes have different state hashes at the same applied log index', async () => {
   cluster.behave = ({ rpc, node }) =>
     rpc === 'Status'
       ? { answer: { id: node, role: 'follower', lastApplied: 12, stateHash: `hash${node}` } }
@@ -413,7 +413,7 @@ test('music-queue: the process sets its exit code, keeps standard output clean f
   clearInterval(changes)
 })
 
-test('music-queue: a failed write to standard output fails the command, and the lost output is reported', {
+test('music-queue: if standard output cannot be written, the command exits with 1 and prints its result on standard error', {
   skip: needsLinux,
 }, async () => {
   const entry = join(import.meta.dirname, 'cli.js')

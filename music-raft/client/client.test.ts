@@ -137,13 +137,13 @@ test('QueueClient: NO_LEADER is retried until the deadline, and then reported as
   assert.equal((await failure((await open(2000)).playNext(fresh()))).outcome, 'refused')
 })
 
-test('QueueClient: an overloaded node is retried, and lasting overload is reported as no effect', async () => {
+test('QueueClient: a write that keeps getting OVERLOADED is retried, and finally reported as definitely not applied', async () => {
   cluster.behave = () => ({ code: status.RESOURCE_EXHAUSTED, details: 'full', error: 'OVERLOADED' })
   assert.equal((await failure((await open(1000)).addTrack(track, fresh()))).outcome, 'refused')
   assert.ok(cluster.seen.length > 3)
 })
 
-test('QueueClient: the leader named in the trailers is asked first from then on', async () => {
+test('QueueClient: once a response’s gRPC trailers name the leader, later requests go straight to that node', async () => {
   cluster.leader = 3
   const client = await open()
   const id = fresh()
@@ -176,7 +176,7 @@ test('QueueClient: an unresponsive node costs one attempt’s timeout, not the w
   assert.equal(cluster.applied, 1)
 })
 
-test('QueueClient: a refused connection is reported as no effect', async () => {
+test('QueueClient: a write whose connection is refused is reported as definitely not applied', async () => {
   const endpoints = [{ id: 1, address: `127.0.0.1:${await freePort()}` }]
   const { outcome, failure: last } = await failure(
     (await open(1000, endpoints)).addTrack(track, fresh()),

@@ -6,7 +6,7 @@ const tls = { certFile: 'a', keyFile: 'b', caFile: 'c' }
 const hostFor = (address: string, more: object = {}) =>
   listenAddress({ id: 1, peers: { 1: address }, dataDir: 'data', machine: null, ...more }).host
 
-test('a node with a loopback address listens only there', () => {
+test('library: a node configured with a loopback address listens only on that address', () => {
   for (const more of [{}, { tls }]) {
     const addresses = ['127.0.0.1:1', '127.0.0.2:1', 'localhost:1', '[::1]:1']
     const hosts = addresses.map((address) => hostFor(address, more))

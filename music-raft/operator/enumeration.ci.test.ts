@@ -61,7 +61,7 @@ test('the doctor command does not advise starting a sixth Raft member that is al
 
 const BLIND = seeing(() => ({ replacedBy: null }))
 
-test('repair’s own data-loss check fires even if the diagnosis missed that a disk was mounted over a running node’s data directory', () => {
+test('repair’s final data-loss check stops a harmful repair that was advised because the diagnosis overlooked a swapped disk', () => {
   const enumeration = new Enumeration({ advisor: BLIND })
   enumeration.check(some(5, MOUNTED_LATE))
   assert(enumeration.taken.has('guard'))

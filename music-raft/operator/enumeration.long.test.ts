@@ -6,7 +6,7 @@ import { Enumeration } from './test/follow-advice.ts'
 
 const SAMPLES = isThorough ? 20_000 : 500
 
-test('with two faulty nodes, the doctor command’s repair advice also passes a sampled model check without symmetry reduction over node ids', () => {
+test('with two faulty nodes, the doctor command’s repair advice passes a sampled model check that does not treat nodes as interchangeable', () => {
   const enumeration = new Enumeration({ renamed: false })
   for (const situation of sampleOf(situations(MUSIC_NODES, 2), 7)) enumeration.check(situation)
 })
@@ -16,7 +16,7 @@ test('with three faulty nodes, following the doctor command’s repair advice is
   for (const situation of sampleOf(situations(MUSIC_NODES, 3), 211)) enumeration.check(situation)
 })
 
-test('the doctor command’s repair advice is safe and terminates if all five disks are lost, so that only running nodes may still hold the queue', () => {
+test('the doctor command’s repair advice is safe and terminates even if all five disks are empty, damaged or deleted', () => {
   const enumeration = new Enumeration()
   const isLost = ({ disk }: Trouble) => ['empty', 'damaged-log', 'deleted'].includes(disk)
   for (const situation of sampleOf(situations(MUSIC_NODES, 5, isLost), 211))

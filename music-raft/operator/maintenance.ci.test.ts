@@ -59,7 +59,7 @@ test('--from-backup on a music node rejects a backup of the pictures, and writes
   assert.deepEqual(await readdir(folder), [])
 })
 
-test('a --from-backup restore that fails midway leaves a marker file, and a second attempt succeeds and removes it', async () => {
+test('a --from-backup restore that fails midway marks the data directory as half-restored, and a successful retry clears the mark', async () => {
   const file = backupOf(2000)
   await assert.rejects(fromBackup(file.subarray(0, -10)), /damaged or cut off/)
   assert((await readdir(directoryOf(1))).includes(RESTORE_MARKER))
@@ -99,7 +99,7 @@ test('if all disks are empty, repair fails instead of reporting the node as heal
   })
 })
 
-test('repairing a music node that holds a picture-store node’s files moves them to a subfolder and resets the node to catch up', async () => {
+test('if a Raft node’s data directory holds a picture-store node’s files, repair moves them aside and sets the node to catch up from its peers', async () => {
   await restore(1)
   await rm(directoryOf(2), { recursive: true })
   await mkdir(join(directoryOf(2), 'pictures'), { recursive: true })

@@ -107,7 +107,7 @@ describe('forced recovery changes nothing without confirmation', () => {
 
 describe('forced recovery makes a node the only member of a new cluster', () => {
   for (const snapshotAt of [0, 4, 13]) {
-    test(`forced recovery keeps the queue, the play history and the old files, with the snapshot at log index ${snapshotAt}`, async () => {
+    test(`forced recovery preserves the queue and play history, and keeps the original files (old disk’s snapshot index: ${snapshotAt})`, async () => {
       const old = await oldDisk(directory, { snapshotAt })
       const before = await contents(await dataFolder(directory))
       const printed = await run(DO)
@@ -143,7 +143,7 @@ describe('forced recovery makes a node the only member of a new cluster', () => 
     await storage.close()
   })
 
-  test('forced recovery: a completed recovery is not repeated', async () => {
+  test('forced recovery: running it a second time changes nothing, and says that no recovery is needed', async () => {
     await oldDisk(directory)
     await run(DO)
     const before = await contents()

@@ -11,7 +11,7 @@ function adviceFor(freeRatio: number): string {
   return JSON.stringify([finding?.next, finding?.alternatives])
 }
 
-test('for a disk whose writes hang, the doctor command puts the advice to free space first only if the disk is full or nearly full', () => {
+test('if disk writes hang, the doctor command’s first advice is to free space only when the disk is full or nearly full', () => {
   assert.match(adviceFor(0.5), /finishes no write.*quota.*Free space/)
   assert.match(adviceFor(0.02), /Free space.*If it has room.*finishes no write/)
   assert.match(adviceFor(0), /Free space/)

@@ -79,7 +79,7 @@ test('queue: playing moves the first track to the history, with its votes', () =
   assert.deepEqual(replica.played(), ['b', 'a', 'b'])
 })
 
-test('queue: unknown ids get an answer and change nothing', () => {
+test('queue: removing or voting for a track that is not queued returns NOT_QUEUED and changes nothing', () => {
   const replica = new Replica()
   for (const operation of [REMOVE('x"\n'), VOTE('x"\n'), VOTE('x"\n', false)]) {
     const outcome = replica.do(operation)

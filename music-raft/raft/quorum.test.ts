@@ -25,7 +25,7 @@ test('majorityIndex: sorts numerically, so [20, 3, 10] gives 10', () => {
   for (const [matched, index] of table) assert.equal(majorityIndex(matched), index, `${matched}`)
 })
 
-test('majorityIndex: every state of up to five servers agrees with the definition', () => {
+test('majorityIndex returns the highest index stored on a majority, checked by brute force for up to five servers', () => {
   const definition = (matched: number[]) => {
     let best = 0
     for (const n of matched) {

@@ -31,7 +31,7 @@ async function applyAndStop(directory = folder): Promise<void> {
   await file.close()
 }
 
-test('after a restart, the age of applied entries includes only the downtime that both wall clock and system uptime confirm', async () => {
+test('a restarted node estimates its downtime as the smaller of the advances in wall clock and system uptime', async () => {
   await applyAndStop()
   for (const [wallMs, uptimeMs, elapsedMs] of [
     [1_060_000, 560_000, 59_000],

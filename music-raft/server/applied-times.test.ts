@@ -27,7 +27,7 @@ test('AppliedTimes knows when the last entry of a burst was applied, even if no 
   assert.equal(times.before(4000), 50)
 })
 
-test('the history of lastApplied is saved as under 100 samples, and once restored never overestimates a past lastApplied', () => {
+test('the record of when entries were applied is saved as under 100 samples, without making any entry seem older than it is', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   for (let index = 1; index <= 9000; index += 1) {

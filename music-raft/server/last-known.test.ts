@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { orLastKnown } from './last-known.ts'
 
-test('while the disk hangs, orLastKnown returns the last known value and starts no further queries', async () => {
+test('while an async query hangs, orLastKnown returns the previous result and does not start a second query', async () => {
   const open: ((answer: number) => void)[] = []
   const ask = orLastKnown(() => new Promise<number>((resolve) => open.push(resolve)), 0)
   const first = ask()

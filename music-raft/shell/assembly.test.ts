@@ -84,7 +84,7 @@ test('a fatal error stops the Raft node and fails its requests, but does not exi
   }
 })
 
-test('stopping a node fails a write that awaits a leader, and does not block on a full disk', async () => {
+test('stopping a node fails its pending writes instead of waiting for a leader or for a stuck disk write', async () => {
   const waiting = await lonelyNode({ directory, fileSystem: new MemoryDisk() }, 3)
   waiting.node.start()
   const refused = assert.rejects(add(waiting.node, 'a'), { code: 'STOPPING' })

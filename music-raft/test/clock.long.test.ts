@@ -61,7 +61,7 @@ describe('the wall clock of a process jumps', { timeout: 300_000 }, () => {
     })
   }
 
-  test('a peer that was down is reached again by nodes whose clocks jump meanwhile', async () => {
+  test('nodes reconnect to a restarted peer even if their clocks jumped while it was down', async () => {
     const leader = await cluster.leader()
     const [away, other] = cluster.followers(leader)
     assert(away !== undefined && other !== undefined)

@@ -6,7 +6,7 @@ import { LONG_TIMEOUTS, RaftCluster } from './cluster.ts'
 
 const CLI = join(import.meta.dirname, '../client/cli.js')
 
-describe('the command line while nodes are silent', { timeout: 300_000 }, () => {
+describe('the command line while nodes are hung or down', { timeout: 300_000 }, () => {
   let cluster: RaftCluster
   before(async () => {
     // As shipped, an attempt of the command line ends before a read has waited for two elections.

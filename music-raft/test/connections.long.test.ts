@@ -20,7 +20,7 @@ function connections({ nodes }: RaftCluster): Set<string> {
 
 // They wait more than they work.
 describe('connections between nodes', { concurrency: 2, timeout: 300_000 }, () => {
-  test('a peer that was down for long is reconnected at once, without extra connections', async () => {
+  test('the leader reconnects within 4 s to a follower that restarts after a long outage, and no connections leak', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const leader = await cluster.leader()
     const [away] = cluster.followers(leader)

@@ -54,7 +54,9 @@ function fromBackup(cluster: RaftCluster, input: Buffer): void {
   execFileSync(process.execPath, [recover, '--from-backup'], { env, input })
 }
 
-describe('after a disaster, the steps of the doctor lead to health', { timeout: 1_200_000 }, () => {
+describe('after a disaster, following the advice of the doctor command restores the cluster', {
+  timeout: 1_200_000,
+}, () => {
   test('nodes with empty disks join a node that loads a backup of 100,000 songs', async () => {
     await using cluster = await RaftCluster.create(OPTIONS)
     fromBackup(cluster, backupOf(100_000))
@@ -67,7 +69,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     assert.deepEqual(await musicQueue(cluster, 'status'), { code: 0, stderr: '' })
   })
 
-  test('if the nodes split into a restored cluster and an empty one, status reports both, and doctor’s advice keeps the restored one', async () => {
+  test('if one node is restored from a backup while the others form an empty cluster, doctor’s advice reunites them with the backup’s data', async () => {
     await using cluster = await RaftCluster.create(OPTIONS)
     fromBackup(cluster, backupOf(2))
     await Promise.all([2, 3].map((id) => start(cluster.node(id))))
@@ -138,7 +140,7 @@ describe('after a disaster, the steps of the doctor lead to health', { timeout: 
     })
   }
 
-  test('status reports a write lost to a disk rollback once the old leader returns, but no loss after an ordinary failover', async () => {
+  test('if reverting a follower’s disk to an old copy loses an acknowledged write, the status command says so once the old leader returns', async () => {
     await using cluster = await filled()
     const operator = new Operator(cluster)
     const first = await cluster.leader()

@@ -10,7 +10,7 @@ import { assertOneLeaderATerm, Workload } from './workload.ts'
 const PRELOAD = pathToFileURL(join(import.meta.dirname, '../../test/failing-disk.js')).href
 
 describe('a disk that fails', { timeout: 300_000 }, () => {
-  test('a follower or leader whose disk fails exits with 74 and a message, and the others continue', async () => {
+  test('a follower or leader whose disk fails exits with code 74 and an error message, and the other nodes keep serving', async () => {
     const env = { ...LONG_TIMEOUTS, NODE_OPTIONS: `--import=${PRELOAD}` }
     await using cluster = await RaftCluster.start({ size: 3, env })
     const leader = await cluster.leader()

@@ -90,7 +90,7 @@ async function pages(node: Node): Promise<{ ids: string[]; pages: number }> {
 
 // They wait more than they work.
 describe('real processes on small disks', { concurrency: 2, timeout: 300_000 }, () => {
-  test('a leader with a full disk hands over, the others continue, and it recovers by itself', {
+  test('a leader whose disk fills up transfers leadership, and recovers without a restart once there is space', {
     skip,
   }, async () => {
     await using disk = await mountDisk(64)

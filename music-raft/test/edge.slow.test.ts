@@ -70,7 +70,7 @@ describe('input validation and access control of a node', { timeout: 300_000 }, 
     assert.equal(reply.message, 'Queued by Leader')
   })
 
-  test('texts that are not UTF-8 are refused by the name of the field', async () => {
+  test('a string field that is not valid UTF-8 is rejected with an error that names the field', async () => {
     const track = Buffer.concat([
       Buffer.from([0x0a, 1, 0x61]), // id "a"
       Buffer.from([0x12, 2, 0xc3, 0x28]), // title: half a character
@@ -153,7 +153,7 @@ describe('input validation and access control of a node', { timeout: 300_000 }, 
     assert.equal((await node.add('still-there')).message, 'Queued by Leader')
   })
 
-  test('a data directory rejects a second process and a different node', async () => {
+  test('a data directory cannot be opened by a second process, or under a different node id', async () => {
     const twin = (env: Record<string, string>) =>
       new Child('twin', 'music-raft/server/main.js', {
         NODE_ID: String(node.id),

@@ -19,7 +19,7 @@ describe('five processes', { timeout: 180_000 }, () => {
   })
   after(() => cluster.stop())
 
-  test('every node accepts a write, shows it at once, and logs the RPCs', async () => {
+  test('a write sent to any node is applied and at once readable on that node, and the RPCs involved are logged', async () => {
     const leader = await cluster.leader()
     const [follower] = cluster.followers(leader)
     assert(follower !== undefined)

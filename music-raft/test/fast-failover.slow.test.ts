@@ -18,7 +18,7 @@ function linesOf(cluster: RaftCluster, pattern: RegExp): string[] {
   return cluster.nodes.flatMap(({ child }) => child.lines.filter((line) => pattern.test(line)))
 }
 
-test('FAST_FAILOVER: a leader survives resets of its connections, and a killed one is replaced without a timeout', async () => {
+test('with FAST_FAILOVER, followers replace a killed leader before their election timeout, but a connection reset causes no election', async () => {
   await using cluster = await start({ FAST_FAILOVER: 'true' })
   const leader = await cluster.leader()
   const { term } = await leader.status()

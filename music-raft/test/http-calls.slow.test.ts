@@ -108,7 +108,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     assert.equal(gone['id'], '')
   })
 
-  test('invalid arguments and foreign origins get their error codes and HTTP statuses', async () => {
+  test('an invalid argument gets HTTP 400, and a cross-origin request gets 403, each with its error code', async () => {
     const leader = await cluster.leader()
     const bad = await post(leader, 'queue/AddTrack', { id: 'é'.repeat(65) })
     assert.deepEqual([bad.status, bad.json['code']], [400, 'INVALID_ARGUMENT'])
@@ -264,7 +264,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     }
   })
 
-  test('a running node’s backup restores as a new cluster, but not if truncated or onto a used disk', async () => {
+  test('a backup of a running node can be restored as a new cluster, unless it is truncated or the target disk already holds data', async () => {
     const leader = await cluster.leader()
     const [follower] = cluster.followers(leader)
     assert.ok(follower !== undefined)

@@ -58,7 +58,7 @@ describe('a majority is lost for good', { timeout: 180_000 }, () => {
     }
   }
 
-  test('two of five nodes cannot write, and forced recovery is refused while they run', async () => {
+  test('two survivors of five nodes cannot commit, and the forced recovery tool refuses the disk of a node that is still running', async () => {
     for (let i = 0; i < 30; i += 1) await add(`before-${i}`)
     await cluster.agree()
     oldClusterId = (await survivor.status()).clusterId

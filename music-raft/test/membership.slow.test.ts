@@ -110,7 +110,7 @@ describe('members come and go', { timeout: 180_000 }, () => {
   })
 })
 
-test('removing a healthy node is rejected right after another node has died', {
+test('right after one of three nodes dies, removing a healthy node is rejected, but removing the dead one succeeds', {
   timeout: 120_000,
 }, async () => {
   await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
@@ -123,7 +123,7 @@ test('removing a healthy node is rejected right after another node has died', {
   assert.equal((await leader.add('after')).code, 'APPLIED')
 })
 
-test('a node that is late on the first start is not said to have lost its disk', {
+test('a node that first starts after the others have formed the cluster catches up, and no log line claims that it lost its disk', {
   timeout: 120_000,
 }, async () => {
   await using cluster = await RaftCluster.create({ size: 3, env: LONG_TIMEOUTS })

@@ -56,7 +56,7 @@ describe('disks that were changed', { timeout: 240_000 }, () => {
     await refusesCopy()
   })
 
-  test('after all nodes move to new addresses in PEERS, a wiped node reaches the leader although the log has the old addresses', async () => {
+  test('after all addresses in the PEERS setting change, a wiped node reaches the leader although the Raft log has the old ones', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const [unused] = await freePorts(1)
     const first = await cluster.leader()
@@ -76,7 +76,7 @@ describe('disks that were changed', { timeout: 240_000 }, () => {
     )
   })
 
-  test('a node that is added again with another address is called there, although PEERS has the old one', async () => {
+  test('a node that is removed and re-added with a new address is contacted there, although the others’ PEERS setting has the old one', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: NO_ELECTIONS })
     const leader = await cluster.leader()
     const [old] = cluster.followers(leader)

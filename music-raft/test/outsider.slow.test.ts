@@ -174,7 +174,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     assert.equal((await leader.status()).commitIndex, found.commitIndex)
   })
 
-  test('tens of thousands of messages that are ignored write few log lines, and so do refused calls', async () => {
+  test('a flood of ignored or rejected Raft messages produces only a few log lines', async () => {
     const { RequestVote, AppendEntries } = definition
     const { peerAddress, child, id: to } = leader
     const from = child.lines.length

@@ -6,7 +6,7 @@ import { RaftCluster } from './cluster.ts'
 /** Longer than any election: who waits for this has learnt nothing from the change of leader. */
 const FOREVER_MS = 60_000
 
-test('a write forwarded to a paused leader is retried on the next one, or reported as unknown', async () => {
+test('a write forwarded to a frozen leader is retried on the next leader if it has a request id; otherwise its outcome is unknown', async () => {
   const env = { REQUEST_TIMEOUT_MS: String(FOREVER_MS) }
   await using cluster = await RaftCluster.start({ size: 3, env })
   const leader = await cluster.leader()

@@ -22,7 +22,9 @@ async function faults(inventory: Inventory) {
   return findings.filter(({ severity }) => severity === 'fault')
 }
 
-describe('the doctor and real processes', { timeout: 600_000 }, () => {
+describe('the doctor command (diagnosis and repair advice) against real processes', {
+  timeout: 600_000,
+}, () => {
   test('when all disks are lost, repair recovers the queue from unapplied log entries in the memory of the last running node', async () => {
     await using cluster = await filled()
     const last = cluster.node(3)
@@ -39,7 +41,7 @@ describe('the doctor and real processes', { timeout: 600_000 }, () => {
     assert.deepEqual(await (await cluster.leader()).ids(), ['kept'])
   })
 
-  test('doctor’s advice restarts a hung node, also when it runs in a container', async () => {
+  test('doctor advises restarting a hung node in a container, and following that advice loses no data', async () => {
     await using cluster = await filled()
     const [hung = assert.fail()] = cluster.followers(await cluster.leader())
     hung.child.signal('SIGSTOP')
@@ -50,7 +52,7 @@ describe('the doctor and real processes', { timeout: 600_000 }, () => {
     assert.deepEqual([operator.losses, await hung.ids()], [[], ['kept']])
   })
 
-  test('doctor does not report a lost majority merely because it cannot reach a majority', async (t) => {
+  test('if doctor cannot reach two of three nodes of a working cluster, it reports them as down, but not the quorum as lost', async (t) => {
     await using cluster = await filled()
     const [here = assert.fail()] = cluster.followers(await cluster.leader())
     const sockets: Socket[] = []

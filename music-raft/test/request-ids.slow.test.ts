@@ -66,7 +66,7 @@ describe('request ids', { timeout: 300_000 }, () => {
     assert.equal(await votes(), 4)
   })
 
-  test('request ids are validated at their limits, and with one or both headers missing', async () => {
+  test('a write is rejected if its x-request-id or x-client-id header is malformed, out of range, or sent without the other', async () => {
     const sent = (id: string | undefined, client: string | undefined = `${CLIENT}4`) => ({
       sent: {
         ...(client === undefined ? {} : { 'x-client-id': client }),
@@ -106,7 +106,7 @@ describe('request ids', { timeout: 300_000 }, () => {
   })
 })
 
-test('a ten-minute-old retry is applied if no client session was ever evicted, and rejected once its own session was', {
+test('a retry of a ten-minute-old request is applied if it cannot be a duplicate, but rejected once its client’s session is evicted', {
   timeout: 120_000,
 }, async () => {
   await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '5' } })
@@ -119,7 +119,7 @@ test('a ten-minute-old retry is applied if no client session was ever evicted, a
   await assert.rejects(node.add('late', { sent }), /its answer is forgotten/)
 })
 
-test('after a restart, a retry from an unknown client is applied only if it was first tried after the evicted sessions’ writes', {
+test('after a restart, a retry with no client session is rejected if it is old enough for its session to have been evicted, else applied', {
   timeout: 120_000,
 }, async () => {
   await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '10' } })

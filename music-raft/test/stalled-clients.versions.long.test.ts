@@ -52,7 +52,7 @@ const STALLED = [
   ({ port }: Node) => unfinished(port),
 ]
 
-test(`a node takes less than ${MAX_MB} MB under ${CONNECTIONS} stalled connections, and serves others`, {
+test(`a node uses less than ${MAX_MB} MB of memory with ${CONNECTIONS} stalled connections, and still serves other clients`, {
   timeout: 300_000,
 }, async (context) => {
   await using cluster = await RaftCluster.start({ size: 1, env: NO_ELECTIONS })

@@ -26,7 +26,7 @@ async function startInOrder(cluster: RaftCluster, order: readonly number[]): Pro
 describe('startup', { concurrency: 3, timeout: 300_000 }, () => {
   for (const order of ORDERS) {
     const back = order.toReversed()
-    test(`nodes start with empty disks in the order ${order}, and with their data in the order ${back}`, async () => {
+    test(`a cluster forms when its nodes start in the order ${order}, and keeps its data when they restart in the order ${back}`, async () => {
       await using cluster = await RaftCluster.create({ size: 3 })
       await startInOrder(cluster, order)
       for (const node of cluster.nodes) {

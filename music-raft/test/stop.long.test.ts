@@ -27,7 +27,7 @@ describe('SIGTERM', () => {
     assert.deepEqual(await next.ids(), ['kept'])
   })
 
-  test('if the best successor is stopping too, the next best becomes leader', async () => {
+  test('if the leader and a follower are stopped together, both exit cleanly and one of the remaining nodes becomes leader', async () => {
     const leader = await cluster.leader()
     const [first, ...others] = cluster.followers(leader)
     assert(first !== undefined)

@@ -48,7 +48,7 @@ test('a retried “like” of a picture counts once, even after 20,000 aborted r
   assert.deepEqual([again.transactionId, again.likes, begun()], [first.transactionId, 1, 20_002])
 })
 
-test('IdempotencyCache keeps the last ten thousand commits, also across a restart', async () => {
+test('IdempotencyCache remembers the keys of the last 10,000 committed transactions, even across a restart', async () => {
   const { keys, run } = coordinator()
   for (let number = 0; number <= 10_000; number += 1) {
     await keys.once(`key ${number}`, 'like a.png', run('commit'))

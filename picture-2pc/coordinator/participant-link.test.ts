@@ -95,7 +95,7 @@ const commit = { kind: 'GlobalCommit', ...ref, by: null } as const
 const sent = (rpc: string) =>
   `Node http-node1 sends RPC ${rpc} to Node grpc-node1 · ${ref.transactionId}`
 
-test('ParticipantLink: requests made at the same time share a message; each is logged and answered by itself', async (t) => {
+test('ParticipantLink: concurrent requests are batched into gRPC messages, but each gets its own response and log line', async (t) => {
   const { fake, lines, vote } = await start(t)
   fake.onBatch = (stream, { messages }) => {
     // The last first, each in a message of its own, all but the first with a no.
@@ -152,7 +152,7 @@ test('ParticipantLink: when the stream ends, open requests fail, and a new strea
   await assert.rejects(vote(), { code: grpc.status.INTERNAL })
 })
 
-test('ParticipantLink: a participant that was away is connected to when it is back', async (t) => {
+test('ParticipantLink reconnects by itself when a participant comes back after an outage', async (t) => {
   const { server, fake, link } = await start(t)
   const { port } = fake
   server.forceShutdown()

@@ -34,7 +34,7 @@ async function line(count: number) {
   return { clock, begun, add, end }
 }
 
-test('transactions on one picture begin one by one, also after an abort; other pictures do not wait', async () => {
+test('transactions on the same picture run one at a time, whether they commit or abort, and do not delay those on other pictures', async () => {
   const { begun, add, end } = await line(4)
   await add(9, 'b.png')
   await end(0)
@@ -48,7 +48,7 @@ for (const [what, outcome] of [
   ['misses an acknowledgement', { ...COMMIT, details: ['FAILED'] }],
   ['fails', new Error('fenced')],
 ] as const) {
-  test(`when the running transaction on a picture ${what}, all queued ones start together, and a later one waits for them`, async () => {
+  test(`if a transaction ${what}, those queued behind it for the same picture all start at once instead of one at a time`, async () => {
     const { begun, add, end } = await line(3)
     await end(0, outcome)
     await add(3)
@@ -59,7 +59,7 @@ for (const [what, outcome] of [
   })
 }
 
-test('all transactions queued on a picture start when one has waited for MAX_WAIT_MS, and not before', async () => {
+test('transactions queued for the same picture stop taking turns and all start once one has waited for MAX_WAIT_MS', async () => {
   const { clock, begun } = await line(3)
   for (const [ms, count] of [
     [MAX_WAIT_MS - 1, 1],
@@ -71,7 +71,7 @@ test('all transactions queued on a picture start when one has waited for MAX_WAI
   }
 })
 
-test('all transactions queued on a picture start when there are more than MAX_WAITING, and not before', async () => {
+test('transactions queued for the same picture stop taking turns and all start once more than MAX_WAITING are queued', async () => {
   const { begun, add } = await line(1 + MAX_WAITING)
   assert.equal(begun.length, 1)
   await add(1 + MAX_WAITING)

@@ -11,12 +11,12 @@ function* upToTwo(): Generator<Situation> {
 }
 
 // enumeration.long.test.ts tries all situations with two troubled nodes, and every `--from` in each.
-test('with up to two faulty nodes, doctor’s advice is safe, terminates, and reports health correctly', () => {
+test('with up to two faulty nodes, following the doctor command’s advice terminates, with no silent data loss or false “healthy”', () => {
   const checker = new Checker()
   for (const situation of upToTwo()) checker.check(situation, isFirstOfItsKind(situation))
 })
 
-test('repair is safe when the coordinator hangs, one participant’s disk is deleted and another has a different cluster’s disk', () => {
+test('repair causes no silent data loss if the coordinator hangs, one participant’s disk is deleted and another has another cluster’s disk', () => {
   new Checker().check({
     'http-node1': { disk: 'sound', process: 'hangs' },
     'grpc-node1': { disk: 'foreign', process: 'runs' },
@@ -24,7 +24,7 @@ test('repair is safe when the coordinator hangs, one participant’s disk is del
   })
 })
 
-test('repair is safe when the running coordinator’s log is damaged and two participants, one of them hung, have empty disks', () => {
+test('repair causes no silent data loss if the coordinator’s log is damaged and two participants, one of them hung, have empty disks', () => {
   new Checker().check({
     'http-node1': { disk: 'damaged-log', process: 'runs' },
     'grpc-node1': { disk: 'empty', process: 'runs' },
@@ -32,7 +32,7 @@ test('repair is safe when the running coordinator’s log is damaged and two par
   })
 })
 
-test('repair is safe when one participant runs on a deleted disk, one has another cluster’s disk, and the intact one is stopped', () => {
+test('repair causes no silent data loss if one participant’s disk is deleted, one has another cluster’s disk, and the intact one is stopped', () => {
   new Checker().check({
     'grpc-node1': { disk: 'deleted', process: 'runs' },
     'grpc-node2': { disk: 'foreign', process: 'runs' },

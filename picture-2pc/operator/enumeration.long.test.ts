@@ -6,19 +6,19 @@ import { Checker, isFirstOfItsKind } from './test/follow.ts'
 
 const SAMPLES = isThorough ? 10_000 : 500
 
-test('in sampled situations with two faulty nodes, repair is safe whichever participant the operator chooses to copy from', () => {
+test('in sampled cases with two faulty nodes, repair causes no silent data loss, whichever participant the operator copies from', () => {
   const checker = new Checker()
   for (const situation of sampleOf(situations(PICTURE_NODES, 2), 7)) checker.check(situation)
 })
 
-test('with three faulty nodes, doctor’s advice is safe, terminates, and reports health correctly', () => {
+test('with three faulty nodes, following the doctor command’s advice terminates, with no silent data loss or false “healthy”', () => {
   const checker = new Checker()
   for (const situation of sampleOf(situations(PICTURE_NODES, 3), 211)) {
     checker.check(situation, isFirstOfItsKind(situation))
   }
 })
 
-test(`doctor’s advice is safe and terminates in ${SAMPLES} situations with all four nodes faulty`, () => {
+test(`in ${SAMPLES} cases with all four nodes faulty, following the doctor command’s advice terminates with no silent data loss`, () => {
   const checker = new Checker()
   const random = new Random(1, 'situations')
   for (let drawn = 0; drawn < SAMPLES; drawn += 1) {

@@ -38,7 +38,7 @@ function participantsWith(
   return { participants, known }
 }
 
-test('aborting all in-doubt transactions by hand commits any that a participant committed, and skips any the coordinator can still decide', async () => {
+test('an operator’s “abort all” of in-doubt transactions instead commits those committed elsewhere, and skips those the coordinator can still decide', async () => {
   const { participants, known } = participantsWith(
     {
       open: ['prepared', 'prepared'],

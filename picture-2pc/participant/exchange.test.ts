@@ -87,7 +87,7 @@ const ref = (transactionId: string) => ({ transactionId, coordinatorId: 'http-no
 const vote = (callId: number): CoordinatorMessage => ({ callId, voteRequest: ref(`t${callId}`) })
 const commit = (callId: number): CoordinatorMessage => ({ callId, globalCommit: ref(`t${callId}`) })
 
-test('participant’s Exchange stream: requests are answered and logged individually, and responses are batched into one message', async (t) => {
+test('participant’s gRPC stream: a batch of requests gets one batch of responses, and each request and response is logged', async (t) => {
   const { open, lines } = await start(t, {
     decide: () => Promise.resolve({ success: true, nodeId: 'grpc-node1' }),
   })
@@ -118,7 +118,7 @@ test('participant’s Exchange stream: requests are answered and logged individu
   ])
 })
 
-test('participant’s Exchange stream: a rejection on the stream has its code and message, is logged, and leaves the stream open', async (t) => {
+test('participant’s gRPC stream: a failed request gets an error code and message, is logged, and leaves the stream open', async (t) => {
   const { open, lines } = await start(t, {
     vote: () => Promise.reject(new Error('a secret path')),
   })
@@ -145,7 +145,7 @@ test('participant’s Exchange stream: a rejection on the stream has its code an
   assert.equal(batches.at(-1)?.messages[0]?.callId, 4)
 })
 
-test('participant’s Exchange stream: a node that stops answers what has arrived, refuses later requests, and ends the stream', async (t) => {
+test('participant’s gRPC stream: on shutdown, requests already received are answered, later ones are refused, and the stream ends', async (t) => {
   let answer: () => void = () => undefined
   const asked: string[] = []
   const { open, exchanges, server } = await start(t, {
@@ -177,7 +177,7 @@ test('participant’s Exchange stream: a node that stops answers what has arrive
   await server.close(60_000)
 })
 
-test('participant’s Exchange stream: too many requests in one message end the stream, and none of them is run', async (t) => {
+test('participant’s gRPC stream: a batch with too many requests ends the stream, and none of them is run', async (t) => {
   let asked = 0
   const { open, serving } = await start(t, {
     vote: () => {
@@ -192,7 +192,7 @@ test('participant’s Exchange stream: too many requests in one message end the 
   await eventually('it is forgotten', async () => serving() === 0)
 })
 
-test('participant’s Exchange stream: a stream that the coordinator cancels is forgotten', async (t) => {
+test('participant’s gRPC stream: the participant stops tracking a stream that the coordinator cancels', async (t) => {
   const { open, serving } = await start(t, { vote: () => new Promise(() => undefined) })
   const { stream } = open()
   stream.write({ messages: [vote(1)] })
@@ -201,7 +201,7 @@ test('participant’s Exchange stream: a stream that the coordinator cancels is 
   await eventually('it is forgotten', async () => serving() === 0)
 })
 
-test('participant’s Exchange stream: no more requests are taken from a coordinator that does not read its answers', async () => {
+test('participant’s gRPC stream: no more requests are read from a coordinator that does not read the responses', async () => {
   const { log } = createLogger({ node: 'grpc-node1', level: 'silent', format: 'json' })
   const exchanges = new Exchanges(
     { handshake: nobodyGreets, vote: votesYes, decide: nobodyCommits },

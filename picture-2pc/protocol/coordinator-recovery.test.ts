@@ -99,7 +99,7 @@ describe('coordinator: the Hello handshake', () => {
     return output?.kind === 'answer' && output.answer === 'abort'
   }
 
-  test('a restarted coordinator first asks all participants what they know of its log, and only then asks them to accept it', () => {
+  test('a restarted coordinator asks participants to accept it only after all have reported the last position they saw of its log', () => {
     const node = coordinator([start], {}, [])
     assert.deepEqual(hellos(helloReply(node, 'n1', logPosition(1))), [])
     assert.deepEqual(hellos(helloReply(node, 'n2', null)), [])
@@ -155,7 +155,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.equal(presumes(node), false)
   })
 
-  test('a coordinator on an empty disk may replace the old one, but is fenced if a participant reports the old one after its first commit', () => {
+  test('a replacement coordinator that has already committed fences itself if a participant still follows the old coordinator', () => {
     const lost = { log: 'lost', incarnation: 'lost.9', position: 900 }
     const node = coordinator([], {}, [])
     for (const from of ['n1', 'n2']) helloReply(node, from, lost)
@@ -174,7 +174,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.deepEqual(helloReply(node, 'n1', lost), [{ kind: 'fenced', from: 'n1' }, told])
   })
 
-  test('coordinator: a participant that returns before the vote timeout gets its VoteRequest after the handshake', () => {
+  test('coordinator: a participant that connects while voting is under way is sent the VoteRequest once its handshake completes', () => {
     const node = coordinator([], {}, ['n1', 'n2'])
     assert.equal(effects(begin(node)).length, 2)
     const asked = effects(helloReply(node, 'n3', logPosition(1))).filter(

@@ -204,7 +204,7 @@ describe('coordinator: committing', () => {
     assert.deepEqual(ack(node, 'n2'), [])
   })
 
-  test('coordinator: the client hears after the ack timeout who has not acknowledged; redelivery goes on', () => {
+  test('coordinator: at the ack timeout, the client is told of the commit and the missing Acks, and GlobalCommit keeps being resent', () => {
     const node = committing()
     ack(node, 'n1')
     ack(node, 'n3')
@@ -263,7 +263,7 @@ describe('coordinator: aborting', () => {
   }
   const none = { vote: 'none', reason: 'gone' } as const
 
-  test('coordinator: an abort is reported once all voters have acknowledged it, and forgotten without a record', () => {
+  test('coordinator: the client is told of an abort once every participant that voted has acknowledged it, and nothing is logged', () => {
     const node = aborting([noFound, none])
     assert.deepEqual(effects(ack(node, 'n1')), [])
     const details = ['ACK', 'FAILED', 'ACK'] as const
@@ -326,7 +326,7 @@ describe('coordinator: DecisionRequest', () => {
     assert.equal(asked(node, { origin: null, from: { name: 'n2', incarnation: '' } }), 'abort')
   })
 
-  test('coordinator: the log position in a reconnected participant’s Ack is not recorded before its new handshake', () => {
+  test('coordinator: the log position that a reconnected participant reports in an Ack is ignored until it has redone the handshake', () => {
     const node = coordinator()
     begin(node)
     allYes(node)
@@ -337,7 +337,7 @@ describe('coordinator: DecisionRequest', () => {
     assert.ok((sentHello.message.known?.position ?? 99) < 99)
   })
 
-  test('coordinator: a restarted participant must redo the handshake first, since its disk may be rolled back', () => {
+  test('coordinator: a DecisionRequest from a restarted participant that has not redone the handshake is answered "unknown"', () => {
     const node = coordinator()
     const [sentHello, answer] = node.step(
       {
@@ -371,7 +371,7 @@ describe('coordinator: finished commits', () => {
     assert.deepEqual(unfinished(allYes(node, 'T4')), Array(3).fill(['T1', 'T4']))
   })
 
-  test('coordinator: a commit is not announced as finished until its end record is durable', () => {
+  test('coordinator: participants are not told that they may forget a commit until its end record is durable', () => {
     const node = coordinator()
     begin(node)
     allYes(node)

@@ -4,7 +4,7 @@ import { DecisionRequests } from './decision-requests.ts'
 import { decisionRequestTiming } from './test/build.ts'
 
 describe('DecisionRequests', () => {
-  test('participant: the first DecisionRequest is sent once, after its delay', () => {
+  test('participant: the first DecisionRequest waits for the configured delay, and is not repeated while its reply is pending', () => {
     const decisionRequests = new DecisionRequests(decisionRequestTiming)
     decisionRequests.begin('T1', 10)
     assert.deepEqual([...decisionRequests.start(109, true)], [])

@@ -27,7 +27,7 @@ describe('delivery', () => {
     assert.deepEqual(delivery.due(200), ['n1'])
   })
 
-  test('coordinator: a participant that has acknowledged gets no redelivery, and is counted once', () => {
+  test('coordinator: a decision is not resent to a participant that has acknowledged it, and a duplicate Ack is ignored', () => {
     const delivery = new Delivery(['n1', 'n2'], 0, timing)
     assert.equal(delivery.acknowledge('n1'), true)
     assert.equal(delivery.acknowledge('n1'), false)

@@ -4,7 +4,7 @@ import { decisionRequest, hasPicture } from './test/build.ts'
 import { deliver, stores, TestCoordinator, TestParticipant } from './test/harness.ts'
 
 describe('disks of the coordinator', () => {
-  test('a second coordinator on an empty disk does not take over from the one with the data', () => {
+  test('a second coordinator started on an empty disk ends up fenced if the original is still running and committing', () => {
     const participants = stores()
     const right = new TestCoordinator(participants)
     right.begin('T1')
@@ -99,7 +99,7 @@ function marked(participants: ReadonlyMap<string, TestParticipant>): readonly st
 }
 
 describe('disks of a participant', () => {
-  test('a new coordinator marks a participant on a new disk as missing data, but not one restored from a backup', () => {
+  test('a new coordinator flags a participant whose disk was replaced as missing data, unless that disk was restored from a backup', () => {
     const participants = stores()
     new TestCoordinator(participants).begin('T1')
     assert.deepEqual(marked(participants), [])
@@ -109,7 +109,7 @@ describe('disks of a participant', () => {
     assert.deepEqual(marked(participants), ['n1'])
   })
 
-  test('if only one participant is restored from a backup, the others are marked as missing data', () => {
+  test('in a new cluster where only one participant was restored from a backup, the others are flagged as missing data', () => {
     const participants = stores()
     participants.set('n1', restored('n1'))
     new TestCoordinator(participants)
@@ -162,7 +162,7 @@ describe('disks of a participant', () => {
     assert.equal(put(filled.disk).isOutdated, true, 'it still has the deleted picture')
   })
 
-  test('when all 2PC nodes start, only the one with another cluster’s disk stops', () => {
+  test('a coordinator or participant started on another cluster’s disk is rejected, and the other nodes are not', () => {
     const [ours, theirs] = [stores(), stores()]
     const [office, other] = [new TestCoordinator(ours), new TestCoordinator(theirs)]
     office.begin('T1')
@@ -176,7 +176,7 @@ describe('disks of a participant', () => {
     )
   })
 
-  test('a participant’s replacement disk stays accepted after it commits an in-doubt transaction and the coordinator loses the Ack', () => {
+  test('a participant that committed on a replacement disk is not rejected as outdated by a coordinator that restarts and forgets its Ack', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.late = []

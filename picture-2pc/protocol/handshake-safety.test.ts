@@ -15,7 +15,7 @@ function undelivered() {
   return { world, original, copy }
 }
 
-test('once a restarted coordinator has told one participant of a commit, a coordinator on a disk clone that lacks it is fenced', () => {
+test('a coordinator on a stale disk clone is fenced if even one participant knows of a commit that the clone lacks', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', new Process(original.disk))
   assert.equal(world.decisionOf('n1', 'T0'), 'commit')
@@ -33,7 +33,7 @@ test('once a coordinator on a stale disk clone has presumed abort, the original 
   world.assertAgreement()
 })
 
-test('a coordinator superseded by a clone of its disk is still fenced after a third coordinator has started on an empty disk', () => {
+test('a coordinator replaced by a clone of itself is fenced when it returns, even if a third one started on an empty disk in between', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', world.start(copy))
   assert.equal(world.decisionOf('n1', 'T0'), 'abort')
@@ -44,7 +44,7 @@ test('a coordinator superseded by a clone of its disk is still fenced after a th
   assert(back.core.fenced)
 })
 
-test('a coordinator that commits while two others take over (on a cloned and an empty disk) is fenced, and participants still agree', () => {
+test('participants agree, and the original coordinator is fenced, if it commits while rivals on a cloned and an empty disk take over', () => {
   const world = new CoordinatorDisks()
   const original = world.start([])
   world.decide(original)

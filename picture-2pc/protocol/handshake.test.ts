@@ -39,7 +39,7 @@ function firstOf(rows: Record<string, readonly [boolean, string]>, used: Set<str
   return verdict
 }
 
-test('for every handshake reply, the coordinator proceeds, takes over, fences itself or rejects the participant as specified', () => {
+test('the coordinator’s reaction to each handshake reply (proceed, take over, fence itself, reject the sender) matches the decision table', () => {
   const used = new Set<string>()
   for (const given of combinations({
     accepted: [null, NOW, HAS, ...LACKS, OTHER],
@@ -69,7 +69,7 @@ test('for every handshake reply, the coordinator proceeds, takes over, fences it
   assert.equal(used.size, 9)
 })
 
-test('for every combination of three handshake replies, the coordinator fences itself exactly when the specification says so', () => {
+test('for every combination of three participants’ handshake replies, whether the coordinator fences itself matches the decision table', () => {
   const used = new Set<string>()
   const judged = combinations({
     verdict: ['accepted', 'supersede', 'fenced', 'foreign'] as const,
@@ -91,7 +91,7 @@ test('for every combination of three handshake replies, the coordinator fences i
   assert.equal(used.size, 5)
 })
 
-test('for every handshake request, the participant accepts the coordinator, only reports its state, or stops, as specified', () => {
+test('the participant’s reaction to each handshake request (accept the coordinator, only report its state, stop) matches the decision table', () => {
   const used = new Set<string>()
   const [sender, before, stranger] = [at('c', 'c.2', 7), at('c', 'c.1', 4), at('d', 'd', 1)]
   const [latest, overtaken, ofEarlierProcess] = [NOW, at('own', 'now', 8), at('own', 'own', 9)]

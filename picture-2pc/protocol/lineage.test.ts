@@ -11,7 +11,7 @@ function written(...incarnations: readonly (readonly [string, number])[]): Linea
   return lineage
 }
 
-test('a log’s restart history contains an (incarnation, log position) pair only if that incarnation wrote that far', () => {
+test('a log recognizes a position as part of its history only if the given process incarnation really wrote that far', () => {
   const lineage = written(['A', 50], ['B', 10])
   assert.deepEqual(lineage.end, { log: 'A', incarnation: 'B', position: 60 })
   for (const [incarnation, position, covered] of [
@@ -25,7 +25,7 @@ test('a log’s restart history contains an (incarnation, log position) pair onl
   }
 })
 
-test('a rolled-back log is detected even if it has grown since', () => {
+test('a log restored from an older copy is told apart from the original, even after it has grown longer than the original', () => {
   const log = written(['A', 65])
   const copy = written(['A', 50], ['B', 100])
   assert.equal(copy.covers(log.end), false)

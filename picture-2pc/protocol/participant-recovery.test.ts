@@ -111,7 +111,7 @@ describe('participant: recovery from its log', () => {
     assert.doesNotThrow(() => participant(log))
   })
 
-  test('participant: log replay brings back finished commits, and the next handshake with the coordinator discards them again', () => {
+  test('a restarted participant remembers the commits in its log until the coordinator’s handshake says that they may be forgotten', () => {
     const node = restarted([hasPicture, prepare, commit])
     assert.deepEqual([...node.state.committed.keys()], ['T1'])
     handshake(node, hello())

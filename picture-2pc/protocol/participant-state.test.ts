@@ -108,7 +108,7 @@ describe('participant state', () => {
     }
   })
 
-  test('a participant tracks the highest coordinator log position seen in a commit, even if commits arrive out of order', () => {
+  test('a participant remembers the highest coordinator log position that any commit carried, even if commits arrive out of order', () => {
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(1) },
       hasPicture,
@@ -135,7 +135,7 @@ describe('participant state', () => {
     )
   })
 
-  test('participant: a commit record in an older release’s format still yields the coordinator’s log position at that commit', () => {
+  test('participant: the coordinator’s log position is read correctly from a commit record written by an older release', () => {
     const by = logPosition(9, 'c.2')
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(5) },

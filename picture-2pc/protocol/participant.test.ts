@@ -95,7 +95,7 @@ describe('participant: VoteRequest', () => {
   ]
   for (const [reason, records, change, bytes, space] of refusals) {
     const operation = change.operation?.kind ?? 'delete'
-    test(`participant: a no vote on a ${operation} (${reason}, disk ${space}) writes nothing and is final`, () => {
+    test(`participant: a no vote on a ${operation} (${reason}, disk ${space}) logs nothing, and a repeated VoteRequest gets the same no`, () => {
       const node = participant(records)
       node.step({ kind: 'space', space }, 0)
       const message = voteRequest(change)
@@ -179,7 +179,7 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(ask(node, decisionRequest({ coordinatorId: 'x' })), [answer])
   })
 
-  test('participant: a VoteRequest from a coordinator process without a handshake is refused, but not recorded as an abort', () => {
+  test('participant: a VoteRequest from a coordinator that skipped the handshake is refused, without marking the transaction aborted', () => {
     const node = participant()
     const copy = voteRequest({ origin: origin(1, 'copy') })
     assert.deepEqual(vote(node, copy), [refused('COORDINATOR_FENCED')])
@@ -212,7 +212,7 @@ describe('participant: GlobalCommit and GlobalAbort', () => {
     assert.deepEqual(decide(node, decision('GlobalCommit')), [acked(5)])
   })
 
-  test('participant: an abort of an upload is written, and drops the staged bytes', () => {
+  test('participant: aborting a prepared upload logs an abort record and deletes the uploaded file', () => {
     const transaction = prepared({ operation: upload, blob: 'new' })
     const node = participant([{ type: 'prepare', transaction }])
     assert.deepEqual(effects(decide(node, decision('GlobalAbort'))), [
@@ -238,7 +238,7 @@ describe('participant: GlobalCommit and GlobalAbort', () => {
     assert.deepEqual([...aborted.state.pictures], [['a.png', picture()]])
   })
 
-  test('participant: the abort of T2 does not free the lock of T1', () => {
+  test('participant: aborting one transaction does not release a lock held by another', () => {
     const node = participant()
     vote(node, voteRequest())
     assert.deepEqual(vote(node, voteRequest(second)).at(-1), refused('PICTURE_LOCKED'))
@@ -273,7 +273,7 @@ describe('participant: the handshake', () => {
     helloReply: { accepted, committed, log: { ...log, position } },
   })
 
-  test('a participant durably accepts a restarted coordinator that names the incarnation it replaces, and then fences the old one', () => {
+  test('after a restarted coordinator’s handshake, a participant logs the new incarnation and refuses messages from the old one', () => {
     const node = participant()
     const second = logPosition(6, 'c.2')
     assert.deepEqual(handshake(node, hello()), [
@@ -286,7 +286,7 @@ describe('participant: the handshake', () => {
     assert.deepEqual(late, [{ kind: 'refuse', callId: 2, reason: 'COORDINATOR_FENCED' }])
   })
 
-  test('participant: a Hello that fails to name the current coordinator incarnation changes nothing, and the reply names it', () => {
+  test('a participant does not switch to a new coordinator whose Hello fails to name the current one as its predecessor', () => {
     const node = participant([hasPicture, prepare, commit])
     for (const supersedes of [null, '', 'copy']) {
       assert.deepEqual(handshake(node, hello({ supersedes })), [
@@ -296,14 +296,14 @@ describe('participant: the handshake', () => {
     assert.equal(vote(node, voteRequest({ ...second, filename: 'b.png' })).length, 2)
   })
 
-  test('participant: a commit learned from a peer is credited to the coordinator that began it, not to its empty-disk replacement', () => {
+  test('participant: a commit learned from a peer is recorded under the coordinator that began it, even if that one has been replaced', () => {
     const by = { log: 'empty', incarnation: 'empty', position: 1 }
     const told = { type: 'commit', transactionId: 'T1', position: 0, by } as const
     const { state } = participant([hasPicture, prepare, told])
     assert.equal(state.coordinators.get('c')?.committed?.log, logPosition(1).log)
   })
 
-  test('a participant on a rolled-back or replaced disk stops', () => {
+  test('a participant stops if the coordinator’s handshake shows that the participant’s disk was rolled back or superseded by another', () => {
     const reach = (
       known: Partial<typeof log>,
       records = [hasPicture],
@@ -375,7 +375,7 @@ describe('participant: what it tells its operator', () => {
     assert.equal(state(told), 'aborted')
   })
 
-  test('participant: a transaction is reported as committed for as long as it is remembered', () => {
+  test('a participant reports a committed transaction as "committed", and as "unknown" once it has forgotten it', () => {
     const node = participant()
     vote(node, voteRequest())
     decide(node, decision('GlobalCommit'))
@@ -421,7 +421,7 @@ describe('participant: what it tells its operator', () => {
     }
   })
 
-  test('participant: a heuristic abort is reported as contradicted if the coordinator’s lost disk returns with a commit', () => {
+  test('a participant reports a conflict if it aborted heuristically and a coordinator later turns out to have committed', () => {
     const node = orphaned(participant([hasPicture, prepare]))
     node.step({ kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' }, 0)
     const log = { log: 'old', incarnation: 'old', position: 9 }

@@ -206,7 +206,7 @@ describe('participant: asked by a peer', () => {
     }
   })
 
-  test('a participant answers a peer "unknown" if it may have voted before a restart', () => {
+  test('a restarted participant with no record of an earlier transaction answers a peer "unknown", since it may have lost a yes vote', () => {
     // 1. n1 votes yes. 2. Its disk is replaced by a copy of the day before, or by a new one. 3. The
     // coordinator is down, and n2, in doubt, asks n1.
     assert.deepEqual(ask(restarted(), decisionRequest()), [answer('unknown')])

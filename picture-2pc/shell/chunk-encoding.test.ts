@@ -29,7 +29,7 @@ test('the custom encoder of picture chunks gives the same bytes as the protobuf 
   }
 })
 
-test('joinChunk encodes a picture chunk once for all receivers', () => {
+test('a picture chunk that is sent to several participants is serialized only once', () => {
   const data = joinChunk([randomBytes(100_000)])
   assert.equal(fast.Stage.requestSerialize({ data }), fast.Stage.requestSerialize({ data }))
 })

@@ -66,7 +66,7 @@ function looped({
   return { loop, events, save, settle, fail: (error: Error) => (failure = error) }
 }
 
-test('EffectLoop: effects after a forced record wait until it is on disk', async () => {
+test('EffectLoop: a message queued after a forced log record is not sent until the record is on disk', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ force: 'a' }, { say: 'voted' }])
   await settle()
@@ -75,7 +75,7 @@ test('EffectLoop: effects after a forced record wait until it is on disk', async
   assert.deepEqual(events, ['saved a', 'voted'])
 })
 
-test('EffectLoop: a response waits for an earlier forced log write, even one that was submitted re-entrantly', async () => {
+test('EffectLoop: a response waits for an earlier forced log write, even one queued from inside another input’s handling', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ submit: [{ force: 'a' }, { say: 'voted' }] }])
   await settle()
@@ -86,7 +86,7 @@ test('EffectLoop: a response waits for an earlier forced log write, even one tha
   assert.deepEqual(events, ['saved a', 'voted', 'voted again'])
 })
 
-test('EffectLoop: a checkpoint waits for earlier log records to reach the disk, even if an input is submitted re-entrantly', async () => {
+test('EffectLoop: a checkpoint waits for earlier log records to reach the disk, even if handling one input queues another', async () => {
   const { loop, events, save } = looped({ checkpointDue: true })
   loop.submit([{ write: 'a' }, { submit: [] }])
   await save()
@@ -107,7 +107,7 @@ test('EffectLoop: inputs that arrive at the same time, or during a write, share 
   assert.deepEqual(events, ['saved a b', '1', '2', 'saved c', 'saved d e', '3'])
 })
 
-test('EffectLoop: nothing waits for a record that is not forced; it is written before the next forced one', async () => {
+test('EffectLoop: an unforced log record delays no message, and reaches the disk together with the next forced record', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ write: 'a' }, { say: '1' }])
   await settle()

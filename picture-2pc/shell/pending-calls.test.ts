@@ -16,7 +16,7 @@ test('PendingCalls: each call gets the answer to its own id, once', async () => 
   assert.deepEqual(await Promise.all([first, second]), ['first', 'second'])
 })
 
-test('PendingCalls: an answer given while the call is being submitted is not lost', async () => {
+test('PendingCalls: a call that is answered synchronously, before open() returns, still gets its answer', async () => {
   const calls = new PendingCalls<string>()
   assert.equal(await calls.open((id) => calls.settle(id, 'at once')), 'at once')
 })

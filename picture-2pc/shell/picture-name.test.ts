@@ -5,7 +5,7 @@ import { pictureName } from './picture-name.ts'
 
 const refused = { name: 'CodedError', code: 'INVALID_NAME' }
 
-test('pictureName: a name must be text, not empty, no folder, without slashes and control characters', () => {
+test('pictureName rejects non-strings, empty names, "." and "..", slashes, control characters and invalid Unicode', () => {
   const bad = [
     '',
     '.',

@@ -89,14 +89,14 @@ test('readPicture: a download RPC that times out is resumed, as long as each att
   await assert.rejects(readInCalls(2, 5, 5, 10), { code: 'UNREACHABLE' })
 })
 
-test('readPicture: bytes of two different pictures are never mixed', async () => {
+test('readPicture: an interrupted download is never resumed from a participant that has different content under the same filename', async () => {
   const other = { bytes: Buffer.from('abcdefghij') }
   const { text, error } = await read({ until: 5, error: gone }, other)
   assert.deepEqual([text, error?.code], ['01234', 'UNREACHABLE'])
   assert.equal((await read({ until: 5, error: gone }, other, {})).text, '0123456789')
 })
 
-test('readPicture: a download fails if corruption is detected only at its end', async () => {
+test('readPicture: a download fails before its last byte if the bytes already delivered turn out to be corrupt', async () => {
   const wrong = { bytes: Buffer.from('x123456789'), sha256: hashOf(PICTURE) }
   for (const answers of [
     [wrong, {}],
@@ -146,7 +146,7 @@ test('readPicture: if the reader gives up before the first chunk, the gRPC call 
   assert.equal(call.cancels, 1)
 })
 
-test('readPicture: a failed read says that no participant has the picture, or names those that might', async () => {
+test('readPicture reports "not found" only if all participants lack the picture; if one has a damaged file, the error names that node', async () => {
   assert.equal((await read(missing, missing)).error?.code, 'PICTURE_NOT_FOUND')
   const { error } = await read(missing, damaged, missing)
   assert.deepEqual([error?.code, error?.detail], ['DAMAGED_PICTURE', 'a.png on node2'])

@@ -34,7 +34,7 @@ test('2PC log records and checkpoints keep the on-disk field names of earlier re
   }
 })
 
-test('renaming JSON fields for the on-disk format never alters a picture name that itself looks like such JSON', () => {
+test('picture names that look like JSON fragments are written to disk and read back unchanged', () => {
   const words = ['run', 'incarnation', 'type', 'follow', 'accept', '"', '":', '":"', '\\', ',', '{']
   const name = fc.array(fc.constantFrom(...words), { maxLength: 12 }).map((all) => all.join(''))
   fc.assert(

@@ -77,7 +77,7 @@ const conditional = fc
   .map(([change, ifMatch]) => ({ ...change, ifMatch }))
 const operation: fc.Arbitrary<Operation> = fc.oneof(...Object.values(operations), conditional)
 
-test('a conditional change is encoded so that an older participant cannot mistake it for an unconditional one', () => {
+test('a request with If-Match is encoded so that a participant of an older release cannot mistake it for an unconditional one', () => {
   fc.assert(
     fc.property(conditional, (operation) => {
       const args = encodeVoteRequest(voteRequest({ operation }))

@@ -49,7 +49,7 @@ async function abandon(method: string, path: string): Promise<void> {
   assert.equal(statusCode, 200)
 }
 
-test('many concurrent downloads that run to completion break neither likes nor a slow download', () =>
+test('likes and a slow download still succeed while many other downloads run concurrently', () =>
   disturbsNobody(async () => assert.equal((await cluster.get('/download/small')).status, 200)))
 
 test('HEAD requests and abandoned downloads do not affect other requests', () => {

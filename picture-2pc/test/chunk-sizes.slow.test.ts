@@ -27,7 +27,7 @@ before(async () => {
 })
 after(() => cluster.stop())
 
-test('a download uses larger chunks only on request, and concurrent downloads do not mix their bytes', async (t) => {
+test('each concurrent gRPC download gets the right bytes, in the chunk size that it requested, clamped to 64–256 KiB', async (t) => {
   const log = pino({ level: 'silent' })
   const identity = { log, node: 'test', peer: 'grpc-node1', formatter: defaultFormatter }
   const client = createClient(pictureService, address, identity)

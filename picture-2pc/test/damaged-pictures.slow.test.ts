@@ -31,7 +31,7 @@ async function backupOf(cluster: PictureCluster, query = ''): Promise<Buffer> {
   return Buffer.from(await response.arrayBuffer())
 }
 
-test('one damaged copy hinders neither downloads nor backups, and the log names the picture', async () => {
+test('a picture that is corrupt on one participant can still be downloaded and backed up, and the corruption is logged', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('large.png', LARGE)
   await damage(cluster, 'grpc-node1', 2_000_000)
@@ -50,7 +50,7 @@ test('one damaged copy hinders neither downloads nor backups, and the log names 
   assert.ok(cluster.all.every(({ running }) => running))
 })
 
-test('a backup continues if its source participant dies, and a client disconnect ends only that backup', async () => {
+test('a backup completes even if the participant it reads from dies, and another client has abandoned its own backup requests', async () => {
   await using cluster = await PictureCluster.start()
   const names = Array.from({ length: 12 }, (_, at) => `${at}.png`)
   for (const name of names) await cluster.upload(name, LARGE)
@@ -71,7 +71,7 @@ test('a backup continues if its source participant dies, and a client disconnect
   assert.ok(cluster.coordinator.running)
 })
 
-test('a backup is refused if the only reachable participant may lack pictures, unless the request names it as the source', async () => {
+test('a backup is refused if the only reachable participant once lost its disk, unless the request explicitly selects that participant', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('old.png', 'bytes')
   const replaced = cluster.participant('grpc-node3')

@@ -85,7 +85,7 @@ describe('a decision on its way to the participants', () => {
     assert.ok(before.every((connections) => (connections ?? 0) >= 1))
   })
 
-  test('GET /drain reports that the coordinator cannot be removed while a transaction is undecided or unacknowledged', async () => {
+  test('GET /drain reports the coordinator as unsafe to decommission while a transaction is undecided or unacknowledged', async () => {
     const filename = await stored()
     assert.equal((await cluster.get('/drain')).body['removable'], true)
     const { answer } = await halfVoted(filename)

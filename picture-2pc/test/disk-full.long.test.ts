@@ -232,7 +232,7 @@ describe('real processes on full disks', { concurrency: 3 }, () => {
     client.close()
   })
 
-  test('a coordinator starts on a full disk, and settles what is in doubt', {
+  test('a coordinator can start on a full disk and resolve a participant’s in-doubt transaction', {
     skip,
   }, async () => {
     await using disk = await mountDisk(4)

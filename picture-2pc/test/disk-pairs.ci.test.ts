@@ -50,7 +50,7 @@ function start(ofCoordinator: Disk, ofParticipant: Disk): string {
   return results.join(', ')
 }
 
-test('each pairing of current, stale, empty, replaced and foreign disks on coordinator and participant starts as documented', () => {
+test('the documented table of startup outcomes is right for every pair of coordinator and participant disks (stale, empty, foreign, …)', () => {
   const page = readFileSync(PAGE, 'utf8')
   const rows = DISKS.map(
     (own) => `| **${own}** | ${DISKS.map((its) => start(own, its)).join(' | ')} |`,

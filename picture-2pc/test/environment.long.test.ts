@@ -118,7 +118,7 @@ test('every invalid environment variable is reported with its value and the allo
   }
 })
 
-test('a process with a wrong environment exits with 2 and names every wrong variable', async () => {
+test('a process with invalid environment variables exits with code 2 and names each of them', async () => {
   const wrong = Object.fromEntries(Object.keys(WRONG).map((name) => [name, ' wrong ']))
   const cases = [
     [
@@ -208,7 +208,7 @@ test('a coordinator exits with 2 if its data directory belongs to a coordinator 
   assert.match(text, /NODE_NAME is "http-node2", but DATA_DIR belongs to http-node1/)
 })
 
-test('a coordinator that starts first refuses requests, and commits when its participants are there', async () => {
+test('a coordinator started before its participants fails requests at first, and commits transactions once they have started', async () => {
   await using cluster = await PictureCluster.create({
     env: { VOTE_TIMEOUT_MS: '300', ACK_TIMEOUT_MS: '300' },
   })

@@ -49,7 +49,7 @@ const NO = { vote_granted: false, node_id: 'grpc-node1' }
 const ACK = { success: true, node_id: 'grpc-node1' }
 const deadline = { deadlineMs: 10_000 }
 
-test('a client that uses the legacy .proto fields only can check health, search, like, list, download and delete', async () => {
+test('a client that knows only the legacy .proto fields can still check health, search, like, list, download and delete', async () => {
   assert.deepEqual(await node.call('Health'), { status: 'healthy', node: 'grpc-node1' })
   const found = { found: true, node: 'grpc-node1', likes: 0 }
   assert.deepEqual(await node.call('Search', { filename }), found)
@@ -65,7 +65,7 @@ test('a client that uses the legacy .proto fields only can check health, search,
   assert.equal((await node.call('Download', { filename }))['found'], false)
 })
 
-test('a client that uses the legacy .proto fields only can prepare, commit and abort a delete', async () => {
+test('a client that knows only the legacy .proto fields can still prepare, commit and abort a delete', async () => {
   const abort = randomUUID()
   assert.deepEqual(await node.call('VoteRequest', ghost(abort)), YES)
   assert.deepEqual(await node.call('GlobalAbort', ghost(abort)), ACK)
@@ -125,7 +125,7 @@ test('a participant never reverses a decision, and acknowledges a duplicate agai
   assert.equal((await node.call('Search', { filename }))['found'], false)
 })
 
-test('aborting T2 does not release T1’s lock, and non-transactional calls respect the lock', async () => {
+test('a prepared transaction’s lock survives the abort of another transaction, and also blocks writes that bypass 2PC', async () => {
   const [t1, t2, t3] = [randomUUID(), randomUUID(), randomUUID()]
   const locked = 'ABORTED PICTURE_LOCKED'
   assert.deepEqual(await node.call('VoteRequest', ghost(t1)), YES)

@@ -78,7 +78,7 @@ const name = { filename: 'bad.png' }
 const id = () => header(randomUUID())
 const INVALID = 'INVALID_ARGUMENT INVALID_ARGUMENT'
 
-test('gRPC upload: a stream that ends without saying that it is complete leaves nothing', async () => {
+test('gRPC upload: a stream that ends without its completion message leaves no file or picture behind', async () => {
   for (const messages of [[], [name], [name, data(70_000)], [name, data(1_000_000), data(10)]]) {
     assert.equal(await upload(messages), INVALID)
   }

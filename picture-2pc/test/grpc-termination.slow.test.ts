@@ -83,7 +83,7 @@ function never(): never {
   throw new Error('there are three participants')
 }
 
-test('participants abort a transaction prepared by a client posing as the coordinator, once they ask the real coordinator', async () => {
+test('if a client posing as the coordinator prepares a transaction, the participants ask the real coordinator and then abort it', async () => {
   await cluster.upload('presumed.png', 'bytes')
   const id = randomUUID()
   await assertGranted(nodes.map((node) => node.call('VoteRequest', original(id, 'presumed.png'))))

@@ -122,7 +122,7 @@ test('picture API: invalid filenames are rejected in both 2PC uploads and single
   for (const place of places) assert.equal(existsSync(join(place, ESCAPE)), false)
 })
 
-test('picture API: unusual names that are allowed work everywhere, and never become the name of a file', async () => {
+test('picture API: odd but valid picture names such as __proto__ work in every operation, and are never used as file names on disk', async () => {
   const names = [
     ...['__proto__', 'constructor', 'toString', 'hasOwnProperty', 'prototype', 'length', '10', '2'],
     ...[
@@ -171,7 +171,7 @@ test('picture API: unusual names that are allowed work everywhere, and never bec
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('picture API: NFC and NFD of one name are one picture', async () => {
+test('picture API: the Unicode NFC and NFD spellings of a filename refer to the same picture', async () => {
   const composed = '\u00e9t\u00e9.png'
   const decomposed = composed.normalize('NFD')
   assert.notEqual(composed, decomposed)
@@ -333,7 +333,7 @@ test('picture API: another site may link to the coordinator, but its other cross
   }
 })
 
-test('picture API: HEAD answers as GET without the body, and the process goes on', async () => {
+test('picture API: HEAD returns the status and Content-Length of GET without a body, and does not crash the server', async () => {
   await sendFile('head.bin', 'z'.repeat(900_000))
   for (let round = 0; round < 5; round++) {
     const { status, headers, body } = await ask('HEAD', '/download/head.bin')
@@ -432,7 +432,7 @@ test('picture API: paginating GET /list returns every picture once and in order,
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('picture API: a client’s request id is used if it is safe, and otherwise replaced', async () => {
+test('picture API: a well-formed X-Request-Id header is echoed, and a malformed one is replaced by a generated id', async () => {
   const id = 'my-request.1'
   const taken = await ask('GET', '/health', `\r\nx-request-id: ${id}`)
   assert.equal(taken.headers.get('x-request-id'), id)
@@ -450,7 +450,7 @@ test('picture API: requests that are not HTTP, or whose head is too large, are r
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('picture API: damaged requests of any kind get no internal error, and leave nothing locked', async () => {
+test('picture API: randomly corrupted HTTP requests cause no internal error, and leave no picture locked', async () => {
   const closing = 'host: a\r\nconnection: close\r\n'
   const plain = [
     'DELETE /delete-2pc/a.png',

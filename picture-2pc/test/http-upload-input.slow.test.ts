@@ -213,7 +213,7 @@ test('HTTP upload: a connection lost in mid-body leaves no data behind', async (
   await assertUnharmed()
 })
 
-test('HTTP upload: a body that stops and stays open is answered 408, and its connection is closed', async () => {
+test('HTTP upload: a client that stalls in mid-body gets 408, and its connection is closed', async () => {
   const starts = STOPS.flatMap((stop) =>
     QUERIES.map((decisionRequest) => [decisionRequest, whole.subarray(0, stop)] as const),
   )

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { eventually } from '../../test/child.ts'
 import { PictureCluster } from './cluster.ts'
 
-test('no read waits for a participant that is known to hang, and it is asked again when it is back', async () => {
+test('reads skip a participant that is known to hang, and use it again once it responds', async () => {
   await using cluster = await PictureCluster.start({ env: { LOG_LEVEL: 'warn' } })
   assert.equal((await cluster.upload('a.gif', 'GIF89a, and more bytes')).status, 200)
   const servedBy = async () => (await cluster.get('/download/a.gif')).headers.get('x-picture-node')

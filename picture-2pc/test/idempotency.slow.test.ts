@@ -88,7 +88,7 @@ test('Idempotency-Key: reusing a key for a different request is rejected, and ch
   await cluster.deleteEverywhere('e')
 })
 
-test('Idempotency-Key: a retry of an aborted request gets the same abort; a request that began no transaction is not cached', async () => {
+test('Idempotency-Key: a retry of an aborted request gets the same abort, but the key of a request rejected as invalid can be reused', async () => {
   const key = randomUUID()
   const first = await like('absent', key)
   assert.equal(first.status, 409)

@@ -19,7 +19,7 @@ async function residentBytes(cluster: PictureCluster): Promise<readonly [number,
   return [Number(coordinator), first?.resident_bytes ?? 0]
 }
 
-test('clients that do not read their downloads hold little memory', async () => {
+test('clients that do not read their downloads tie up little server memory', async () => {
   await using cluster = await PictureCluster.start({ env: { LOG_LEVEL: 'warn' } })
   const picture = Buffer.alloc(16 * MIB, 'p')
   assert.equal((await cluster.upload('large.png', picture)).status, 200)

@@ -90,7 +90,7 @@ test('an upload with both If-Match and If-None-Match: * always fails its precond
   }
 })
 
-test('If-Match: a like keeps the ETag valid, and a differing copy on one node aborts the change on all', async () => {
+test('If-Match: a delete gets 412 and changes no node if the picture’s content differs on just one node', async () => {
   const headers = { 'if-match': await stored('liked.gif', 'old') }
   assert.equal((await send('POST', '/like/liked.gif')({})).status, 200)
   assert.equal((await upload('liked.gif', 'own', headers, '?node=grpc-node3')).status, 200)

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { OperatedCluster } from './operated-cluster.ts'
 
-test('repair sets a damaged picture file aside before replacing it, even on a file system without hard links', async (t) => {
+test('repair keeps a copy of the damaged picture file that it replaces, even on a file system without hard links', async (t) => {
   await using cluster = await OperatedCluster.start()
   await cluster.upload('a')
   const disk = cluster.diskOf('grpc-node2')

@@ -44,7 +44,7 @@ function environment(cluster: PictureCluster, name: string): Record<string, stri
 
 // They wait more than they work.
 describe('commands of the operator', { concurrency: 2 }, () => {
-  test('the disk of the coordinator is lost: the operator decides what is in doubt', async () => {
+  test('after the coordinator’s disk is lost, the operator can abort an in-doubt transaction by hand, with explicit confirmation', async () => {
     await using cluster = await startCrashCluster()
     assert.equal((await cluster.upload('locked.png', 'bytes')).status, 200)
     await arm(cluster, cluster.coordinator, 'after commit')
@@ -164,7 +164,7 @@ describe('commands of the operator', { concurrency: 2 }, () => {
     assert.match(shown, /gets everything that grpc-node3 holds/)
   })
 
-  test('a participant rebuilt from a peer while an upload is in doubt also waits for the decision', async () => {
+  test('a participant rebuilt from a peer while an upload is in doubt commits that upload once the coordinator is back', async () => {
     await using cluster = await startCrashCluster()
     await arm(cluster, cluster.coordinator, 'after commit')
     await assert.rejects(cluster.upload('new.png', 'new bytes'))

@@ -108,7 +108,7 @@ test('picture API: a delete that names no node deletes from all, as a transactio
   assert.equal((await cluster.request('DELETE', '/delete/w.png?node=grpc-node2')).status, 200)
 })
 
-test('only real images are shown inline, cannot run scripts, and are not resent if cached', async () => {
+test('GET /picture serves a PNG inline with script-blocking headers and an ETag, and refuses SVG and HTML with 415', async () => {
   await cluster.upload('drawing.svg', SVG)
   await cluster.upload('page.png', '<!doctype html><script>alert(1)</script>')
   const shown = await fetch(`${cluster.url}/picture/a.png`)

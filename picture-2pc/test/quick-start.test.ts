@@ -65,7 +65,7 @@ test('2PC delete, one participant lacks the picture: aborted everywhere, nothing
   await first?.line(/received RPC GlobalAbort from Phase Decision of Node http-node1/)
 })
 
-test('a picture comes back as it was uploaded, likes count on all nodes', async () => {
+test('every participant returns an uploaded picture byte for byte, and the listing shows its likes', async () => {
   const bytes = Buffer.from(Array.from({ length: 700_000 }, (_, index) => index % 251))
   assert.equal((await cluster.upload('liked.bin', bytes)).status, 200)
   assert.deepEqual((await cluster.like('liked.bin')).body['likes'], 1)
@@ -83,7 +83,7 @@ test('a picture comes back as it was uploaded, likes count on all nodes', async 
   assert.deepEqual(listed.nodes, ['grpc-node1', 'grpc-node2', 'grpc-node3'])
 })
 
-test('a participant dies: a delete is aborted, and commits when the participant is back', async () => {
+test('a delete aborts while a participant is dead, and a new delete commits after it has restarted', async () => {
   await cluster.upload('kept.png', 'bytes')
   const dead = cluster.participant('grpc-node2')
   await dead.end('SIGKILL')

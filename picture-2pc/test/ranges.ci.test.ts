@@ -51,7 +51,7 @@ test('a range response has the requested bytes, and the type and ETag of the who
   }
 })
 
-test('a range behind the end gets 416; several ranges and HEAD get the whole picture', async () => {
+test('a Range that starts past the end of the picture gets 416; Range is ignored if it has several ranges or comes with HEAD', async () => {
   for (const route of ROUTES) {
     const { status, headers, body } = await ask(`${route}/a.gif`, { range: `bytes=${SIZE}-` })
     assert.deepEqual(
@@ -69,7 +69,7 @@ test('a range behind the end gets 416; several ranges and HEAD get the whole pic
   }
 })
 
-test('a conditional range request never gets the rest of a different picture', async () => {
+test('after a picture is replaced, a range request with the old ETag gets the whole new picture (If-Range) or 412 (If-Match)', async () => {
   for (const route of ROUTES) {
     const path = `${route}/b.gif`
     const range = 'bytes=10-'
@@ -91,7 +91,7 @@ test('a conditional range request never gets the rest of a different picture', a
   }
 })
 
-test('fetch() gets 304, although it adds no-cache to a conditional request', async () => {
+test('a matching If-None-Match gets 304 even with the Cache-Control: no-cache header that fetch() adds', async () => {
   const { etag = '' } = (await ask('/picture/a.gif')).headers
   for (const route of ROUTES) {
     const answer = await fetch(`${cluster.url}${route}/a.gif`, {
@@ -101,7 +101,7 @@ test('fetch() gets 304, although it adds no-cache to a conditional request', asy
   }
 })
 
-test('If-None-Match gives 304 only for a picture that would otherwise be served', async () => {
+test('If-None-Match does not turn the 404 of a missing picture or the 415 of a non-image into a 304', async () => {
   const any = { 'if-none-match': '*' }
   const { etag = '' } = (await ask('/picture/a.gif')).headers
   for (const route of ROUTES) {

@@ -131,7 +131,7 @@ describe('real processes with damaged disks', { concurrency: 2 }, () => {
     await child.line(/serves on port/, { from })
   })
 
-  test('a picture whose bytes are gone or damaged is reported, and comes from the other nodes', async () => {
+  test('a participant reports a missing or corrupt picture file, and downloads of that picture are served by another participant', async () => {
     await using cluster = await PictureCluster.start()
     const [child] = cluster.participants
     assert.ok(child !== undefined)

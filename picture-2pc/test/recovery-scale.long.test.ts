@@ -111,7 +111,7 @@ async function away(cluster: PictureCluster, t: TestContext): Promise<void> {
 
 // They wait more than they work.
 describe('real processes recover at scale', { concurrency: 3 }, () => {
-  test('with as many transactions in doubt as there can be, all are decided soon after the coordinator starts', async (t) => {
+  test('a participant with the maximum number of in-doubt transactions resolves them all soon after the coordinator starts', async (t) => {
     await using cluster = await PictureCluster.create({ participants: 1 })
     await prepareMany(join(cluster.folder, 'grpc-node1'))
     await commitHalf(join(cluster.folder, 'http-node1'))
@@ -184,7 +184,7 @@ describe('real processes recover at scale', { concurrency: 3 }, () => {
     assert.equal(body['likes'], Math.ceil(rounds / 16))
   })
 
-  test('a participant that was away is contacted soon after it is back', async (t) => {
+  test('the coordinator reconnects within 10 s to a participant that restarts after a long outage', async (t) => {
     await using cluster = await PictureCluster.start()
     assert.equal((await cluster.upload('a.png', 'bytes')).status, 200)
     const [child] = cluster.participants

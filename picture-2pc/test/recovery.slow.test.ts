@@ -49,7 +49,7 @@ function secondCoordinator(
 
 // They wait more than they work.
 describe('real processes recover', { concurrency: 3 }, () => {
-  test('all voted yes and the coordinator is down: the picture is locked until it is back, then aborted', async () => {
+  test('if the coordinator dies undecided after all voted yes, the picture stays locked until it restarts and the transaction aborts', async () => {
     await using cluster = await startCrashCluster()
     await dieUndecided(cluster, 'doubt.png')
     for (const child of cluster.participants) {
@@ -88,7 +88,7 @@ describe('real processes recover', { concurrency: 3 }, () => {
     assert.equal((await cluster.deleteEverywhere('doubt.png')).status, 200)
   })
 
-  test('the coordinator dies between its commit record and GlobalCommit: in doubt until it restarts', async () => {
+  test('if the coordinator dies between logging a commit and sending GlobalCommit, participants stay in doubt until it restarts', async () => {
     await using cluster = await startCrashCluster()
     assert.equal((await cluster.upload('kept.png', 'bytes')).status, 200)
     await arm(cluster, cluster.coordinator, 'after commit')
@@ -186,7 +186,7 @@ describe('real processes recover', { concurrency: 3 }, () => {
     assert.deepEqual([...(await agreement(cluster)).keys()], [])
   })
 
-  test('a coordinator with a new disk decides nothing that the old one began', async () => {
+  test('a coordinator restarted on an empty disk leaves earlier transactions in doubt instead of presuming abort', async () => {
     await using cluster = await startCrashCluster()
     await dieUndecided(cluster, 'old.png')
     await rm(join(cluster.folder, 'http-node1'), { recursive: true })
@@ -242,7 +242,7 @@ describe('real processes recover', { concurrency: 3 }, () => {
     assert.equal((await cluster.upload('a.png', 'bytes')).status, 200)
   })
 
-  test('of two copies of one coordinator only the one that has all commits can go on', async () => {
+  test('a second coordinator started on a stale copy of the first one’s disk is fenced, and the first keeps committing', async () => {
     await using cluster = await startCrashCluster()
     const { coordinator } = cluster
     assert.equal((await cluster.upload('a.png', 'bytes')).status, 200)
@@ -289,7 +289,7 @@ describe('real processes recover', { concurrency: 3 }, () => {
     }
   })
 
-  test('a coordinator with a new disk takes over at once, also with its clock set back', async () => {
+  test('a coordinator restarted on an empty disk commits new transactions, even with its clock set back by a day', async () => {
     await using cluster = await startCrashCluster()
     assert.equal((await cluster.upload('a.png', 'bytes')).status, 200)
     await cluster.coordinator.end('SIGKILL')

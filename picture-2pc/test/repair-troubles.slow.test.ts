@@ -33,7 +33,7 @@ async function faults(cluster: OperatedCluster, verify: boolean, only?: string) 
 
 // They wait more than they work.
 describe('a repair makes nothing worse', { concurrency: 3 }, () => {
-  test('the repair plan warns that pictures stored only on the damaged participant are not recovered, but reports no data loss', async () => {
+  test('repairing a participant warns that pictures uploaded to it alone, bypassing 2PC, are dropped, but does not count that as data loss', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.upload('alone', `?node=${ONE}`)
@@ -105,7 +105,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
   })
 
-  test('repairing a running coordinator whose disk was deleted loses no commit made between dumping its memory and stopping it', async () => {
+  test('if a running coordinator’s disk is deleted, repair preserves even a commit made while the repair is under way', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await rm(cluster.diskOf(COORDINATOR), { recursive: true })
@@ -120,7 +120,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
   })
 
-  test('with no intact participant disk, repair recovers pictures from metadata in one node’s memory and files on another’s disk', async () => {
+  test('if every participant’s disk is lost or damaged, repair combines one node’s in-memory metadata with another’s picture files', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.request('/like/a', { method: 'POST' })
@@ -167,7 +167,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.deepEqual(await cluster.holders(), { a: 3, b: 3, c: 3 })
   })
 
-  test('a repair’s query to the coordinator does not queue behind downloads', async () => {
+  test('the coordinator answers the repair tool’s status query even while stalled downloads occupy all its download slots', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('large', '', randomBytes(8 * MIB))
     // More than the coordinator sends at a time. Nobody reads them, and those that wait keep the queue full.

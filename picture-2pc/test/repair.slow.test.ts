@@ -158,7 +158,7 @@ describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, 
     assert.equal((await cluster.request('/like/locked', { method: 'POST' })).status, 200)
   })
 
-  test('restoring a backup, at once or node by node, keeps idempotency keys, and a node left out can be repaired afterwards', async () => {
+  test('pictures and idempotency keys survive a restore from backup, whether all nodes are restored together or separately', async () => {
     await using cluster = await OperatedCluster.start()
     const once = { method: 'POST', headers: { 'idempotency-key': 'once' } }
     await cluster.upload('a')

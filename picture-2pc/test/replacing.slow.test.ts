@@ -26,7 +26,7 @@ async function textOf(name: string): Promise<string> {
   return (await fetch(`${cluster.url}/download/${name}`)).text()
 }
 
-test('the answer to an upload says whether it has replaced a picture, also when it is repeated', async () => {
+test('an upload’s response says whether it overwrote an existing picture, and an idempotent retry says the same', async () => {
   assert.equal((await upload('image.jpg', 'one')).body['replaced'], false)
   const key = { 'idempotency-key': 'second' }
   assert.equal((await upload('image.jpg', 'two', key)).body['replaced'], true)
@@ -56,7 +56,7 @@ test('an upload with If-None-Match: * gets 412 if the picture exists, whether it
   assert.equal(await textOf('kept.jpg'), 'one')
 })
 
-test('of many uploads of one new name at the same time, at most one is stored', async () => {
+test('of many concurrent uploads of the same new filename with If-None-Match: *, at most one succeeds', async () => {
   for (let round = 0; round < 5; round += 1) {
     const name = `race-${round}.jpg`
     const answers = await Promise.all(

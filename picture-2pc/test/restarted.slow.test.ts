@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PictureCluster } from './cluster.ts'
 
-test('a participant that is back takes part in the next upload at once', async () => {
+test('the first upload after a participant’s restart commits, without waiting for the coordinator’s reconnect backoff', async () => {
   await using cluster = await PictureCluster.start()
   const [, second] = cluster.participants
   assert.ok(second !== undefined)

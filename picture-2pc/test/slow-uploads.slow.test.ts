@@ -57,7 +57,7 @@ test('uploads that trickle in byte by byte do not block other uploads', async ()
   await cluster.deleteEverywhere('quick.png')
 })
 
-test('a slow upload completes while the coordinator has spare upload capacity', async () => {
+test('an upload that stalls for 3 s halfway still succeeds if the coordinator is not busy', async () => {
   const { http, rest } = await half('patient.png')
   await new Promise((resolve) => setTimeout(resolve, 3000))
   http.write(rest)

@@ -72,7 +72,7 @@ test('a node running at another node’s address rejects requests addressed to t
   assert.deepEqual(await cluster.holders('new.png'), [])
 })
 
-test('a participant comes back at another address: uploads find it there', async () => {
+test('an upload commits after a participant’s address, which first led to the wrong node, is redirected to the right one', async () => {
   await using cluster = await PictureCluster.start()
   const [first = 0, second = 0, third] = cluster.participantPorts
   const [port = 0] = await freePorts(1)

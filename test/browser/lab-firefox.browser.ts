@@ -23,7 +23,7 @@ async function does(firefox: Firefox, click: Click): Promise<void> {
 }
 
 for (const lesson of ['lose-no-song', 'in-doubt']) {
-  test(`lab: ${lesson} is played to its goal in Firefox`, { skip }, async () => {
+  test(`lab: the lesson ${lesson} can be completed in Firefox`, { skip }, async () => {
     const play = PLAYS.find((each) => each.lesson === lesson)
     assert(play !== undefined && program !== null)
     await using firefox = await Firefox.open(program, LAB)

@@ -18,7 +18,7 @@ const watched = (frames: number) => `new Promise((resolve) => {
 })`
 
 /** The time is only printed, because it depends on the machine. It should be below 8 ms, which is half of a frame. */
-test('lab: the script time per animation frame is measured with five nodes and 50 messages in flight', async (t) => {
+test('lab: a benchmark keeps at least 50 messages animated among five nodes, and prints the JavaScript time per frame', async (t) => {
   await using browser = await openBrowser()
   await using tab = await openLab(browser)
   const { page } = tab

@@ -67,7 +67,7 @@ test('lab: the menu lists the lessons under their headings, and each has a link 
   await other.page.getByRole('heading', { name: 'Leave everybody in doubt' }).waitFor()
 })
 
-test('lab: one step is visible at a time, so that no step gives away the answer of another', async () => {
+test('lab: a lesson shows only its current instruction, so that later ones do not give away the answer', async () => {
   await using tab = await projector()
   await openLesson(tab.page, 'split-vote', 'mouse')
   const lesson = tab.page.locator(byId('lesson'))
@@ -148,7 +148,7 @@ test('lab: playback of a counterexample found in the Raft sandbox starts less th
   assert.ok((await clock(tab.page)) - from < 4, `from ${from} s`)
 })
 
-test('lab: a few Tab presses reach node 1, and the space bar starts playback after a selection', async () => {
+test('lab: node 1 is reachable within 15 Tab presses, and the space bar starts the simulation even while that node has the focus', async () => {
   await using tab = await projector()
   const { page } = tab
   await choose(page, 'split-vote', 'keys')

@@ -14,7 +14,7 @@ after(() => browser.close())
 
 for (const size of ['desktop', 'phone'] as const) {
   for (const play of size === 'phone' ? sampleOf(PLAYS, 4) : PLAYS) {
-    test(`lab: ${play.lesson} is played to its goal, ${size}`, async () => {
+    test(`lab: the lesson ${play.lesson} can be completed, ${size}`, async () => {
       await using tab = await openLab(browser, { size })
       await playLesson(tab.page, play, size === 'phone' ? 'touch' : 'mouse')
       await tab.assertSound()

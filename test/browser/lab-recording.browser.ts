@@ -102,7 +102,7 @@ test('lab: clicking a chapter, a timeline mark, a log line or “next event” s
   await tab.assertSound()
 })
 
-test('lab: crashing a node in a recorded run turns it into a simulated run, which a share link reproduces given the same file', async () => {
+test('lab: crashing a node while replaying a recording continues as a simulation, which a link plus the recording file reproduces', async () => {
   await using tab = await openLab(browser, { size: 'laptop' })
   const { page } = tab
   await give(page, sample('leader-killed'))
@@ -129,7 +129,7 @@ test('lab: crashing a node in a recorded run turns it into a simulated run, whic
   assert.equal(await other.page.locator('.clock').innerText(), clock)
 })
 
-test('lab: the list of chapters scrolls to the moment that is shown', async () => {
+test('lab: seeking to the end of a recording scrolls its chapter list to the end', async () => {
   await using tab = await openLab(browser)
   await tab.page.setViewportSize({ width: 1280, height: 400 })
   await give(tab.page, sample('leader-killed'))
@@ -142,7 +142,7 @@ test('lab: the list of chapters scrolls to the moment that is shown', async () =
   )
 })
 
-test('lab: the disk view of a recording shows the full picture name and the transaction', async () => {
+test('lab: when a recording is replayed, the drawing of the nodes’ disks shows a prepare record and the untruncated picture name', async () => {
   await using tab = await openLab(browser, { size: 'laptop' })
   const text = gunzipSync(sample('in-doubt')).toString()
   await give(tab.page, Buffer.from(text.replaceAll('boat.png', 'Holiday_IMG_2041.png')))

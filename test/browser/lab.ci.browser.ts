@@ -94,7 +94,7 @@ test('lab: the page refuses a link of another build and a damaged link, and says
   }
 })
 
-test('lab: if the viewer goes back and does something else, the first run is kept for comparison', async () => {
+test('lab: after rewinding a simulation and acting differently, the user can switch back to the original run', async () => {
   await using tab = await opened()
   await openLesson(tab.page, 'lose-no-song', 'mouse')
   await does(tab.page, { button: 'wish' }, 'mouse')
@@ -119,7 +119,7 @@ test('lab: with a Raft safety rule disabled, the counterexample search finds and
   await tab.assertSound()
 })
 
-test('lab: the protocol costs shown are counted from the simulated run', async () => {
+test('lab: a lesson’s cost table shows the numbers of messages and forced writes in the simulated run', async () => {
   await using tab = await opened()
   await openLesson(tab.page, 'three-coordinators', 'mouse')
   await does(tab.page, { button: 'wish' }, 'mouse')

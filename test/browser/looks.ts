@@ -58,7 +58,7 @@ export function testLooks(name: string, looked: () => Looked): void {
     })
   }
 
-  test(`${name}: nothing moves by itself while events stream in`, async () => {
+  test(`${name}: the layout does not shift while live events stream in`, async () => {
     await using tab = await opened(looked(), {})
     for (const each of await panels(tab)) {
       await each.show()

@@ -129,7 +129,7 @@ for (const size of ['small', 'phone'] as const) {
 }
 
 test(
-  'gallery: keys lead through the grid and the viewer, and the focus ends on the last picture seen',
+  'gallery: the grid and the picture viewer work by keyboard, and closing the viewer focuses the last picture viewed',
   NEEDS_SHARP,
   async () => {
     await using pictures = await open('small')
@@ -171,7 +171,7 @@ test(
 )
 
 test(
-  'gallery: a link opens a picture, and a finger swipes to the next, back, and down to close',
+  'gallery: a link opens a picture in the viewer, where swiping sideways changes the picture and swiping down closes it',
   NEEDS_SHARP,
   async () => {
     await using pictures = await open('phone', '#gallery/b%20tall.jpg')
@@ -234,7 +234,7 @@ test('gallery: drag-and-drop of twelve files shows upload progress, and reports 
 })
 
 test(
-  'gallery: the viewer shows new bytes of a replaced picture, and goes on when it is deleted',
+  'gallery: the viewer refreshes when the open picture is replaced, and moves to the next picture when it is deleted',
   NEEDS_SHARP,
   async () => {
     await cluster.upload('x1.jpg', await photo({ width: 40, height: 20 }))

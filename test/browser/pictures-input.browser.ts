@@ -61,7 +61,7 @@ test('gallery: names with markup, right-to-left letters, emoji or 255 bytes are 
   await pictures.tab.assertSound()
 })
 
-test('a form, an image and a script of a page from another site change nothing', async (t) => {
+test('a page on another site cannot change the picture store through a form, an image tag or a script', async (t) => {
   const { page: url } = await foreignPage(t, cluster.url)
   await cluster.upload('mine.png', 'bytes')
   await using tab = await Tab.open(browser, url)

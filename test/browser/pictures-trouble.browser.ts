@@ -16,7 +16,7 @@ after(async () => {
   await browser?.close()
 })
 
-test('gallery: a dead participant is named, transactions abort meanwhile, and its return is shown without a reload', async () => {
+test('gallery: without a reload, the page shows a participant going down, a delete aborting for lack of its vote, and its return', async () => {
   await using cluster = await PictureCluster.start({ env: { VOTE_TIMEOUT_MS: '1000' } })
   await using pictures = await PicturesPage.open(browser, cluster.url)
   pictures.tab.expect(/status of (409|503)/)
@@ -95,7 +95,7 @@ test('the page does not show a coordinator that hangs as alive', async (t) => {
   await pictures.connected('live')
 })
 
-test('gallery: after a restart, the empty transaction list says when its history begins', async () => {
+test('gallery: after a coordinator restart, the transaction list says "None since the coordinator started at" and the time', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('older.png', plain(1))
   await cluster.coordinator.end('SIGTERM')

@@ -46,7 +46,7 @@ test('an empty gallery offers sample pictures, and all nodes store them', async 
   await pictures.tab.assertSound()
 })
 
-test('on a small projector the gallery has room for pictures after an upload', async () => {
+test('at 1280×720, the picture grid is still over 300 px tall and fully on screen after an upload', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   await pictures.page.setViewportSize({ width: 1280, height: 720 })
   await pictures.upload('seen.png')

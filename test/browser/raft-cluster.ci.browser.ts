@@ -99,7 +99,7 @@ test('a hidden tab closes its event stream, and resumes when it is visible again
   await eventually('all are heard', async () => (await raft.heard()) === 5)
 })
 
-test('on a small projector the elections of all five nodes are visible', async () => {
+test('at 1280×720, the election timeline shows all five nodes without scrolling', async () => {
   const { shown } = await cast()
   await using raft = await RaftPage.open(browser, shown)
   await raft.page.setViewportSize({ width: 1280, height: 720 })
@@ -129,7 +129,7 @@ test('if the node that serves the page hangs, the page reports missing updates, 
   await eventually('all are heard', async () => (await raft.heard()) === 5)
 })
 
-test('message diagram: messages can be stopped, slowed down and read, and a button leads back to the present', async () => {
+test('the live diagram of Raft messages can be paused, slowed down and stepped through, and the Live button returns it to real time', async () => {
   const { leader, shown } = await cast()
   await using raft = await RaftPage.open(browser, shown)
   const messages = raft.page.getByRole('region', { name: 'Messages', exact: true })

@@ -27,7 +27,7 @@ after(async () => {
   await cluster?.stop()
 })
 
-test('queue page: on a phone, the songs start near the top with untruncated titles, and voting neither shifts nor covers them', async (t) => {
+test('queue page: on a phone, the song list starts high on the screen, shows full titles, and is not moved or covered after an upvote', async (t) => {
   await using raft = await RaftPage.open(browser, leader, { size: 'phone' })
   const { page } = raft
   const recording = page.getByRole('button', { name: 'Save what happened' })
@@ -54,7 +54,7 @@ test('queue page: on a phone, the songs start near the top with untruncated titl
   await raft.assertLooksRight('the queue on a phone')
 })
 
-test('queue page: two people press Play next on the same song, and it is played once', async () => {
+test('queue page: if two people press Play next at the same time, the queue advances by only one song', async () => {
   await using one = await RaftPage.open(browser, leader)
   await using two = await RaftPage.open(browser, leader, { size: 'phone' })
   const [next = '', ...rest] = await leader.ids()

@@ -81,7 +81,7 @@ for (const screen of SCREENS) {
   })
 }
 
-test('playlist import: a song whose id another song has is reported as left out, and is added once the id column is ignored', async () => {
+test('playlist import: a CSV row whose id belongs to a different queued song is skipped, and is added if the user deselects the id column', async () => {
   await using raft = await RaftPage.open(browser, leader)
   const { page } = raft
   const load = async (titles: readonly string[], result: RegExp, idColumn = 'id') => {
@@ -101,7 +101,7 @@ test('playlist import: a song whose id another song has is reported as left out,
   await raft.tab.assertSound()
 })
 
-test('a long playlist shows its progress, can be stopped, and a batch whose answer is lost counts once', async () => {
+test('importing a long playlist shows progress, can be stopped and resumed, and adds each song once even if a response is lost', async () => {
   await using raft = await RaftPage.open(browser, leader, { size: 'small' })
   const { page } = raft
   raft.tab.expect(/ERR_FAILED/)

@@ -86,7 +86,7 @@ test('queue page: the form explains wrong input and sends nothing, and a track t
   await raft.tab.assertSound()
 })
 
-test('if the leader is killed during votes, each vote takes effect once', async () => {
+test('if the leader is killed while users vote on songs, each song vote is counted once', async () => {
   const { leader, follower } = await cast()
   await using raft = await RaftPage.open(browser, follower)
   raft.tab.expect(/status of (503|504)/)

@@ -102,7 +102,7 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     await raft.tab.assertAccessible('the members on a phone')
   })
 
-  test('a warning that the guests’ network address is gone appears and clears on the teacher’s page without a reload', async () => {
+  test('the teacher’s page shows and clears, without a reload, the warning that the host has lost the IP address that guests connect to', async () => {
     await using raft = await RaftPage.open(laptop, TEACHER)
     const { body } = await room.teacher.ask('/about')
     const json = { ...body, room: { ...body.room, warning: 'The address has gone.' } }
@@ -113,7 +113,7 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     await warning.waitFor({ state: 'detached' })
   })
 
-  test('a browser that is too old says so on both pages', async () => {
+  test('the music page and the picture page both show a notice in a browser that is too old', async () => {
     await using page = await phones.newPage()
     await page.addInitScript('delete Array.prototype.toSorted')
     for (const address of [GUESTS, `${GUESTS}/pictures/`]) {
@@ -122,7 +122,7 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     }
   })
 
-  test('queue page: after a restore from an older backup, a song added since then is no longer shown as successfully added', async () => {
+  test('queue page: if restoring an older backup drops a song that the user added, the page removes it and mentions the restore', async () => {
     const [program, ...words] = room.program
     const votelab = (command: string, ...more: readonly string[]) =>
       promisify(execFile)(program, [

@@ -108,7 +108,7 @@ test('nginx’s DNS resolver is set to the first nameserver in its container’s
   }
 })
 
-test('images are named with their registry, which Podman does not guess', async () => {
+test('container image names include their registry, because Podman assumes no default', async () => {
   for (const file of [
     'Dockerfile',
     'music-raft/gateway/Dockerfile',

@@ -68,7 +68,7 @@ test('a backup file with npm’s console output in front of it can be restored i
   assert.deepEqual(await missing(at, 'raft', ['one']), [])
 })
 
-test('a backup needs no disk space beyond its own size, and a full target disk is not blamed on the clusters', {
+test('a backup needs no disk space beyond its own size, and on a full target disk reports lack of space, not a cluster fault', {
   skip,
 }, async () => {
   await using disk = await mountDisk(6)
@@ -145,7 +145,7 @@ test('backup reports a picture that has no intact copy, and prints a command tha
   assert.match(said, /holds 2 pictures.*Not in the backup: "large"/s)
 })
 
-test('the nodes command still lists running nodes after its authentication secret is deleted from the data folder', async () => {
+test('the "nodes" command still lists running nodes after the file with its access token is deleted from the data folder', async () => {
   await rm(join(at.data, 'control-raft'))
   assert.match(await at.succeed('nodes'), /raft-node1 +running/)
 })

@@ -81,7 +81,7 @@ test('repair changes nothing without --yes; with it, it repairs and starts the d
   )
 })
 
-test('restore refuses nodes that run, disks with data, and files that are no whole backup', async () => {
+test('restore refuses to run if nodes are running, their disks hold data, or the file is not a complete backup', async () => {
   await refused(['restore', 'both.tar'], /Nothing was restored/)
   await at.stop()
   await refused(['restore', 'both.tar'], /Nothing was restored.*npm run reset -- /s)
@@ -117,7 +117,7 @@ test('no node starts after an interrupted restore, and running it again restores
     assert.deepEqual(await missing(at, cluster, ['one']), [])
 })
 
-test('--yes does not consent to data loss', async () => {
+test('a repair that may lose data is refused with --yes alone, and asks for --i-understand', async () => {
   const lost = ['raft-node3', 'raft-node4', 'raft-node5']
   await at.order('kill', lost)
   for (const node of lost) await rm(join(at.data, node), { recursive: true })

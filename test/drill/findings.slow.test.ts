@@ -35,7 +35,7 @@ async function lose(at: Installation, ...nodes: readonly string[]): Promise<void
   for (const node of nodes) await rm(join(at.data, node), { recursive: true })
 }
 
-test('doctor, repair, backup and restore work with TLS, and an expiring certificate is renewed', async () => {
+test('doctor, repair, backup and restore work with TLS, and doctor prints the command that renews an expiring certificate', async () => {
   await using at = await Installation.create()
   await at.protect()
   await at.start()
@@ -141,7 +141,7 @@ test('doctor reports an in-doubt transaction with its picture, and starting the 
   assert.deepEqual(await missing(at, '2pc', ['one']), [])
 })
 
-test('at a terminal, repair asks, and only "I understand" accepts a loss', {
+test('at a terminal, repair asks for confirmation, and if data may be lost it proceeds only on the answer "I understand"', {
   skip: needsLinux,
 }, async () => {
   await using at = await Installation.create()

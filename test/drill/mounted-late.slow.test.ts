@@ -74,7 +74,7 @@ test('if data disks are mounted only after the nodes have started, doctor advise
   await assertWhole(at)
 })
 
-test('Raft nodes whose data disks are mounted only after they have started exit at their next snapshot, and nothing is lost', {
+test('Raft nodes whose disks are mounted over their data folders after startup exit at their next snapshot, leaving the disks’ data intact', {
   skip: needsThorough,
 }, async () => {
   await using at = await Installation.create()
@@ -89,7 +89,7 @@ test('Raft nodes whose data disks are mounted only after they have started exit 
 })
 
 // The enumerations check the same over their models.
-test('repair detects that it would overwrite data on a disk mounted after startup, even if the diagnosis overlooked that disk', {
+test('repair’s own safety check warns before overwriting a disk mounted after the node started, even if the initial scan missed that disk', {
   skip: needsThorough,
 }, async () => {
   await using at = await Installation.create()

@@ -113,7 +113,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     await assertWhole()
   })
 
-  test('doctor mentions the folder where a repair kept a node’s old files only if it holds data', async () => {
+  test('doctor mentions a leftover before-repair folder only if that folder contains data', async () => {
     const kept = join(at.data, 'raft-node1/before-repair-1')
     await mkdir(join(kept, 'data-1'), { recursive: true })
     await writeFile(join(kept, 'current'), 'data-1')
@@ -152,7 +152,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     }
   })
 
-  test('after running nodes lose their data folders, repair reports the songs recovered, and counts no picture whose file is gone', async () => {
+  test('after running nodes lose their data folders, repair reports how many songs and pictures it recovers, excluding lost picture files', async () => {
     await untilIdle(at)
     const lose = (node: string): Promise<void> => rm(join(at.data, node), { recursive: true })
     for (const node of MUSIC_NODES) await lose(node)

@@ -83,7 +83,7 @@ test('a restore without enough space says how much it needs, and doctor says why
   assert.match((await at.run(['doctor', ...data])).text, why)
 })
 
-test('operator commands print no control character from a name to the terminal', {
+test('operator commands never echo control characters from a file or node name to the terminal', {
   skip: needsShell,
 }, async () => {
   const name = 'a\x1b[31m\n\r\u009b\u202eb'

@@ -25,7 +25,7 @@ const CASES: Record<string, Slowness> = {
   },
 }
 
-describe('a slow cluster keeps its leader and serves', {
+describe('a Raft cluster with slow disks or links keeps its leader and serves at least 90 % of requests', {
   skip: needsSlowDisk,
   concurrency: true,
 }, () => {

@@ -29,7 +29,7 @@ describe('the 2PC cluster under a lasting fault', { skip: needsSlowDisk, concurr
       assert.equal(status, 200, JSON.stringify(body))
   })
 
-  test('an upload that misses its deadline reports which side was too slow, and leaves no data behind', async () => {
+  test('an upload that times out on a participant’s slow disk names that participant and the timeout setting, and leaves no data behind', async () => {
     const {
       cluster: started,
       parts,

@@ -14,7 +14,7 @@ const CHECKERS = 8
 const build = join(import.meta.dirname, '../..')
 const compiled = (module: string) => join(build, module.replace(/\.ts$/, '.js'))
 
-test('mutation testing: the minimum number of mutations exists, their ids are unique, and each applies to the current code', () => {
+test('mutation testing: enough mutations are defined, their ids are unique, and each one’s patch applies to the current code', () => {
   assert(mutations.length >= MIN)
   assert.equal(new Set(mutations.map(({ id }) => id)).size, mutations.length)
   for (const { id, story, edits, killer } of mutations) {
@@ -56,7 +56,7 @@ test('mutations: a bug that no test sees is reported as survived', async () => {
   assert.match(survival(mutation, { ...run, patched: [], seconds: 0 }) ?? '', /not loaded/)
 })
 
-test('each checker of the Raft simulation has a mutation that it must catch', () => {
+test('mutation testing: at least as many mutations target the Raft simulation as it has invariant checkers', () => {
   const seen = mutations.map(asSeenBySimulation).filter((mutation) => mutation !== null)
   assert(seen.length >= CHECKERS)
 })

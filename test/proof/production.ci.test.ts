@@ -10,7 +10,7 @@ import { mutations } from '../../lab/bugs/all.ts'
 const build = join(import.meta.dirname, '../..')
 const root = join(build, '..')
 
-describe('no mutation can be switched on in production', () => {
+describe('the bugs injected for mutation testing cannot be enabled in a production build', () => {
   /** A folder with the same files as the container image: `dist`, `node_modules`, `protos`, `package.json`. */
   let app: string
   let files: { readonly path: string; readonly text: string }[]

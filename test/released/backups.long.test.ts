@@ -15,7 +15,7 @@ const HALVES = [
 ] as const
 
 for (const release of sampleOf(['d9225b2', '83386c0', '970b523b'], 3)) {
-  test(`doctor reports an unfinished upgrade from release ${release}, and this build restores that release’s backups`, {
+  test(`doctor reports a cluster that mixes release ${release} with this build, and this build restores that release’s backups`, {
     skip: build(release),
   }, async () => {
     await using at = await Installation.create()

@@ -31,7 +31,7 @@ async function answers(caller: Caller, headers = {}): Promise<void> {
   await eventually('the queue can be read', read)
 }
 
-test('if the gateway’s port is in use, npm start reports it and still starts the cluster', {
+test('if the web gateway’s port is in use, npm start says so, starts the cluster anyway, and prints a node’s own URL', {
   skip,
 }, async (context) => {
   using machine = await Machine.start()
@@ -43,7 +43,7 @@ test('if the gateway’s port is in use, npm start reports it and still starts t
   assert.ok(!start.output().includes('\x1b'))
 })
 
-test('with HOST set to a LAN address, the teacher’s gateway stays on loopback, and can still kill, pause and start nodes', {
+test('with HOST set to a LAN address, the admin web gateway still listens only on loopback, and can kill, pause and start nodes', {
   skip,
 }, async (context) => {
   using machine = await Machine.start()
@@ -65,7 +65,7 @@ test('with HOST set to a LAN address, the teacher’s gateway stays on loopback,
   await teacher.agent.destroy()
 })
 
-test('with certificates, the teacher’s gateway uses TLS and requires the API token, and passwordless guest access is refused', {
+test('with certificates, the admin web gateway uses TLS and requires the API token, and passwordless guest mode refuses to start', {
   skip,
 }, async (context) => {
   using machine = await Machine.start()

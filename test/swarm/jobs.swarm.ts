@@ -72,7 +72,7 @@ async function followDoctor(node: string): Promise<void> {
   assert.fail(`the advice has no end:\n${shell.transcript.slice(-5000)}`)
 }
 
-test('swarm.sh run returns its command’s exit code, leaves the cluster’s network unattachable, and removes its one-off service', async () => {
+test('"swarm.sh run" returns its command’s exit code, removes its temporary service, and does not open the network to other containers', async () => {
   const run = `operating/swarm.sh run music_raft-node3 sh -c 'test "$API_TOKEN" && ls /data && exit 7'`
   const { code, output } = await shell.run(run)
   assert.equal(code, 7, output)
@@ -112,7 +112,7 @@ test('the one-off service left behind by a killed swarm.sh run is cleaned up by 
   assert(!(await exists()))
 })
 
-test('doctor’s advice recovers a node whose Swarm service command was overwritten twice, so that a rollback cannot restore it', async () => {
+test('doctor’s advice restores a node’s overwritten Swarm service command even when docker service rollback no longer can', async () => {
   for (const words of ['doctor', 'repair raft-node1 --yes']) {
     await shell.succeed(
       `docker service update --detach --replicas 1 --no-healthcheck --restart-condition none --env-add STARTED_BY=swarm-update --args 'votelab ${words}' music_raft-node1`,
@@ -132,7 +132,7 @@ test('the restore procedure in MACHINES.md restores a backup in Docker Swarm', a
   await followDoctor('raft-node1')
 })
 
-test('with a Swarm machine down, doctor reports only that machine’s nodes, and running a command on one of them fails', async () => {
+test('with a Swarm machine down, doctor flags only that machine’s nodes as faulty, and a command run on one of them fails', async () => {
   await machine('crash', 2)
   try {
     const { code, output } = await shell.run(votelab('raft-node2', 'doctor'))

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { causeOfSilence, silenceWords } from './connection.ts'
 
-test('a disconnected web page says "does not answer" of a server on localhost; for other hosts it adds that the network may be down', () => {
+test('a web page that cannot reach its server names the user’s network as a possible cause, unless the server is localhost', () => {
   const said = (hostname: string, isOnline: boolean) =>
     silenceWords(causeOfSilence(hostname, isOnline), 'Node 1', '')
   assert.equal(said('localhost', true), 'Node 1 does not answer')

@@ -35,7 +35,7 @@ test('StreamReader: a node’s state comes from its highest-numbered state event
   assert.deepEqual(stream.node('a')?.state, { value: 50 })
 })
 
-test('StreamReader: an ordinary event does not change a node’s known state, and one with an old sequence number is marked as a duplicate', () => {
+test('StreamReader: only state events update a node’s known state, and an event with an old sequence number is flagged as a duplicate', () => {
   const stream = reader()
   stream.take(snapshot(4, 40), 1)
   stream.take(event(5, 'plain', { state: { value: 51 } }), 1)
@@ -53,7 +53,7 @@ test('StreamReader: missing sequence numbers are counted as a gap', () => {
   assert.equal(stream.node('a')?.missed, 3)
 })
 
-test('StreamReader: skipped sequence numbers count as lost events only after the partial history that a new stream begins with', () => {
+test('StreamReader: sequence gaps count as lost events among live events, but not among the selected past events sent on connect', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)
@@ -65,7 +65,7 @@ test('StreamReader: skipped sequence numbers count as lost events only after the
   assert.equal(stream.take(event(36, 'plain', {}, 'b'), 1)?.gap, 2)
 })
 
-test('StreamReader: a node’s second status update ends the catch-up phase of a new stream, so later sequence gaps count as lost events', () => {
+test('StreamReader: once a new stream has delivered two status events of a node, gaps in its sequence numbers count as lost events', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)
@@ -74,7 +74,7 @@ test('StreamReader: a node’s second status update ends the catch-up phase of a
   assert.equal(stream.take(event(30, 'rare', {}, 'b'), 1)?.gap, 7)
 })
 
-test('StreamReader: a state snapshot in mid-stream does not hide that events before it were lost', () => {
+test('StreamReader: a gap in sequence numbers counts as lost events even if a state snapshot arrived during the gap', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -99,7 +99,7 @@ test('StreamReader: after a reconnect, missed events delivered after a newer sta
   assert.equal(stream.node('a')?.missed, 0)
 })
 
-test('StreamReader: after a reconnect, another node’s newest status may arrive ahead of its backlog without events being counted as lost', () => {
+test('StreamReader: after a reconnect, a node’s latest status arriving ahead of its older events is not counted as a sequence gap', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(7, 0, 's1', 'b'), 1)
@@ -114,7 +114,7 @@ test('StreamReader: after a reconnect, another node’s newest status may arrive
   assert.equal(stream.take(event(14, 'plain', {}, 'b'), 1)?.gap, 3)
 })
 
-test('StreamReader: a resumed stream shows how many events were lost', () => {
+test('StreamReader: sequence numbers skipped across a reconnect are counted as lost events', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(event(2, 'plain'), 1)

@@ -8,7 +8,7 @@ const TURN = '[1,[],[],[]]\n'
 const part = (node: number, turns: number) =>
   `{"part":"raft","node":"${node}","start":{}}\n${TURN.repeat(turns)}`
 
-test('lab: a recording is read the same, packed or unpacked', async () => {
+test('lab: a recorded trace file parses to the same result whether or not it is gzipped', async () => {
   const text = HEADER + part(1, 3)
   const plain = await readRecording(new Blob([text]).stream())
   assert.equal(plain.parts[0]?.turns.length, 3)

@@ -19,7 +19,7 @@ test('stored recordings replay identically on this build and violate no invarian
 /** grpc-node1 votes yes and is killed. A restarted coordinator tells it the commit, before the handshake. */
 const ofRelease = () => kept('../lab/test/recorded/970b523b.recording')
 
-test('lab: a recording of old release 970b523b replays fully, although a participant in it accepts a commit before the coordinator’s handshake', async () => {
+test('lab: a trace recorded by an older release, in which a restarted coordinator delivers a commit, replays to its end', async () => {
   assert.match(repeated(openCommit(await ofRelease())).why, ALL)
 })
 
@@ -30,7 +30,7 @@ test('lab: a recording of old release c5c72d9b that contains automatic leadershi
   assert.match(JSON.stringify(recording.events), /diskStalled.*unreachable.*commitStalled/)
 })
 
-test('lab: a recording of c5c72d9b in which a node loses its disk replays to its end', async () => {
+test('lab: a trace recorded by an older release, in which a Raft node loses its disk, replays to its end', async () => {
   const file = await kept('../lab/test/recorded/c5c72d9b-lost-disk.recording')
   assert.match(repeated(openRaft(file)).why, ALL)
 })
@@ -79,7 +79,7 @@ test('lab: despite clock skew between recorded nodes, no message is replayed as 
   assert.ok(Math.abs(other.until - same.until) < 1000)
 })
 
-test('lab: the replay ends where one node’s recording reached its size limit', async () => {
+test('lab: if one node’s recorded trace was cut off by its size limit, the replay ends at that point and says why', async () => {
   const recording = await kept('leader-killed.recording')
   const parts = recording.parts.map((part) =>
     part.node === '2' ? { ...part, turns: part.turns.slice(0, 3), isFull: true } : part,
@@ -89,7 +89,7 @@ test('lab: the replay ends where one node’s recording reached its size limit',
   assert.deepEqual(seen.power, [])
 })
 
-test('lab: a client request in an old-format recording is described from just its command type and its song title or id', () => {
+test('lab: a replay gives a client request a readable caption even if the trace has only its command type and a song title or id', () => {
   const words = new RequestWords()
   const told = (command: string, text = '') => words.of({ command, text })?.what
   assert.equal(told('ADD', 'Hey, Jude'), 'song Hey, Jude')

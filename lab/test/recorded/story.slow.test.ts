@@ -58,7 +58,7 @@ test('lab: the table of contents of a 2PC replay lists transactions and in-doubt
   )
 })
 
-test('lab: node stops and restarts in an old recording show their real wall-clock times, although the replay runs longer than the real run', () => {
+test('lab: a replay labels node stops and restarts with their recorded wall-clock times, even where its own timeline is stretched', () => {
   const { seen } = told(music)
   const [first, second] = music.parts.filter(({ node }) => node === KILLED)
   const [stop, start] = seen.power
@@ -142,7 +142,7 @@ test('lab: the vote of a participant missing from a recording is taken from the 
   assert.ok(new Lines(commit, run).all().some(({ text }) => text.endsWith('from node 2: yes.')))
 })
 
-test('lab: a participant’s log records are shown grouped by transaction, and a shortened picture list still includes the locked picture', () => {
+test('lab: the 2PC view groups a participant’s log records by transaction, and never hides a locked picture when it truncates the picture list', () => {
   const lesson = { ...freePlay.commit, pictures: ['a.jpg', 'b.jpg', 'c.jpg', 'd.jpg', 'e.jpg'] }
   const run = new Run({ lesson, bug: null, actions: [] }, commit.protocol(lesson, null))
   const { recording } = run.world
@@ -174,7 +174,7 @@ test('lab: after a no vote, the coordinator’s abort is shown although it has n
   )
 })
 
-test('lab: a link can lead to any moment of a long recording, but not far beyond its end', () => {
+test('lab: a shareable URL may point to the very end of a five-hour recording, but is rejected if it points an hour past the end', () => {
   const hours = (count: number) => count * 3_600_000
   const read = (until: number) =>
     readLink(`recording-1/b/-/${until}/${until}.crash.n1`, ['n1'], raft.requestCodec, hours(5))

@@ -71,7 +71,7 @@ test('lab: a replay dates an idle participant’s crash to when it was killed, n
   )
 })
 
-test('lab: the replay of a real cluster’s run describes each add, vote, play and remove, and shows the leader’s crash at its real time', async () => {
+test('lab: the replay of a real cluster’s trace has a caption for each music queue command, and shows the leader’s crash at its real time', async () => {
   await using cluster = await RaftCluster.start({ env })
   const leader = await cluster.leader()
   const tracks = Array.from({ length: 10 }, (_, n) => ({

@@ -53,7 +53,7 @@ test('music-queue load: rows are added in order, in batches of a few hundred, ea
   )
 })
 
-test('music-queue load: a request whose answer was lost is repeated, and counts once', async () => {
+test('music-queue load: a batch whose response was lost is retried, and its songs are added and counted only once', async () => {
   await writeFile(file, rows(300))
   cluster.behave = () => (cluster.seen.length === 1 ? { after: status.UNAVAILABLE } : 'serve')
   const { code, stdout } = await load()
@@ -107,7 +107,7 @@ test('music-queue load: rejected rows are reported by row and line number, and t
   )
 })
 
-test('music-queue load: a header with a different line ending does not merge the rows into one', async () => {
+test('music-queue load: a CSV is parsed correctly if its header ends in CRLF and its rows in LF, or the reverse', async () => {
   await writeFile(file, 'id,title\r\na,A\nb,B\nc,C\n')
   assert.equal((await load()).stdout, '3 rows: 3 added, 0 already queued, 0 refused\n')
   await writeFile(file, 'id,title\nd,D\r\ne,E\r\n')
@@ -138,7 +138,7 @@ test('music-queue load: the detected file format is printed first, and a dry run
   assert.deepEqual(queued(), ['Me - Blue', 'You - Red'])
 })
 
-test('music-queue load: a song is reported if its id is already queued under another title', async () => {
+test('music-queue load: a row is skipped with a message if its id already belongs to a different song in the queue', async () => {
   await writeFile(file, 'id,title,artist\na1,Blue,Me\na1,Red,You\na1,Blue,Me\n')
   const { code, stdout, stderr } = await load()
   assert.deepEqual([code, stdout], [0, '3 rows: 1 added, 1 already queued, 1 refused\n'])
@@ -146,7 +146,7 @@ test('music-queue load: a song is reported if its id is already queued under ano
   assert.deepEqual(names, ['row 2 (line 3) left out: its id a1 is already queued as Blue / Me'])
 })
 
-test('music-queue load: if two files both use row numbers as ids, colliding songs are rejected, and the suggested option adds each once', async () => {
+test('music-queue load: songs rejected because their row-number ids clash with an earlier file’s are added by a rerun with --id-column 0', async () => {
   const numbered = (titles: readonly string[]) =>
     `id,title,artist\n${titles.map((title, at) => `${at + 1},${title},Me\n`).join('')}`
   await writeFile(file, numbered(names(0, 600)))
@@ -171,7 +171,7 @@ test('music-queue load: if two files both use row numbers as ids, colliding song
   assert.deepEqual(cluster.tracks.map(({ title }) => title).sort(), names(0, 1300).sort())
 })
 
-test('music-queue load: a song whose id belongs to another song counts as refused, not as already queued, even if the queue then fills up', async () => {
+test('music-queue load: when a full queue ends the import, the summary still counts a row with another song’s id as refused', async () => {
   await writeFile(file, 'id,title\na,Blue\na,Red\nb,Grey\nc,Tin\n')
   cluster.maxTracks = 2
   assert.equal((await load()).stdout, '3 rows: 2 added, 0 already queued, 1 refused\n')
@@ -186,7 +186,7 @@ test('music-queue load: the report of thousands of bad rows fits on one screen',
   assert(stderr.split('\n').length < 30, stderr)
 })
 
-test('music-queue load: a list that cannot be understood is refused, with exit 2', async () => {
+test('music-queue load: a CSV without a header row is rejected with exit code 2, and nothing is sent to the cluster', async () => {
   await writeFile(file, 'a1,Blue,Me,225\n')
   const { code, stderr } = await load()
   assert.equal(code, 2)
@@ -223,7 +223,7 @@ test('music-queue load reads from standard input and from process substitution, 
   assert.deepEqual(queued(), names(0, 700))
 })
 
-test('music-queue load: standard input can be a socket, as for children of Node programs', async () => {
+test('music-queue load reads the playlist from standard input even if that is a socket, as when Node.js spawns the command', async () => {
   const child = spawn(
     process.execPath,
     [join(import.meta.dirname, '../cli.js'), '-q', 'load', '-'],

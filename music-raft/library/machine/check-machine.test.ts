@@ -64,7 +64,7 @@ for (const [what, value, report] of [
   ['NaN', () => Number.NaN, /save and load .* is null in place of NaN/],
   ['a BigInt', () => 1n, /save or load throws: .*BigInt/],
 ] as const) {
-  test(`checkMachine detects ${what}, and restores the globals`, () => {
+  test(`checkMachine rejects a state machine whose state is computed from ${what}, and leaves no global patched`, () => {
     const globals = () => [Date, Date.now, Math.random, performance.now, process.hrtime.bigint]
     const before = globals()
     assert.throws(() => check(value), report)
@@ -101,7 +101,7 @@ test('checkMachine rejects a state machine whose initial() reuses one object, ca
   assert.throws(() => check(() => 1, { initial: () => 0 }), /must return an object/)
 })
 
-test('checkMachine: a machine of the wrong form is refused, with the name of what is wrong', () => {
+test('checkMachine rejects a malformed state machine definition with an error that names the invalid property', () => {
   for (const [changes, problem] of [
     [{ name: '' }, /name must be/],
     [{ name: 'n'.repeat(101) }, /name must be/],
@@ -116,7 +116,7 @@ test('checkMachine: a machine of the wrong form is refused, with the name of wha
   check(() => 1, { name: 'n'.repeat(100) })
 })
 
-test('checkMachine: a command that changes the state and then throws passes with one warning, also after many clean throws', (context) => {
+test('checkMachine warns once about a command that mutates the state and then throws, but not about one that throws before mutating', (context) => {
   const { mock } = context.mock.method(process, 'emitWarning', () => undefined)
   check(() => assert.fail('before any change'))
   assert.equal(mock.callCount(), 0)

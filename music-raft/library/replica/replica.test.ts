@@ -88,7 +88,7 @@ test('Replica: a snapshot restores the point-in-time state and the sessions, how
   assert.deepEqual(notesOf(other), texts)
 })
 
-test('Replica: a damaged snapshot is reported by its checksum, not by the line that cannot be read', async () => {
+test('Replica: restoring a corrupt snapshot fails with the checksum error rather than a JSON parse error', async () => {
   async function* damaged() {
     yield Buffer.from('{"form\n')
     throw new Error('its checksum does not match')

@@ -85,7 +85,7 @@ for (const [what, list, ...expected] of [
   ['numbered files', m3u('09 Blue.mp3', '10 Red.mp3'), 'Blue /  / 0', 'Red /  / 0'],
   ['numbers after the artist', m3u('Me - First - 01 - Blue.mp3', 'You - 02 - Red.mp3'), ...UNTIMED],
 ] as const) {
-  test(`playlist import: a list with ${what} is understood`, async () => {
+  test(`playlist import: a file with ${what} is parsed into the expected songs`, async () => {
     assert.deepEqual(await songs(list), expected)
   })
 }
@@ -187,7 +187,7 @@ for (const [what, list, said, ...expected] of [
     ...UNTIMED,
   ],
 ] as const) {
-  test(`playlist import: the suggested options make a list with ${what} readable`, async () => {
+  test(`playlist import: a file with ${what} gets a warning or error whose suggested options make it parse correctly`, async () => {
     const advice = await adviceOn(list)
     assert(advice !== undefined)
     assert.match(adviceText(advice), said)
@@ -251,7 +251,7 @@ test('playlist import: a first line that may be a song is never silently dropped
   assert.deepEqual(advice?.fixes, [{ title: 'Blue' }, { heading: false }])
 })
 
-test('playlist import: a rejection lists the column headings to choose from', async () => {
+test('playlist import: if no column heading is recognized, the error includes the file’s headings', async () => {
   await assert.rejects(open('Kappale,Kesto\nBlue,225'), { headings: ['Kappale', 'Kesto'] })
 })
 
@@ -261,7 +261,7 @@ test('playlist import: if a title is too long to serve as the track id, its SHA-
   assert.deepEqual(await read(`title\n${title}`), [`${id}: ${title} /  / 0`])
 })
 
-test('playlist import: a long list with bad quotes in every row is read whole', async () => {
+test('playlist import: a 5,000-row CSV with unescaped quotes in every row is parsed completely and correctly', async () => {
   const rows = await songs(`title,artist\n${'"Say "Hi" now",Me\n'.repeat(5000)}`)
   assert.deepEqual([rows.length, [...new Set(rows)]], [5000, ['Say "Hi" now / Me / 0']])
 })

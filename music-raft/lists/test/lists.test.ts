@@ -8,7 +8,7 @@ const FIND_OUT: ListOptions = {}
 /** Each: what it is, the file, and its songs. */
 function understands(cases: readonly (readonly [string, string | Buffer, ...string[]])[]): void {
   for (const [what, content, ...songs] of cases) {
-    test(`playlist import: a list with ${what} is understood`, async () => {
+    test(`playlist import: a file with ${what} is parsed into the expected songs`, async () => {
       assert.deepEqual(await read(content), songs)
     })
   }
@@ -196,7 +196,7 @@ for (const [what, content, message] of [
   ],
   ['that is a stream', '#EXTM3U\n#EXT-X-VERSION:3\n#EXTINF:6,\npart1.ts\n', /parts of a stream/],
 ] as const) {
-  test(`playlist import: a list ${what} is refused with the reason`, async () => {
+  test(`playlist import: a file ${what} is rejected with an error that says why`, async () => {
     await assert.rejects(read(content), message)
   })
 }
@@ -275,7 +275,7 @@ understands([
   ['a number in a name', '#EXTM3U\n99 Balloons.mp3\n', '99 Balloons: 99 Balloons /  / 0'],
 ])
 
-test('playlist import: totals, remarks and rows with doubtful durations are reported and skipped', async () => {
+test('playlist import: footer rows such as totals, and rows with a malformed or ambiguous duration, are skipped and reported by line', async () => {
   for (const row of [
     'Total time,,3:45',
     'Total,2 songs,408',
@@ -337,7 +337,7 @@ test('playlist import: in a CSV with the native columns (id, title, artist, dura
   assert.deepEqual(await secondsUnder('id,duration', [50400, '', 'soon']), [50400, 0, Number.NaN])
 })
 
-test('playlist import: large durations mean milliseconds if one exceeds 86,400, on request, or in a CSV not in the id,title,artist,duration format', async () => {
+test('playlist import: durations like 50400 are read as milliseconds if the CSV is third-party, any duration exceeds 86,400, or the user says so', async () => {
   for (const heading of ['title,artist,duration', 'id;title;duration', 'id,title,album,duration']) {
     assert.deepEqual(await secondsUnder(heading, [50400, 61200]), [50, 61], heading)
   }

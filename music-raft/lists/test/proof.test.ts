@@ -103,7 +103,7 @@ test('playlist import: in "artist - 22 - title", the number is stripped as a tra
   }
 })
 
-test('playlist import: a column with a known heading is preferred to one with a merely similar heading, unless its values are implausible', async () => {
+test('playlist import: a standard column heading such as "Seconds" wins over a guess such as "Len", unless its values are implausible', async () => {
   for (const [list, doubt] of [
     ['Title,Lead Singer,Album Artist,Length\nBlue,Ann,Me,225', /artist .* may be "Lead Singer"/],
     ['Len,Title,Artist,Time\n4,Blue,Me,3:45', /duration .* may be "Len"/],
@@ -119,7 +119,7 @@ test('playlist import: a column with a known heading is preferred to one with a 
   }
 })
 
-test('playlist import: a heading that only resembles a duration heading needs plausible song lengths as values', async () => {
+test('playlist import: a column with a vague heading such as "Len" is used as the duration only if its values are plausible song lengths', async () => {
   for (const [value, seconds, doubt] of [
     [19, 0, /^no column was found for the duration.* Say --duration-column 0/],
     [20, 20, /a guess/],
@@ -152,7 +152,7 @@ test('playlist import: an exporter’s placeholder for a missing duration is rea
   }
 })
 
-test('playlist import: VirtualDJ’s M3U tags supply artist and title, unless there is an #EXTINF line or only the file name has the artist', async () => {
+test('playlist import: artist and title are read from VirtualDJ’s #EXTVDJ lines in an M3U file, but an #EXTINF line takes precedence', async () => {
   const list = [
     '#EXTVDJ:<artist>40 - Me</artist><title>07 Blue</title><remix>Live</remix><songlength>5.123</songlength>',
     'netsearch://dz1',

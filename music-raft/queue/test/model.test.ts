@@ -79,7 +79,7 @@ test('queue: if one replica skips a command and ends up with a different queue, 
   )
 })
 
-test('queue: 5,000 tracks with votes in all directions stay in order', () => {
+test('queue: 5,000 tracks are still sorted by votes, then by arrival, after 20,000 up- and downvotes', () => {
   const replica = new Replica()
   const naive = new Map<string, { votes: number; arrival: number }>()
   for (let i = 0; i < 5000; i++) {

@@ -158,7 +158,7 @@ test('client sessions: cached responses survive a snapshot and a restart, and ke
   assert.equal(twin.machine.stateHash(), replica.machine.stateHash())
 })
 
-test('a retry is not applied if its session may have been evicted; a new request always is', () => {
+test('client sessions: a retry is rejected if its session may have been evicted, but a first attempt without a session is applied', () => {
   const replica = new Replica()
   const vote = (n: number, triedAgo: number) =>
     replica.do(VOTE('a'), { ...by(n, 1, 3), triedAgo }).code

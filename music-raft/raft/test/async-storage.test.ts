@@ -16,7 +16,7 @@ function take(server: SingleNode) {
 
 const start: Start = { preVote: false, checkQuorum: false }
 
-test('async_storage_writes: the leader sends while it saves, and counts itself only after', () => {
+test('async_storage_writes: the leader replicates an entry while persisting it, but counts itself in the majority only once it is persisted', () => {
   const server = new SingleNode({ ...start, voters: [1, 2, 3] }).lead().acknowledge(2, 3)
   server.propose()
   const { save, sendNow, send } = take(server)
@@ -54,7 +54,7 @@ test('async_storage_writes: a follower acknowledges only entries that it has per
   assert.equal(take(server).sendNow.length, 1)
 })
 
-test('async_storage_writes_append_aba_race: a completed save of a replaced entry does not make its replacement durable', () => {
+test('async_storage_writes_append_aba_race: an entry that is overwritten and then appended again is durable only once its last write completes', () => {
   const server = new SingleNode({ ...start, voters: [1, 2, 3, 4] })
   const append = (from: number, term: number, of: number) =>
     server.receive('AppendEntries', { from, term, entries: [entry(of, 1)] })
@@ -96,7 +96,7 @@ test('TestLeaderMsgAppSelfAckAfterTermChange: a save confirmed after stepping do
   assert.equal(server.status.commitIndex, 0)
 })
 
-test('RequestVote and a granted vote leave only after the term and the vote are saved', () => {
+test('RequestVote and a response that grants a vote are sent only after currentTerm and votedFor are persisted', () => {
   const server = new SingleNode(start)
   server.step({ kind: 'campaign' })
   const asked = take(server)
@@ -120,7 +120,7 @@ test('a candidate does not become leader before its term is persisted, even with
   assert.equal(server.status.role, 'leader')
 })
 
-test('one save batches several steps into one truncation, the resulting entries and the last hard state', () => {
+test('a follower merges the unsaved changes of several AppendEntries into one storage write with only the final entries and term', () => {
   const server = new SingleNode({ ...start, entries: log(1, 1, 1), currentTerm: 1 })
   server.receive('AppendEntries', {
     from: 2,

@@ -24,7 +24,7 @@ test('TestLeaderStepdownWhenQuorumLost: the leader steps down after an election 
   assert(change?.kind === 'roleChanged' && change.reason === 'quorumLost')
 })
 
-test('a new leader’s status shows no time since last contact for a follower that has not answered it yet', () => {
+test('a new leader’s status reports the time since last contact as null for a follower that has never answered it', () => {
   const server = new SingleNode().lead().acknowledge(2)
   server.tick(2)
   const silent = server.status.peers.map(({ id, silentTicks }) => [id, silentTicks])
@@ -34,7 +34,7 @@ test('a new leader’s status shows no time since last contact for a follower th
   ])
 })
 
-test('TestLeaderSupersedingWithCheckQuorum: no vote while the leader is heard (§4.2.3)', () => {
+test('TestLeaderSupersedingWithCheckQuorum: a follower that has recently heard from the leader grants no vote (§4.2.3)', () => {
   const cluster = new Cluster({ size: 3, preVote: false })
   cluster.elect(1)
   cluster.tick(5)

@@ -64,7 +64,7 @@ for (const preVote of [false, true]) {
       }
     })
 
-    test(`TestLeaderElectionOverwriteNewerLogs${suffix}: a newer minority log is overwritten`, () => {
+    test(`TestLeaderElectionOverwriteNewerLogs${suffix}: a new leader overwrites an uncommitted entry even if its own entry there has an older term`, () => {
       // n1 won term 1, n3 won term 2 and told nobody, n4 and n5 voted for n3.
       const cluster = withLogs({ size: 5, preVote }, { 1: [1], 2: [1], 3: [2], 4: [], 5: [] })
       for (const id of [4, 5]) {
@@ -192,7 +192,7 @@ for (const [name, preVote] of [
   ['TestRecvMsgVote', false],
   ['TestRecvMsgPreVote', true],
 ] as const) {
-  test(`${name}: the vote is right for every combination of log position and votedFor`, () => {
+  test(`${name}: a vote is granted exactly if the candidate’s log is up to date and the server has not voted for another in that term`, () => {
     for (const votedFor of [null, 2, 3]) {
       for (const lastLogTerm of [0, 1, 2, 3]) {
         for (const lastLogIndex of [0, 1, 2, 3]) {
@@ -292,7 +292,7 @@ test('TestPreVoteMigrationCanCompleteElection: servers with and without pre-vote
   assert.equal(cluster.server(leader.id === 2 ? 3 : 2).status.role, 'follower')
 })
 
-test('TestPreVoteMigrationWithFreeStuckPreCandidate: a node whose term rose without pre-vote rejoins', () => {
+test('TestPreVoteMigrationWithFreeStuckPreCandidate: a node without pre-vote whose term grew in a partition rejoins a pre-vote cluster', () => {
   const cluster = new Cluster({ size: 3, perServer: { 3: { preVote: false } } })
   cluster.elect(1)
   cluster.isolate(3)

@@ -76,7 +76,7 @@ test('falsely notifying a minority of followers that the leader is down neither 
   }
 })
 
-test('if all followers are falsely notified that the leader is down, its next message cancels their early election', () => {
+test('if all followers are falsely notified that the leader is down but then hear from it, none starts an election', () => {
   const cluster = led()
   hint(cluster, [1, 2, 4, 5])
   cluster.propose(3, 'alive')

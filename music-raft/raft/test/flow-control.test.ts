@@ -21,7 +21,7 @@ function replicating(options = {}): SingleNode {
 }
 
 describe('probing', () => {
-  test('TestProgressLeader: a leader counts only its saved entries, and does not track itself as a follower', () => {
+  test('TestProgressLeader: a leader’s status shows its own persisted log index, and does not list the leader among its followers', () => {
     const server = new SingleNode({ voters: [1, 2] }).lead()
     server.drainReady()
     for (let i = 0; i < 5; i += 1) server.propose()
@@ -56,7 +56,7 @@ describe('probing', () => {
     )
   })
 
-  test('log replication: a follower moves from the probe to the replicate state even if a heartbeat’s ack overtakes the probe’s ack', () => {
+  test('log replication: the leader stops probing a follower and resumes pipelining even if a later heartbeat is acknowledged before the probe', () => {
     const server = replicating()
     server.step({ kind: 'unreachable', peer: 2 }).tick()
     const [probe] = toTwo(server)
@@ -86,7 +86,7 @@ describe('probing', () => {
     assert.deepEqual(toTwo(server), [], 'and nothing more is sent before the next beat')
   })
 
-  test('TestMsgAppRespWaitReset: one follower’s response does not resume sending to another', () => {
+  test('TestMsgAppRespWaitReset: a new leader sends further entries only to followers that have answered its first AppendEntries', () => {
     const server = new SingleNode().lead()
     const [first] = toTwo(server)
     assert(first)
@@ -114,7 +114,7 @@ describe('the in-flight window', () => {
     assert.equal(peer(server).inflightMessages, 4)
   })
 
-  test('TestMsgAppFlowControlMoveForward: an ack frees all earlier messages; a stale ack frees none', () => {
+  test('TestMsgAppFlowControlMoveForward: an ack frees the window slots of its message and all earlier ones; a stale ack frees none', () => {
     const server = replicating({ maxInflightMessages: 4 })
     const sent = [1, 2, 3, 4].flatMap(() => toTwo(server.propose()))
     for (let i = 0; i < 6; i += 1) server.propose()
@@ -183,13 +183,13 @@ describe('the in-flight window', () => {
     return { server, question }
   }
 
-  test('log replication: if the acks of a full window are lost, a probe reopens it after an election timeout', () => {
+  test('log replication: if all acks for a full window are lost, the leader later sends an empty AppendEntries whose ack frees the window', () => {
     const { server, question } = overdue()
     server.accept(question)
     assert.deepEqual([peer(server).matchIndex, peer(server).inflightMessages], [3, 0])
   })
 
-  test('log replication: if the entries of a full window are lost, they are resent when the probe is rejected', () => {
+  test('log replication: if all in-flight entries are lost, the leader resends them once the follower rejects a later empty AppendEntries', () => {
     const { server, question } = overdue()
     const { term, sequence } = question
     const rejection = { from: 2, term, sequence, success: false, conflictIndex: 2 }
@@ -266,7 +266,7 @@ describe('bounds', () => {
     assert.equal(cluster.server(3).commands.length, 20)
   })
 
-  test('a large entry is accepted if nothing else is uncommitted, but never above the size limit', () => {
+  test('an entry larger than maxUncommittedBytes is accepted if nothing else is uncommitted; one larger than maxEntryBytes is rejected', () => {
     const server = replicating({ maxUncommittedBytes: 10, maxEntryBytes: 100 })
     server.propose('ADD', 'x'.repeat(100)).propose('ADD', 'y').propose('ADD', 'x'.repeat(101))
     const kinds = server.drainReady().answers.map((a) => (a.kind === 'refused' ? a.reason : a.kind))

@@ -318,7 +318,7 @@ test('TestLeaderAppResp: stale or impossible AppendEntries responses change neit
   assert.deepEqual([peer()?.matchIndex, peer()?.nextIndex, peer()?.state], [3, 4, 'replicate'])
 })
 
-test('TestLeaderIncreaseNext: sent entries are not sent again before an answer', () => {
+test('TestLeaderIncreaseNext: the leader advances nextIndex as it sends, so the next AppendEntries carries only new entries', () => {
   const server = new SingleNode().lead().acknowledge(2, 3)
   assert.deepEqual(
     server

@@ -71,7 +71,7 @@ describe('computing a single-server configuration change', () => {
 })
 
 describe('membership changes', () => {
-  test('TestStepConfig, TestStepIgnoreConfig: a second change waits for the first', () => {
+  test('TestStepConfig, TestStepIgnoreConfig: a membership change is rejected while the previous one is uncommitted', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
     const first = cluster.change(1, { kind: 'addLearner', member: member(4) })
@@ -111,7 +111,7 @@ describe('membership changes', () => {
     assert.equal(cluster.leader?.id, 4)
   })
 
-  test('TestAddNodeCheckQuorum: a server just added is given an election timeout to answer', () => {
+  test('TestAddNodeCheckQuorum: the leader gives a new voter an election timeout to answer before it steps down for lack of a quorum', () => {
     const cluster = new Cluster({ size: 1 })
     cluster.elect(1)
     cluster.add(2, true)
@@ -126,7 +126,7 @@ describe('membership changes', () => {
     assert.equal(cluster.server(1).status.role === 'leader', false)
   })
 
-  test('TestCommitAfterRemoveNode: entries that waited for the removed server commit without it', () => {
+  test('TestCommitAfterRemoveNode: once a server’s removal is in the log, entries commit without its acknowledgement', () => {
     const cluster = new Cluster({ voters: [1, 2] })
     cluster.elect(1)
     cluster.change(1, { kind: 'remove', id: 2 })
@@ -297,7 +297,7 @@ describe('learners', () => {
     assert.deepEqual(cluster.server(4).commands, ['ADD a'])
   })
 
-  test('TestLearnerReceiveSnapshot: a new learner begins with the snapshot', () => {
+  test('TestLearnerReceiveSnapshot: a learner added after log compaction catches up from the leader’s snapshot', () => {
     const cluster = new Cluster({ size: 3, trailingEntries: 0 })
     cluster.elect(1)
     for (let i = 0; i < 10; i += 1) cluster.propose(1, `${i}`)

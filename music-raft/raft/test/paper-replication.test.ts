@@ -51,7 +51,7 @@ describe('§5.3 log replication', () => {
     )
   })
 
-  test('TestLeaderAcknowledgeCommit: a commit needs a majority, in which the leader counts only after its save', () => {
+  test('TestLeaderAcknowledgeCommit: an entry commits only when a majority, counting the leader, has accepted it', () => {
     const table: [size: number, acceptors: NodeId[], committed: boolean][] = [
       [1, [], true],
       [3, [], false],

@@ -89,7 +89,7 @@ describe('§5.2 elections', () => {
     })
   }
 
-  test('TestLeaderElectionInOneRoundRPC: a candidate wins with a majority of votes, loses with one of rejections, and otherwise waits', () => {
+  test('TestLeaderElectionInOneRoundRPC: a candidate leads if a majority votes for it, steps down if a majority refuses, and otherwise waits', () => {
     const table: [size: number, votes: (boolean | null)[], role: string][] = [
       [1, [], 'leader'],
       [3, [true, true], 'leader'],

@@ -191,7 +191,7 @@ test('a late ReadIndex response confirms the read it was requested for, even aft
   assert.deepEqual(server.drainReady().answers, [{ kind: 'read', requestId: 1, readIndex: 0 }])
 })
 
-test('a ReadIndex response from before a restart matches no request after it', () => {
+test('a restarted follower ignores the response to a ReadIndex request that it sent before the restart', () => {
   const asked = (seed: number) => {
     const server = new SingleNode({ seed })
     server.receive('AppendEntries', { from: 2, term: 1 }).drainReady()
@@ -217,7 +217,7 @@ test('ReadIndex: reads beyond maxPendingReads are rejected, and so is a request 
   assert.deepEqual([stranger?.to, stranger?.success], [9, false])
 })
 
-test('a read index advances a follower’s commit index only over entries known to match the current leader', () => {
+test('a ReadIndex response does not make a follower commit entries that are not yet known to match the leader’s log', () => {
   const server = new SingleNode()
   server.receive('AppendEntries', { from: 2, term: 1, entries: log(1, 1, 1) })
   server.receive('AppendEntries', { from: 3, term: 2 }).drainReady() // nothing shown by n3 yet
@@ -230,7 +230,7 @@ test('a read index advances a follower’s commit index only over entries known 
   assert.equal(server.receive('AppendEntries', given).drainReady().answers[0]?.kind, 'read')
 })
 
-test('with thriftyReads, a leader confirms a read with just the last read’s quorum, and asks all followers if that takes a tick', () => {
+test('with thriftyReads, a leader asks only a majority to confirm a read, and falls back to all followers after one tick', () => {
   const cluster = new Cluster({ size: 5, thriftyReads: true })
   cluster.elect(1)
   let silent = 0

@@ -7,7 +7,7 @@ import { Cluster } from './cluster.ts'
 
 const lost = { restart: { lostDisk: true } }
 
-test('the openraft FAQ schedule: a voter whose disk was wiped does not help elect a server that lacks a committed entry', () => {
+test('a voter whose disk was wiped does not help elect a server that lacks a committed entry (scenario from the openraft FAQ)', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.isolate(2)
@@ -82,7 +82,7 @@ test('a server whose disk was wiped is a full voter again once the others commit
   assert.equal(cluster.server(1).commands.at(-1), 'ADD x')
 })
 
-test('a server wiped during an election regains its vote only with a log that is ahead of that election’s candidate', () => {
+test('by the time a server wiped during an election may vote again, its log is ahead of that election’s candidate', () => {
   const cluster = new Cluster({ size: 5, preVote: false })
   cluster.elect(1)
   cluster.tick()

@@ -18,7 +18,7 @@ function load(cluster: Cluster, logs: Readonly<Record<NodeId, readonly Term[]>>)
   }
 }
 
-describe('mistakes of the original program', () => {
+describe('bugs of this project’s predecessor', () => {
   test('a leader that reaches one of four followers commits nothing; all agree after the partition heals', () => {
     const cluster = new Cluster({ size: 5 })
     cluster.elect(1)
@@ -31,7 +31,7 @@ describe('mistakes of the original program', () => {
     for (const id of ids(5)) assert.deepEqual(cluster.server(id).commands, ['ADD a'])
   })
 
-  test('a delayed response does not move progress back, and one of an old term is ignored', () => {
+  test('a delayed AppendEntries response does not lower the leader’s matchIndex for that follower', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
     const late: Parameters<Cluster['deliver']>[0][] = []
@@ -49,7 +49,7 @@ describe('mistakes of the original program', () => {
   })
 })
 
-describe('mistakes of well-known programs', () => {
+describe('known bugs of other Raft implementations', () => {
   test('Figure 8: an entry of an old term on a majority is not committed, and can be overwritten', () => {
     const cluster = new Cluster({
       size: 5,
@@ -107,7 +107,7 @@ describe('mistakes of well-known programs', () => {
     assert(events.some((event) => event.kind === 'configChanged' && event.index === 0))
   })
 
-  test('after a snapshot no configuration of the old log is left in force', () => {
+  test('when a snapshot replaces a conflicting log, its configuration replaces the one from the discarded entries', () => {
     const data = encodeConfiguration(configuration([1, 5, 6]))
     const server = new SingleNode({
       entries: [...log(1, 1, 1), entry(1, 4, CONFIG, data)],
@@ -133,7 +133,7 @@ describe('mistakes of well-known programs', () => {
     assert.deepEqual(save?.hardState, { currentTerm: 9, votedFor: null, recovering: 0 })
   })
 
-  test('AppendEntries with old entries keeps the later ones, and commits only entries known to match', () => {
+  test('a follower that receives entries it already has keeps its later entries, but does not commit them', () => {
     const server = new SingleNode({ entries: log(1, 1, 2), currentTerm: 2 })
     const given = { from: 2, term: 2, entries: log(1, 1), leaderCommit: 3 }
     const { save } = server.receive('AppendEntries', given).drainReady()
@@ -240,7 +240,7 @@ describe('non-members and malformed messages', () => {
   })
 })
 
-describe('options and changes', () => {
+describe('option validation, lost entries and cluster size', () => {
   test('invalid timeouts and sizes are rejected with the name of the option', () => {
     const checked = (given: object) => () => checkedOptions(options(1, given))
     assert.throws(

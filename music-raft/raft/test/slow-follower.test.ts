@@ -27,7 +27,7 @@ describe('what a follower is sent', () => {
     assert(kibOf(toTwo(server)) < 48)
   })
 
-  test('the leader sends an unresponsive follower only four heartbeats during a thousand reads', () => {
+  test('the leader sends an unresponsive follower four heartbeats in a thousand reads, instead of one per read', () => {
     const server = new SingleNode().lead().acknowledge(2, 3)
     const sent = Array.from({ length: 1000 }, (_, requestId) => {
       const appends = server.step({ kind: 'read', requestId }).sent('AppendEntries')

@@ -245,7 +245,7 @@ describe('sending a snapshot', () => {
     assert(logBytes <= 10 * length)
   })
 
-  test('even if the log may outgrow maxLogBytes, compaction retains no more than that for a follower receiving a snapshot', () => {
+  test('compaction keeps the entries that follow a snapshot in transfer only while they fit in maxLogBytes', () => {
     const { length } = entry(1, 10, 'ADD', bytes('song 10')).encoded
     const keepsAll = (entries: number): boolean => {
       const cluster = behind({ maxLogBytes: 40 * length, limitsLog: false })

@@ -38,7 +38,7 @@ test('votes from an earlier election elect no leader', () => {
   assert.equal(cluster.server(1).status.role, 'candidate')
 })
 
-test('the server with the longest log and the lowest term learns the current term and is elected', () => {
+test('a server with an outdated term is still elected if it is the only live one with an up-to-date log', () => {
   const cluster = watched({ size: 3 })
   for (const [id, currentTerm, entries] of [
     [2, 5, log(1)],
@@ -125,7 +125,7 @@ test('a heartbeat response from before a partition does not confirm a deposed le
 })
 
 for (const preVote of [true, false]) {
-  test(`a follower that hears its leader in time grants no vote to another candidate, preVote ${preVote}`, () => {
+  test(`no follower starts an election while the leader’s heartbeats arrive on time (preVote: ${preVote})`, () => {
     const cluster = watched({ size: 3, ...original, preVote })
     cluster.elect(1)
     for (let round = 0; round < 50; round += 1) {

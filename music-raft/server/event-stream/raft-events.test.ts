@@ -62,7 +62,7 @@ const entry = (index: number, command: string): Entry => ({
   encoded: Buffer.alloc(0),
 })
 
-test('while nobody subscribes to the event stream, only election events are kept, not those of messages or log entries', () => {
+test('while nobody subscribes to the event stream, election events are buffered, but message and log entry events are dropped', () => {
   const { events, clock, asked, look } = watched()
   for (let i = 0; i < 1000; i += 1) {
     events.sent(heartbeat(i))
@@ -106,7 +106,7 @@ test('above its rate limit, the event stream reports Raft messages as counts, bu
   assert.equal(of('message').at(-1)?.number, 51, 'later there is room again')
 })
 
-test('the reported start time of the current leadership is not reset when only the node’s own role changes', () => {
+test('the leader’s start time, as a node reports it, does not change when that node later becomes a follower', () => {
   const { events, clock, look } = watched()
   clock.advance(1000)
   events.event({ kind: 'leaderChanged', leaderId: 2, term: 3 })
@@ -118,7 +118,7 @@ test('the reported start time of the current leadership is not reset when only t
   assert.equal(snapshot.state.leaderSince, 6000)
 })
 
-test('every Raft event has a one-line description, into which user text cannot inject another', () => {
+test('Raft events are printed one per line, with newlines and control characters from callers replaced', () => {
   const { events, clock, look } = watched()
   const { sink } = look()
   events.sent(heartbeat(1))

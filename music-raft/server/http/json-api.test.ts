@@ -111,7 +111,7 @@ test('JSON API: a gRPC handler gets the HTTP body and headers as request and met
   assert.deepEqual([seen.length, seen[0]?.rpc, seen[0]?.peer], [1, 'AddTrack', 'page'])
 })
 
-test('GetQueue over HTTP defaults to 100 tracks, rejects a limit above 1,000, and is not reported on the event stream', async (t) => {
+test('GetQueue over HTTP returns at most 100 tracks by default, and rejects a limit above 1,000', async (t) => {
   const asked: object[] = []
   const { post, seen } = await world(t, {
     GetQueue: async (request) => {
@@ -240,7 +240,7 @@ test('JSON API: only exact paths of queue and admin methods are routed, not vari
   }
 })
 
-test('JSON API: concurrent calls are limited and release their slots; a stalled body times out', async (t) => {
+test('JSON API: a call beyond the concurrency limit gets 429, and a request whose body stalls gets 408', async (t) => {
   const waiting: (() => void)[] = []
   const { post, port } = await world(t, {
     PlayNext: () => new Promise((resolve) => waiting.push(() => resolve({}))),

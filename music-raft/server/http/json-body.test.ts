@@ -39,7 +39,7 @@ test('readJson: JSON is read whole, in whatever pieces it comes', async (t) => {
   }
 })
 
-test('readJson: a body is refused if its type is not JSON, or if it is no JSON in UTF-8', async (t) => {
+test('readJson rejects a body whose Content-Type is not JSON, or that is not valid UTF-8 JSON', async (t) => {
   const { port } = await reader(t)
   const form = 'application/x-www-form-urlencoded'
   const types = ['text/plain', form, 'multipart/form-data; boundary=x', 'application/jsonp', '']

@@ -21,7 +21,7 @@ const refused = (message: RegExp) => (error: unknown) => {
   return true
 }
 
-test('ProtoJson: a message from JSON is the same as one from gRPC', () => {
+test('ProtoJson parses JSON into the object that gRPC would deliver, with protobuf defaults for missing fields', () => {
   const nothing = { id: '', title: '', artist: '', votes: 0, duration: 0 }
   assert.deepEqual(track.read({}), nothing)
   assert.deepEqual(track.read({ id: 'a', duration: '7', title: null }), {
@@ -77,7 +77,7 @@ test('ProtoJson accepts a field name in snake_case or camelCase, but rejects a f
   assert.throws(() => member.read({ commit_index: 4, commitIndex: 4 }), refused(/given once/))
 })
 
-test('ProtoJson writes every field, 64-bit integers as texts and 32-bit integers as numbers', () => {
+test('ProtoJson writes every field, with 64-bit integers as JSON strings and 32-bit integers as numbers', () => {
   const status = of(admin, admin.definition.Status.responseType)
   const member = { id: 2, address: 'h:1', voter: true, matchIndex: 7, lastContactMs: -1 }
   const written = status.write({ id: 1, firstLogIndex: 3, members: [member] }) as object
@@ -153,7 +153,7 @@ test('ProtoJson: a message round-trips through JSON', () => {
   )
 })
 
-test('ProtoJson: an unsupported type is refused at the start, not at the first call', () => {
+test('ProtoJson’s constructor throws if the protobuf message has a field of an unsupported type', () => {
   const field = { name: 'data', type: 'TYPE_BYTES', typeName: '', label: 'LABEL_OPTIONAL' }
   assert.throws(() => new ProtoJson({ type: { field: [field] } }, {}), /data is of TYPE_BYTES/)
   const nested = { ...field, type: 'TYPE_MESSAGE', typeName: 'Nothing' }

@@ -35,7 +35,7 @@ test('encodeList stops at its byte limit, and reports whether more tracks follow
   assert.deepEqual(await page(100, 2000, 1), ['0100', 1, 1200, true], 'or a reader gets stuck')
 })
 
-test('a listing of maximum-size tracks is cut to fit one gRPC message, and takes at most MAX_TRACK_BYTES per track', async () => {
+test('a queue listing with tracks of the maximum size is truncated to fit in one gRPC message', async () => {
   const machine = queueOf(4000, MAX_ID_BYTES, 'x'.repeat(MAX_TEXT_BYTES))
   const bytes = await encodeList(machine.queuePage(ALL), 0)
   const { queue, more } = decode(bytes)
@@ -43,7 +43,7 @@ test('a listing of maximum-size tracks is cut to fit one gRPC message, and takes
   assert(bytes.length <= Math.min(MAX_MESSAGE_BYTES, queue.length * MAX_TRACK_BYTES))
 })
 
-test('writes go on while a long list is encoded, and the list shows none of them', async () => {
+test('writes are applied while a long queue listing is being encoded, and the listing shows the queue from before them', async () => {
   const machine = queueOf(20_000, 5, 'text')
   const before = machine.queuePage(ALL).tracks.map(({ id, votes }) => `${id} ${votes}`)
   let isEncoded = false

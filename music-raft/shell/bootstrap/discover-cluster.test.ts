@@ -64,7 +64,7 @@ test('an empty node joins no cluster while its peers report two different ones',
   assert.match(found.log, /hears of several clusters, old and new: stop the nodes of all but one/)
 })
 
-test('a peer that has seen an election but holds no writes does not prevent bootstrap, once all nodes have answered', async () => {
+test('an empty node bootstraps a cluster despite a peer with a nonzero term, if all peers have answered and none holds client writes', async () => {
   const elected = { ...empty, lastIndex: 1, term: 2 }
   const found = await concludes([elected, empty, empty, null], [elected, empty, empty, empty])
   assert.deepEqual([found.clusterId, found.term], ['', 2])
@@ -123,12 +123,12 @@ test('while cluster discovery waits for one node to start, it does not query the
   assert.deepEqual(found, { clusterId: '', now: 800, answered: 4 })
 })
 
-test('a node that is down delays bootstrap by the grace period, but does not delay a join', async () => {
+test('if a peer is down, an empty node waits 5 s before bootstrapping a new cluster, but joins an existing one at once', async () => {
   assert.equal((await starts((id) => (id === 5 ? null : empty))).now, 5000)
   assert.equal((await starts((id) => (id === 5 ? null : { ...inUse, clusterId: 'a' }))).now, 0)
 })
 
-test('discoverCluster: a cluster that another node reports at the end of the grace period is joined', async () => {
+test('an empty node joins instead of bootstrapping if its peers report a cluster just as its wait for a missing peer ends', async () => {
   const member = { ...empty, clusterId: 'a' }
   const found = await starts((id, now) => (id === 5 ? null : now < 5000 ? empty : member))
   assert.equal(found.clusterId, 'a')

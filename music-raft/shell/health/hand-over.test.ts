@@ -55,7 +55,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual([cutOff(), cluster.server(4).status.unansweredTicks], [[], 0])
   })
 
-  test('a leader ranks its successors: healthy followers first, then those that cannot connect to it, then dead ones', () => {
+  test('as targets of a leadership transfer, a leader prefers healthy followers, then those behind a one-way firewall, then dead ones', () => {
     const cluster = led(3)
     firewall(cluster, [2], ids(3))
     cluster.tick(200)
@@ -73,7 +73,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual(leaderAndTerm(cluster), [1, 1])
   })
 
-  test('a leader partitioned from one follower hands over to the other if that one can answer it but not send it requests', () => {
+  test('a leader transfers leadership if one follower is partitioned from it and a firewall blocks the other’s requests to it', () => {
     const cluster = led(3)
     cluster.partition([1], [3])
     firewall(cluster, [2], [1])
@@ -106,7 +106,7 @@ describe('a leader whose entries reach nobody', () => {
   })
 })
 
-test('a leader keeps leading while it receives its followers’ ReadIndex requests, even if its responses are lost', () => {
+test('lost ReadIndex responses do not make a leader give up leadership', () => {
   const cluster = led(3)
   cluster.filter = ({ type }) => type !== 'ReadIndexResponse'
   for (const id of [2, 3]) cluster.read(id)
@@ -124,7 +124,7 @@ test('a leader transfers leadership when a write to its disk is overdue, and not
   assert.deepEqual(leaderAndTerm(cluster), [2, 2])
 })
 
-test('a leader transfers leadership if its disk is full, its state machine has diverged, or applying has been paused for 1 s', () => {
+test('a leader transfers leadership if its disk is full, its state differs from other replicas, or it cannot apply entries for 1 s', () => {
   const facts = led(3).facts(1)
   assert.equal(transferOf(facts, { ...FIT, pausedMs: 999 }), null)
   for (const unfit of [{ pausedMs: 1000 }, { isDiskFull: true }, { hasDiverged: true }]) {
@@ -132,7 +132,7 @@ test('a leader transfers leadership if its disk is full, its state machine has d
   }
 })
 
-test('a leader that steps aside because its state machine is paused or diverged does not pick an unresponsive successor', () => {
+test('a leader that gives up leadership because its state machine is blocked or inconsistent never picks a dead follower as successor', () => {
   const cluster = led(3)
   cluster.crash(3)
   cluster.tick(50)
@@ -141,7 +141,7 @@ test('a leader that steps aside because its state machine is paused or diverged 
   }
 })
 
-test('the backoff between automatic leadership transfers is reset by serving a voter’s read, but not a learner’s', () => {
+test('confirming a read for a voter, but not for a learner, counts as progress that resets the leadership transfer backoff', () => {
   const { raft } = led(4).facts(1)
   const { voters } = raft.configuration
   const configuration = { voters: voters.slice(0, 3), learners: voters.slice(3) }
@@ -168,7 +168,7 @@ describe('backoff, while no leader can commit', () => {
     })
   }
 
-  test('the leadership transfer backoff doubles with each term that serves no request, up to a minute, and resets on success', () => {
+  test('successive leaders that cannot commit wait twice as long before handing over, up to a minute, until a request succeeds', () => {
     const cluster = led(9)
     assert.deepEqual(termSeconds(cluster, 7), [5, 5, 10, 19, 39, 60, 60])
     cluster.heal()

@@ -5,7 +5,7 @@ import { inTicks } from '../settings.ts'
 import { FactCollector } from './facts.ts'
 import { Readiness, type ReadinessDependencies } from './readiness.ts'
 
-test('a follower turns unready when a forwarded write reaches the request timeout, and ready again after a successful test read', async () => {
+test('a follower reports not ready when a write that it forwarded times out, and ready again once its own probe read succeeds', async () => {
   const { status } = new SingleNode().receive('AppendEntries', { from: 2, term: 1 })
   const router = { forwardedTicks: 0 }
   const settings = { ...inTicks(1000, 1500, 3000), requestTimeoutMs: 5000 }

@@ -111,7 +111,7 @@ describe('a leader behind slow links', () => {
     for (const [name, begin] of Object.entries(BEGINNINGS)) {
       // No time is promised for several faults. A second slow node may win, and then has to hand over too.
       const seconds = side.length > 1 || name.includes('is lost') ? 45 : 15
-      test(`with a leader behind slow links (${name}), writes commit after ${seconds} s (${size} nodes, ${side.length} slow, ${dead.length} dead)`, () => {
+      test(`if the leader’s links turn slow (${name}), writes commit again within ${seconds} s (${size} nodes, ${side.length} slow, ${dead.length} dead)`, () => {
         for (const seed of ids(SEEDS)) {
           const cluster = new ThrottledCluster(size, seed)
           for (const id of dead) cluster.crash(id)
@@ -134,7 +134,7 @@ describe('a leader behind slow links', () => {
     assert.equal(cluster.leader?.status.currentTerm, term)
   })
 
-  test('if all links are slow, a new leader finishes replicating a backlog of committed entries and serves', () => {
+  test('if all links are slow and the followers are far behind a new leader, the cluster still commits writes within a minute', () => {
     const cluster = new ThrottledCluster(5, 1)
     cluster.isolate(4, 5)
     cluster.load()

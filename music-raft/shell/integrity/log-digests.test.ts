@@ -62,7 +62,7 @@ test('log hashes still detect a differing entry after it was compacted, also aft
   }
 })
 
-test('digests of the same history always match, across truncation, compaction, snapshots and restarts', () => {
+test('log hashes of nodes with the same entries never mismatch, despite truncation, compaction, snapshots and restarts', () => {
   const history = Array.from({ length: 30 }, (_, at) => add(at + 1, 2, `${at}`))
   const kinds = ['append', 'stray', 'compact', 'install', 'restart', 'send', 'send'] as const
   const step = fc.tuple(fc.constantFrom(...kinds), fc.nat(2), fc.nat(2), fc.nat(30))

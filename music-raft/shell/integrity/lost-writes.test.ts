@@ -82,7 +82,7 @@ function readIndex(term: number, index: number, sequence = 1): Message {
   }
 }
 
-test('if a later leader’s log conflicts with an entry that a node knows was committed, the node reports a lost write, once', () => {
+test('a node reports data loss, once, if a later leader’s log conflicts with an entry that the node knows was committed', () => {
   for (const message of [append(5, 4, 2, 5), append(5, 5, 5), append(5, 3, 3), append(5, 6, 1)]) {
     const { detector, member, errors } = restarted()
     detector.applied(entry(1, 1))
@@ -92,14 +92,14 @@ test('if a later leader’s log conflicts with an entry that a node knows was co
   }
 })
 
-test('a malformed message, or one from a non-member, is no evidence of a lost write', () => {
+test('a node does not report committed entries as lost if the conflicting AppendEntries is malformed or from a non-member', () => {
   const { detector, errors } = restarted(5)
   assert(detector.admits({ ...append(5, 5, 5), from: 9 }))
   assert(detector.admits(append(2 ** 53, 5, 5)))
   assert.deepEqual(errors, [])
 })
 
-test('neither a failover that replaces uncommitted entries nor a stale leader is evidence of a lost write', () => {
+test('a node reports no data loss when a new leader overwrites uncommitted entries, or a stale leader sends conflicting ones', () => {
   const { detector, member, errors } = restarted()
   for (const message of [append(5, 5, 2, 5), append(5, 3, 1, 2, 2, 5), append(3, 4, 2, 3)]) {
     assert(detector.admits(message))
@@ -122,7 +122,7 @@ test('if the cluster lost a committed entry that a node has not applied, the nod
   assert.deepEqual([member.identity.forked, fatals], [undefined, []])
 })
 
-test('different entries with the same term and index stop the node permanently, applied or not', async () => {
+test('a node stops permanently if the leader’s log has a different entry with the same term and index as one of its own', async () => {
   for (const message of [append(2, 5, 2), append(5, 5, 2), readIndex(2, 5)]) {
     assert(restarted(0, 2).detector.admits(from('abcde', message)))
     const { detector, member, errors, fatals } = restarted(0, 2)
@@ -135,7 +135,7 @@ test('different entries with the same term and index stop the node permanently, 
   }
 })
 
-test('a log hash mismatch is evidence of a lost write only if the hash comes from the leader', () => {
+test('a follower treats a log hash that differs from its own as data loss only if the current leader sent it', () => {
   const message = from('abcXe', append(2, 5, 2))
   assert(restarted(5, 3).detector.admits(message), 'a leader of an earlier term')
   assert(restarted(5, 2, 3).detector.admits(message), 'a second leader of this term')
@@ -143,7 +143,7 @@ test('a log hash mismatch is evidence of a lost write only if the hash comes fro
   assert(!restarted(5, 2, 2).detector.admits(message))
 })
 
-test('a follower detects a lost write if the leader’s read index is below what the follower had applied when it asked', () => {
+test('a follower detects that committed entries were lost if the leader’s read index is below what it had applied before asking', () => {
   const { detector, member } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })
@@ -156,7 +156,7 @@ test('a follower detects a lost write if the leader’s read index is below what
   assert.equal(member.identity.forked, true)
 })
 
-test('a retried ReadIndex raises no false lost-write alarm if its answer omits entries applied since the first attempt', () => {
+test('a follower that retries a ReadIndex request suspects no data loss if the read index lacks only entries applied since the first try', () => {
   const { detector } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })

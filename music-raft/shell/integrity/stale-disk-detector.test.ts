@@ -76,7 +76,7 @@ test('a disk that lacks acknowledged entries is detected as rolled back, even af
   assert.equal(await restarted.accepts({ disk: 'a', term: 3, index: 8 }), true)
 })
 
-test('once a peer has rejoined with a new disk, it is rejected if it comes back with its previous disk', async () => {
+test('a peer that has rejoined with a new disk is rejected if it later comes back with its previous disk', async () => {
   const { accepts, again } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
   assert.equal(await accepts({ disk: 'b', term: 2, index: 10 }), true)
@@ -84,14 +84,14 @@ test('once a peer has rejoined with a new disk, it is rejected if it comes back 
   assert.equal(await (await again()).accepts({ disk: 'a', term: 9, index: 9 }), false)
 })
 
-test('a member’s disk stays accepted after a node of an unverified cluster presents another disk under that member’s id', async () => {
+test('a caller that uses a member’s node id without proving its cluster cannot get that member’s real disk rejected as outdated', async () => {
   const { accepts } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
   assert.equal(await accepts({ disk: 'stranger', term: 1, index: 1 }, false), true)
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
 })
 
-test('saving a peer’s last known disk id, term and log index leaves the rest of the node’s identity file unchanged', async () => {
+test('a node persists each peer’s last known disk id, term and log index without changing its own stored identity', async () => {
   const { accepts, fileSystem } = await node1()
   const before = (await readIdentity('/node1', fileSystem)) as Identity
   await accepts({ disk: 'a', term: 2, index: 9 })
@@ -99,14 +99,14 @@ test('saving a peer’s last known disk id, term and log index leaves the rest o
   assert.deepEqual(await readIdentity('/node1', fileSystem), { ...before, cluster: 'c', heard })
 })
 
-test('a peer’s current disk stays accepted after the peer briefly appears with an older disk never seen before', async () => {
+test('a peer that briefly runs on an unknown disk with a shorter log is accepted again when it returns with its usual disk', async () => {
   const { accepts } = await node1()
   await accepts({ disk: 'right', term: 2, index: 9 })
   await accepts({ disk: 'old', term: 2, index: 3 })
   assert.equal(await accepts({ disk: 'right', term: 2, index: 9 }), true)
 })
 
-test('before serving a peer that was unreachable at startup, a node checks with it that its own disk was not rolled back', async () => {
+test('a node asks a peer that was unreachable at startup what it remembers of the node’s log, and stops if its own disk has less', async () => {
   for (const knownIndex of [0, 5]) {
     const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false, absentAt: 0 }
     const answers = [null, { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex }]
@@ -123,14 +123,14 @@ test('before serving a peer that was unreachable at startup, a node checks with 
   }
 })
 
-test('a peer’s disk is rejected if it lacks entries that the peer acknowledged, even if the disk’s id was not yet known', async () => {
+test('a peer that reports fewer entries than it has acknowledged is rejected, even if this is its first report about its disk', async () => {
   const { accepts, confirms } = await node1()
   confirms(1, 4)
   assert.equal(await accepts({ disk: 'a', term: 1, index: 3 }), false)
   assert.equal(await accepts({ disk: 'a', term: 1, index: 4 }), true)
 })
 
-test('a node forced into a single-member cluster still learns from former members that its disk was rolled back', async () => {
+test('after forced recovery as a one-node cluster, a node refuses to start if a former member knows that its log was once longer', async () => {
   const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false, absentAt: 0 }
   const known = { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex: 5 }
   const peers = { position: async (id: number) => (id === 4 ? known : null) }

@@ -16,13 +16,13 @@ function replica(hash: string, first = 1, stored: Comparison | null = null) {
   return { check, compare }
 }
 
-test('matching state hashes report no divergence and store nothing', () => {
+test('a node whose state machine hash equals the leader’s records no mismatch', () => {
   const { check, compare } = replica('aa')
   assert.deepEqual([compare(1024, 'aa'), check.verdict], [null, null])
   assert.equal(String(check.latest), '2048 aa 1')
 })
 
-test('a node whose state hash differs from the leader’s is flagged as diverged until a hash from another node matches', () => {
+test('a node whose state machine hash differs from the leader’s marks itself inconsistent until another node’s later hash matches', () => {
   const { compare } = replica('bb')
   const divergence = { index: 1024, own: 'bb', leader: 'aa' }
   assert.deepEqual(compare(1024, 'aa'), divergence)
@@ -30,17 +30,17 @@ test('a node whose state hash differs from the leader’s is flagged as diverged
   assert.equal(compare(2048, 'bb', 3), null)
 })
 
-test('replaying a state hash check older than the last recorded one does not change whether a node is flagged as diverged', () => {
+test('during log replay, older comparisons of state machine hashes do not override the stored result of a newer one', () => {
   const stored = { index: 2048, own: 'bb', leader: 'aa' }
   assert.deepEqual(replica('bb', 1, stored).compare(1024, 'bb'), stored)
   assert.equal(replica('bb', 1, { ...stored, leader: 'bb' }).compare(1024, 'aa'), null)
 })
 
-test('StateCheck: the diverged flag is cleared if a log replay now matches the leader’s hash', () => {
+test('a stored mismatch with the leader’s state machine hash is cleared if replaying the log now gives the leader’s hash', () => {
   assert.equal(replica('aa', 1, { index: 2048, own: 'bb', leader: 'aa' }).compare(2048, 'aa'), null)
 })
 
-test('a new leader’s no-op makes a node hash its state for the divergence check, except in the first 1,024 log entries', () => {
+test('a node hashes its state machine, to compare replicas, at each new leader’s no-op after the first 1,024 entries', () => {
   const check = new StateCheck(1, { stateHash: () => 'aa' })
   const latest = [1023, 1025].map((index) => {
     check.applied({ ...add(index, 1, ''), command: NOOP })
@@ -49,6 +49,6 @@ test('a new leader’s no-op makes a node hash its state for the divergence chec
   assert.deepEqual(latest, ['null', '1025 aa 1'])
 })
 
-test('state hashes from before an installed snapshot are not compared', () => {
+test('a node ignores the leader’s state machine hash for a log index that it skipped by installing a snapshot', () => {
   assert.equal(replica('bb', 1025).compare(1024, 'aa'), null)
 })

@@ -20,7 +20,7 @@ function follower() {
   return { detector, inputs, probes, streams }
 }
 
-test('the leader is reported as down only when it fails a probe', async () => {
+test('when the leader’s gRPC stream ends, a follower reports the leader as down only if a liveness probe fails too', async () => {
   const { detector, inputs, probes } = follower()
   for (const isAlive of [true, false]) {
     assert.deepEqual(inputs, [])
@@ -31,7 +31,7 @@ test('the leader is reported as down only when it fails a probe', async () => {
   assert.deepEqual(inputs, [{ kind: 'peerDown', peer: 1, staggerTicks: 3 }])
 })
 
-test('FailureDetector: a failed probe does not count if the leader has opened a new stream meanwhile', async () => {
+test('a follower does not report the leader as down after a failed probe if the leader has reconnected meanwhile', async () => {
   const { detector, inputs, probes, streams } = follower()
   const ended = detector.streamEnded(1)
   streams.add(1)
@@ -40,7 +40,7 @@ test('FailureDetector: a failed probe does not count if the leader has opened a 
   assert.deepEqual(inputs, [])
 })
 
-test('FailureDetector: only the leader is probed, and only once at a time', () => {
+test('a follower sends liveness probes only to the leader, and never two at once', () => {
   const { detector, probes } = follower()
   for (const peer of [2, 1, 1, 3]) void detector.streamEnded(peer)
   assert.equal(probes.length, 1)

@@ -153,7 +153,7 @@ function granted(message: Request): Response {
   }
 }
 
-test('Peer: Raft messages that share a gRPC stream each get a response with their sequence number, and their own log line', async (t) => {
+test('Peer: Raft requests sent back to back are each logged, and each get a response with their own sequence number', async (t) => {
   const { peer, heard, lines } = await start(t, { core: granted })
   peer.send(heartbeat(1))
   peer.send({ type: 'ReadIndex', from: 1, to: 2, term: 3, sequence: 2 })
@@ -175,7 +175,7 @@ test('Peer: Raft messages that share a gRPC stream each get a response with thei
   ])
 })
 
-test('a peer of another cluster rejects the call, and its response is ignored', async (t) => {
+test('a peer that belongs to another cluster is reported as unreachable, and its responses are not passed to Raft', async (t) => {
   const { peer, heard, unreachable } = await start(t, { core: granted, clusterId: 'c2' })
   peer.send(heartbeat(1))
   await eventually('it is unreachable', () => unreachable() > 0)
@@ -221,7 +221,7 @@ test('Peer: simultaneous responses to forwarded writes all arrive, even if toget
   assert.deepEqual(new Set(sizes), new Set([60_000]))
 })
 
-test('an unanswered forwarded write has an unknown outcome; one without a connection counts as not sent', async (t) => {
+test('a forwarded write has an unknown outcome if the leader never answers, but definitely fails if there was no connection', async (t) => {
   const { peer, server, stop } = await start(t, { write: () => new Promise(() => undefined) })
   const write = { method: 'AddTrack', command: 'ADD', data: Buffer.from('a') }
   const unknown = (error: unknown) =>
@@ -326,7 +326,7 @@ test('a node without a cluster id adopts that of a leader, not that of a candida
   assert.deepEqual(adopted, ['c1'])
 })
 
-test('log status queries to a peer that is down are sent at most every 5 s, but a liveness probe is always sent', async (t) => {
+test('a peer that is down is asked for its term and last index at most every 5 s, but liveness probes are not throttled', async (t) => {
   let now = 0
   t.mock.method(performance, 'now', () => now)
   const port = await freePort()

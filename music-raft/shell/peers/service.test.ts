@@ -85,7 +85,7 @@ test('a Raft message without a cluster id is accepted only from a member', async
   assert.deepEqual([...outsider.received, ...member.received], [])
 })
 
-test('decoding a peer’s report of its term and last index distinguishes a disk in term 0 from no disk id at all', () => {
+test('a peer’s report of its term and last index decodes to null if it has no disk id, but not merely because both are 0', () => {
   const asked = { envelope: null, term: 0, lastIndex: 0 }
   assert.equal(readPosition({ ...asked, disk: '' }), null)
   assert.deepEqual(readPosition({ ...asked, disk: 'a' }), { disk: 'a', term: 0, index: 0 })

@@ -20,7 +20,7 @@ const code = (expected: string) => (error: unknown) =>
   error instanceof CodedError && error.code === expected
 
 describe('pending requests', () => {
-  test('PendingRequests: a request succeeds when its entry is applied with the same term', async () => {
+  test('PendingRequests: a request succeeds when the entry applied at its index has the term in which it was proposed', async () => {
     const { requests, open } = opened()
     const done = open()
     requests.answer(at(1, 5, 2))
@@ -40,7 +40,7 @@ describe('pending requests', () => {
     await assert.rejects(done, (error) => error instanceof Refused && error.reason === 'replaced')
   })
 
-  test('Figure 3.7: the outcome is unknown if another entry is only appended at the request’s index', async () => {
+  test('a request whose entry is overwritten by an uncommitted one has an unknown outcome, since it may still commit (Raft thesis, Figure 3.7)', async () => {
     const { requests, open } = opened()
     const [first, second] = [open(), open()]
     requests.answer(at(1, 5, 2))

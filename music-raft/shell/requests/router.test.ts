@@ -105,7 +105,7 @@ test('Router: a write whose time is up before it was sent is refused, and not se
   assert.equal(sent, 1)
 })
 
-test('Router: a client is told before its deadline that its write was not sent', async () => {
+test('Router: a write stops waiting for a leader early enough for the rejection to reach the client before its deadline', async () => {
   const patience: number[] = []
   const unreached = router({
     leader: () => 2,
@@ -139,7 +139,7 @@ test('Router: only idempotent writes are retried after an unknown outcome, which
   await assert.rejects(answering.route(write, FOREVER), lost)
 })
 
-test('Router: a retry carries the earliest log index its first attempt could have, and fails if its client session was evicted', async () => {
+test('Router: a retried write fails with SessionExpired if the leader no longer knows whether the first attempt was applied', async () => {
   const sent: number[] = []
   const forgetful = router({
     leader: () => 2,

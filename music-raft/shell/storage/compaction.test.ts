@@ -79,7 +79,7 @@ test('a snapshot that fails on a full disk is retried with growing backoff', asy
   assert.deepEqual(taken, [22])
 })
 
-test('a damaged snapshot is replaced at once, even if nothing new was applied', async () => {
+test('a node takes a new snapshot at once if its current one is damaged, even if it has applied nothing since', async () => {
   const { taken, apply, compactor: own } = compactor({ entries: 10 })
   await apply(10)
   own.maybeSnapshot(BEGAN)
@@ -127,7 +127,7 @@ describe('the log is compacted by entry count, by bytes, or by time', () => {
     assert.equal(taken.length, 3)
   })
 
-  test('with growsWithState, no snapshot is taken until the log reaches a set fraction of the last snapshot’s size', async () => {
+  test('with growsWithState, the log may exceed maxLogBytes: the next snapshot waits until the log is large relative to the last one', async () => {
     const { length } = entry(1, 200).encoded
     const policy = { maxLogBytes: 20 * length, growsWithState: true, growth: 2 }
     const { taken, apply } = compactor(policy, 400 * length)

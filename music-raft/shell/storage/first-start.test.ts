@@ -11,7 +11,7 @@ async function open(fileSystem: MemoryDisk) {
   return openDisk(1, new ListMachine(), { directory, fileSystem, segmentBytes: 2048 })
 }
 
-test('a first start that is killed at any step can be repeated, on a machine that lost power too', async () => {
+test('a node can start after a kill or power loss at any step of initializing its empty data directory', async () => {
   let steps = 1
   for (let isDone = false; !isDone; steps += 1) {
     const disk = new MemoryDisk()
@@ -32,7 +32,7 @@ test('a first start that is killed at any step can be repeated, on a machine tha
   assert(steps > 15, `only ${steps} steps`)
 })
 
-test('a disk where an older build’s interrupted first start left only the data folder pointer opens as not bootstrapped', async () => {
+test('a node starts as new if its data directory holds only a file that points to a data subfolder which was never created', async () => {
   const disk = new MemoryDisk()
   disk.put('/node1/current', Buffer.from('data-1\n'))
   assert.equal((await open(disk)).identity.hasBegun, false)
@@ -58,7 +58,7 @@ test('no corrupted byte in the file that points to the active data folder makes 
   }
 })
 
-test('a repaired disk that has lost the file pointing to its active data folder is reported as corrupt, not taken as empty', async () => {
+test('a data directory is reported as corrupt, not as empty, if it has a subfolder from a repair but no file naming the active subfolder', async () => {
   const disk = new MemoryDisk()
   await disk.makeDirectory('/node1/data-2')
   disk.put('/node1/data-2/identity.json', Buffer.from('{}'))

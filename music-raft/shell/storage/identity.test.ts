@@ -27,7 +27,7 @@ test('a node’s first start on a full disk waits for space, and continues witho
   }
 })
 
-test('a node stopped while it waits for space for its identity file gives up and leaves no file', {
+test('a node that is stopped while a full disk blocks the write of identity.json gives up and leaves no partial file', {
   skip,
 }, async () => {
   const directory = await mkdtemp(join(tmpdir(), 'identity-'))

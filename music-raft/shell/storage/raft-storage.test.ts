@@ -326,7 +326,7 @@ describe('storage on files', () => {
     }
   })
 
-  test('RaftStorage: a log whose snapshot is gone is refused, and nothing is deleted', async () => {
+  test('RaftStorage refuses to open a compacted log whose snapshot file is missing, and deletes no log file', async () => {
     for (const emptied of [false, true]) {
       const disk = new MemoryDisk()
       const { storage } = await open(disk)
@@ -346,7 +346,7 @@ describe('storage on files', () => {
     }
   })
 
-  test('RaftStorage: a local snapshot frees space on a full disk, so that a waiting save completes', async () => {
+  test('RaftStorage: a save blocked by a full disk completes once a snapshot and log compaction free space', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     const hardState = { currentTerm: 1, votedFor: 1, recovering: 0 }

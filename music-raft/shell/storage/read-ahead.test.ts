@@ -37,7 +37,7 @@ test('serializing a snapshot yields to the event loop, and a hung disk at most d
   assert(seen.sleptMs > 90 && seen.sleptMs <= 100, `${seen.sleptMs} ms`)
 })
 
-test('readAhead signals the end of snapshot serialization exactly once after a serializer error, a disk error or an abort', async () => {
+test('readAhead calls onEnd exactly once if producing the chunks fails, writing them fails, or it is aborted', async () => {
   const failing = source(true)
   await assert.rejects(readAhead(failing.chunks, all, failing.options), /no more/)
   const full = source()

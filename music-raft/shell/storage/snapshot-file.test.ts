@@ -94,7 +94,7 @@ describe('a snapshot is one file', () => {
     await assert.rejects(bytesOf((await SnapshotFile.open(FOLDER, disk)).read()), CorruptLog)
   })
 
-  test('of two snapshots received concurrently, the older one leaves no file', async () => {
+  test('installing a snapshot deletes the file of an older one that was written but never installed', async () => {
     const { disk, file } = await diskWith(5, Buffer.of(1))
     await file.write(metadata(7, Buffer.of()), [Buffer.of(2)])
     await file.install(await file.write(metadata(9, Buffer.of()), [Buffer.of(3)]))
@@ -117,7 +117,7 @@ describe('a snapshot is one file', () => {
     assert.equal(disk.openFiles, 0)
   })
 
-  test('SnapshotFile: a write to a disk that fills up reports it and changes nothing', async () => {
+  test('SnapshotFile: a write that runs out of space throws DiskFull, and leaves only the previous snapshot on disk', async () => {
     const { disk, file } = await diskWith(5, Buffer.alloc(1000, 1))
     disk.limit = 2000
     const write = () => file.write(metadata(9, Buffer.of()), [Buffer.alloc(5000, 2)])

@@ -155,7 +155,7 @@ test('the library’s API works with three nodes in one process', async (context
 })
 
 describe('when nodes stop', { concurrency: true }, () => {
-  test('library: writes take effect once while one leader after the other is closed', async (context) => {
+  test('library: each write takes effect exactly once while successive leaders are shut down', async (context) => {
     const cluster = await Cluster.start(context, list, 3)
     for (let round = 0; round < 2; round++) {
       const [leader, writer] = [await cluster.leader(), await cluster.follower()]
@@ -190,7 +190,7 @@ describe('when nodes stop', { concurrency: true }, () => {
     assert.deepEqual(await (await cluster.open(1)).read((items) => items), ['last'])
   })
 
-  test('library: without a majority, calls fail in time and say truly whether they may have an effect', async (context) => {
+  test('library: without a majority, a write that the leader accepted fails with OUTCOME_UNKNOWN, and later calls with NO_EFFECT', async (context) => {
     const cluster = await Cluster.start(context, list, 3)
     const leader = await cluster.leader()
     const others = cluster.nodes.filter((node) => node !== leader)

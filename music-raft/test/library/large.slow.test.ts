@@ -32,7 +32,7 @@ async function fill(node: NodeOf<typeof list>, writes: number): Promise<void> {
   for (let at = 0; at < writes; at += 1) await node.write('fill', FILLER)
 }
 
-test('library: randomly generated values are read back in their JSON form after a restart from a snapshot, and from a backup', async (context) => {
+test('library: random values read back as after a JSON round trip, both after a restart and after restoring a backup', async (context) => {
   const cluster = await Cluster.start(context, list, 1)
   const samples = Array.from({ length: 300 }, (_, at) => sample(new Random(at + 1, 'value'), 0.2))
   const pushAll = () =>
@@ -53,7 +53,7 @@ test('library: randomly generated values are read back in their JSON form after 
   assert.deepEqual(await (await fresh.open(1)).read((items) => items), expected)
 })
 
-test('library: a Set in the state, which JSON cannot hold, makes snapshots and backups fail, but survives a restart by log replay', async (context) => {
+test('library: if the state contains a Set, which JSON cannot hold, snapshots and backups fail, but the log still restores the state', async (context) => {
   const cluster = await Cluster.start(context, list, 1)
   const file = join(cluster.folder, 'backup')
   await cluster.node(1).write('pushSet', 'kept')
@@ -68,7 +68,7 @@ test('library: a Set in the state, which JSON cannot hold, makes snapshots and b
   await cluster.logs(/took a snapshot/)
 })
 
-test('library: an unserializable Map in the initial state logs an error, and an extra argument to write() logs a warning', async (context) => {
+test('library: API misuse is logged: an initial state that JSON cannot hold, or too many arguments to write()', async (context) => {
   const cluster = await Cluster.plan(
     context,
     { ...list, initial: () => [{ a: new Map() }] } as typeof list,
@@ -89,7 +89,7 @@ test('library: large command results all reach their callers without exhausting 
   assert.deepEqual(await child.exit, { code: 0, signal: null }, child.lines.join('\n'))
 })
 
-test('library: the cluster serves while a snapshot or a backup pauses its leader', async (context) => {
+test('library: while the leader is busy serializing a snapshot or backup, another node takes over and writes succeed', async (context) => {
   /** The `save` of this node goes on until that is changed. */
   let slow = 0
   let isSaving = false

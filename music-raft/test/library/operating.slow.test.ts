@@ -14,7 +14,7 @@ const refusal = (message: RegExp) => ({ name: 'RaftError', code: 'NO_EFFECT', me
 const all = (values: Map<string, unknown>) => Object.fromEntries(values)
 
 describe('running a cluster', { concurrency: 3 }, () => {
-  test('library: a command added in a new state machine version waits until all members support it', async (context) => {
+  test('library: a command added in a new state machine version is rejected until all members are upgraded', async (context) => {
     const cluster = await Cluster.start(context, machine, 3)
     const commands = {
       ...machine.commands,
@@ -73,7 +73,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     await assert.rejects(leader.write('delete', { key: 'n' }), refusal(/no member/))
   })
 
-  test('library: a backup bootstraps a new cluster with other members', async (context) => {
+  test('library: a backup can be restored into a new cluster with a different member list', async (context) => {
     const old = await Cluster.start(context, machine, 1)
     await old.node(1).write('put', { key: 'kept', value: ['€'] })
     const file = join(old.folder, 'state.gz')
@@ -122,7 +122,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     assert.deepEqual(await (await cluster.open(1)).read(all), { a: 1 })
   })
 
-  test('each node of a process has its own certificates, and one without them is not let in', async (context) => {
+  test('nodes in one process can each use their own TLS certificate, and a node without one is rejected', async (context) => {
     const cluster = await Cluster.plan(context, machine, 3)
     const folder = join(cluster.folder, 'certificates')
     await makeCertificates(folder, [])
@@ -155,7 +155,7 @@ describe('running a cluster', { concurrency: 3 }, () => {
     assert.equal(await (await cluster.open(2, { log })).write('add', { key: 'n', amount: 1 }), 2)
   })
 
-  test('a node whose commands give different results reports divergence', async (context) => {
+  test('a follower whose state machine returns different results than the leader’s logs an error and reports not ready', async (context) => {
     const withAnswer = (answer: number) =>
       defineMachine({ ...machine, commands: { ask: () => answer } })
     const cluster = await Cluster.plan(context, withAnswer(0), 2)

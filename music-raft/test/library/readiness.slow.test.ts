@@ -51,7 +51,7 @@ async function cluster() {
   return { world, workload, leader, first, second, write, read }
 }
 
-test('library: a node is not ready while successive attempts of a write time out', async () => {
+test('library: a follower reports not ready while the leader leaves its forwarded writes unanswered, and ready again afterwards', async () => {
   const { leader, first, write } = await cluster()
   const endpoint = leader.running?.network.transport?.endpoint ?? assert.fail()
   const { forwarded } = endpoint
@@ -89,7 +89,7 @@ test('library: a leader blocked by taking a snapshot transfers leadership, and t
   assert.deepEqual(await write(first, 2500), [leader.id])
 })
 
-test('library: a leader that pauses for a snapshot does not transfer leadership to a partitioned follower', async () => {
+test('library: a leader that is busy taking a snapshot does not transfer leadership to a partitioned follower', async () => {
   const { world, leader, first, second, write } = await cluster()
   first.running?.network.transport?.firewalled(leader.id, 'all')
   for (const { id } of [leader, second]) world.links.block(first.id, id, 'all')
@@ -100,7 +100,7 @@ test('library: a leader that pauses for a snapshot does not transfer leadership 
   assert(leads(leader))
 })
 
-test('library: a leader that pauses for a snapshot serves reads and keeps leading while it has nothing to apply', async () => {
+test('library: a leader that is busy taking a snapshot stays leader and serves reads as long as no writes arrive', async () => {
   const { leader, read } = await cluster()
   pause(leader)
   assert((await read(leader, 8000)) > 100)

@@ -43,7 +43,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await node.write('add', ONE), 3, 'it votes again')
   })
 
-  test('both founders of a cluster that has since grown rejoin it after a disk wipe, although they list only each other as peers', async (context) => {
+  test('two wiped nodes that list only each other as peers rejoin their cluster, which has since grown, instead of starting a new one', async (context) => {
     const { cluster, first } = await grown(context, 2, 5)
     for (const id of [1, 2]) await cluster.wipe(id)
     await cluster.node(3).write('put', { key: 'a leader', value: 'is elected' })
@@ -64,7 +64,7 @@ describe('a node with an empty disk and old peers', { concurrency: true }, () =>
     assert.equal(await node.write('add', ONE), 2)
   })
 
-  test('a wiped node that founded a second cluster stops when its original cluster returns, and refuses to restart', async (context) => {
+  test('a wiped node that bootstrapped a new cluster by mistake stops when its original cluster contacts it, and refuses to restart', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.close()
     await cluster.wipe(1)
@@ -117,7 +117,7 @@ describe('a call from another cluster', { concurrency: true }, () => {
     await callFromOutside(context, (await grown(context, 1, 2)).cluster)
   })
 
-  test('a node left alone by the removal of the other member keeps serving when another cluster contacts it', async (context) => {
+  test('the last node of a cluster that shrank from two members to one keeps serving when another cluster contacts it', async (context) => {
     const cluster = await Cluster.start(context, machine, 2)
     await (await cluster.leader()).removeMember(2)
     await callFromOutside(context, cluster)

@@ -43,7 +43,7 @@ for (const [what, defect, report] of [
   ['a read does not ask the leader', stale, /Linearizability/],
   ['a retry has another request id', forgetful, /runs twice/],
 ] as const) {
-  test(`the simulation fails if ${what}`, async () => {
+  test(`the simulation catches this injected bug: ${what}`, async () => {
     for (let seed = 1; seed <= 50; seed += 1) {
       const sound = keyValueWorkload(machine)
       const start: typeof sound.start = (node, replica, platform) =>

@@ -13,8 +13,8 @@ const ONE = { key: 'n', amount: 1 }
 const STALE = { stale: true }
 const count = (values: Map<string, unknown>) => values.get('n')
 
-describe('what a node tells its program', { concurrency: 3 }, () => {
-  test('library: onChange fires after the latest change on every node, whatever other listeners do', async (context) => {
+describe('what a node reports to the application that embeds it', { concurrency: 3 }, () => {
+  test('library: on every node, an onChange listener gets to see the latest write, even if other listeners throw', async (context) => {
     const cluster = await Cluster.start(context, machine, 3)
     assert.deepEqual(cluster.linesWith(/^\d (warn|error)/), [], 'a start is no trouble')
     const seen = new Map<NodeOf<typeof machine>, unknown>()

@@ -72,7 +72,7 @@ test('linearizability checker: an acknowledged operation whose result is not kno
   assert.equal(verdict(answered, operation(2, [10, 11], queue, list('a'))), 'ok')
 })
 
-test('the linearizability checker detects a play or a vote that took effect twice', () => {
+test('the linearizability checker detects that playing a track, or voting for one, took effect twice', () => {
   const added = operation(1, [0, 1], add('a'), applied(1, 1))
   const first = operation(1, [2, 3], play, one('a'))
   assert.equal(verdict(added, first, operation(2, [4, 5], play, one('a'))), 'violation')
@@ -81,7 +81,7 @@ test('the linearizability checker detects a play or a vote that took effect twic
   assert.equal(verdict(added, up, operation(2, [4, 5], queue, twice)), 'violation')
 })
 
-test('linearizability checker: the model keeps the arrival order of tracks across upvotes and downvotes', () => {
+test('linearizability checker: a track that is voted up and then down must return to its original place in the queue', () => {
   const history = [
     operation(1, [0, 1], add('a'), applied(1, 1)),
     operation(1, [2, 3], add('b'), applied(2, 2)),
@@ -140,7 +140,7 @@ function isLinearizable(left: readonly Operation<Write, number>[], state = regis
   })
 }
 
-test('the linearizability checker agrees with the definition on every short history of a register', () => {
+test('the linearizability checker agrees with a brute-force check on 5,000 random short histories of a register', () => {
   const digit = fc.nat(2)
   const operations = fc.record({
     client: fc.constant(1),

@@ -44,7 +44,7 @@ test('under lasting partial failures, music queue nodes that report ready serve 
   }
 })
 
-test('a leader whose slow links delay every read either serves or transfers leadership', async () => {
+test('a leader whose slow links delay every read either still answers requests or transfers leadership', async () => {
   for (const seed of [1878320965, 1851670346]) {
     assert.equal((await runHalfFailures(seed)).failure, null)
   }

@@ -15,7 +15,7 @@ const machine = await exampleMachine()
 
 for (const situation of SITUATIONS) {
   const name = 'role' in situation ? `${situation.fault} at the ${situation.role}` : situation.fault
-  test(`${name}: a cluster whose unhealthy leaders step aside serves at least 95 % as many requests as plain Raft`, async (context) => {
+  test(`${name}: with automatic transfer away from unhealthy leaders, a cluster serves at least 95 % as many requests as without`, async (context) => {
     const sum = async (hasPolicy: boolean) => {
       const total = { reads: 0, writes: 0 }
       // The faults of all nodes have a range of strengths, which needs more seeds.

@@ -148,7 +148,7 @@ const LEADERS = [
   [3, 3],
 ] as const
 
-test('if a disk rollback lets two majorities commit different entries in one term, nodes that return with the earlier entries stop', async () => {
+test('if a disk reverted to an old copy lets the cluster overwrite committed entries, returning nodes that hold the original ones stop', async () => {
   const songs = [
     ['a', 'x'],
     ['a', 'xyz'],
@@ -164,7 +164,7 @@ test('if a disk rollback lets two majorities commit different entries in one ter
   }
 })
 
-test('divergent logs in one term are detected even after snapshots have replaced the differing entries', async () => {
+test('nodes whose entries differ from the leader’s at the same term and index stop, even if those entries were compacted', async () => {
   for (const leaders of LEADERS) {
     const found = await fork({
       leaders,
@@ -176,7 +176,7 @@ test('divergent logs in one term are detected even after snapshots have replaced
   }
 })
 
-test('divergent logs in one term are detected even if the leader has fewer entries, or none', async () => {
+test('nodes whose committed entries conflict with a second leader of the same term stop, even if its log is shorter than theirs', async () => {
   for (const other of ['x', '']) {
     for (const snapshotEntries of [1, 1000]) {
       const songs = ['abcdefgh', other] as const
@@ -186,7 +186,7 @@ test('divergent logs in one term are detected even if the leader has fewer entri
   }
 })
 
-test('if a disk rollback forked the log and a node of the abandoned branch is elected, the other branch’s nodes stop and none serves', async () => {
+test('if a node holding committed entries that the majority has overwritten is elected, the majority stops and no node serves reads', async () => {
   const found = await fork({
     leaders: [1, 4],
     songs: ['a', 'x'],
@@ -197,7 +197,7 @@ test('if a disk rollback forked the log and a node of the abandoned branch is el
   assert.deepEqual(found, { queues: [], ended: [3, 4, 5] })
 })
 
-test('a log forked within one term is detected even if the same node led both branches and the later branch is shorter', async () => {
+test('if a leader reverted to an old disk copy wins the same term again and writes other entries, nodes with its original entries stop', async () => {
   const { ended } = await fork({
     leaders: [3, 3],
     songs: ['abc', 'x'],

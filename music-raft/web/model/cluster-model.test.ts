@@ -21,7 +21,7 @@ import {
 } from './test/events.ts'
 import { lineOf } from './words.ts'
 
-test('cluster page: the view shows the leader, its term, and since when it leads by the page’s clock', () => {
+test('cluster page: the view shows the leader, its term, and when it was elected, converted to the browser’s clock', () => {
   const { model, now } = cluster()
   const { leadership, voters, votersHeard, commitIndex } = clusterView(model, now())
   assert.deepEqual(leadership, { kind: 'leader', id: 1, term: 3, since: BEGIN + AHEAD })
@@ -107,14 +107,14 @@ test('cluster page: a node that died before the page was opened is shown as sile
   )
 })
 
-test('cluster page: a new leader is not said to have heard a node that never answered it', () => {
+test('cluster page: a node that has never answered the new leader shows its last contact with the leader as “never”', () => {
   const { model, tellers, take, now } = cluster()
   take(tellers[0].status(leader()))
   const { nodes } = clusterView(model, now())
   assert.equal(nodes.find(({ id }) => id === 3)?.leaderContactMs, 'never')
 })
 
-test('cluster page: without a majority the page says how many answer, how many are needed and whom to start', () => {
+test('cluster page: without a majority, the page shows how many nodes respond, how many are needed, and which to start', () => {
   const { model, tellers, take, now, pass } = cluster()
   const remedy = (ids: readonly number[]) => {
     take(tellers[0].status(leader({ members: members(ids), membershipIndex: ids.length })))
@@ -147,7 +147,7 @@ test('cluster page: a node’s state becomes stale when no events arrive from it
   assert.deepEqual(knowledge, ['live', 'stale', 'stale'])
 })
 
-test('cluster page: a disconnected page shows neither a leader nor commits', () => {
+test('cluster page: while the event stream is disconnected, the leader and the commit index are shown as unknown', () => {
   const { model, now } = cluster()
   model.connected({ kind: 'lost', before: now(), cause: 'server', reason: 'gone' })
   const { leadership, votersHeard, commitIndex, live } = clusterView(model, now())
@@ -173,7 +173,7 @@ test('cluster page: when the event stream switches to another node, the previous
   assert.equal(clusterView(model, now()).nodes.find(({ id }) => id === 3)?.freshness, 'live')
 })
 
-test('cluster page: a leader that dies together with the node streaming events to the browser is shown as not heard from', () => {
+test('cluster page: if the browser reconnects to another node that cannot reach the leader, the timeline shows the leader as silent', () => {
   const model = new ClusterModel({ kind: 'live', since: BEGIN })
   const [first, asked, next] = [new EventFactory(1), new EventFactory(2), new EventFactory(3)]
   model.take([hello(asked), asked.snapshot(state(2)), first.snapshot(leader())], BEGIN)

@@ -28,13 +28,13 @@ async function play(next: string | null, ...answers: (readonly [number, object])
   return steps.join(', ')
 }
 
-test('queue page: playing a song that somebody else has just played does not play the next one', async () => {
+test('queue page: clicking play on a song that has already left the queue has no effect, instead of playing the next song', async () => {
   assert.equal(await play('b', [200, { code: 'NOT_QUEUED' }]), 'PlayTrack, noEffect')
   assert.equal(await play('b', UNFINISHED), 'PlayTrack, refused')
   assert.equal(await play(null, UNFINISHED), 'PlayTrack, later')
 })
 
-test('queue page: if the nodes are too old for PlayTrack, the page calls PlayNext, and reports if that played a different song', async () => {
+test('queue page: if the servers’ release cannot play a track by id, the page falls back to PlayNext and says if another song played', async () => {
   for (const refusal of [UNFINISHED, OLD_NODE]) {
     assert.equal(await play('a', refusal, [200, { id: 'a' }]), 'PlayTrack, PlayNext, done')
   }

@@ -14,7 +14,7 @@ import {
 const NONE: Votes = new Map()
 const part = (total: number, ...ids: string[]) => ({ total, items: ids.map((id) => ({ id })) })
 
-test('queue page: a click casts, withdraws or reverses a vote', () => {
+test('queue page: clicking a track’s vote button casts, withdraws or reverses the user’s vote, depending on their previous one', () => {
   assert.deepEqual([stepsOf(0, 1), stepsOf(1, 1), stepsOf(-1, 1)], [[1], [-1], [1, 1]])
   assert.deepEqual([stepsOf(0, -1), stepsOf(-1, -1), stepsOf(1, -1)], [[-1], [1], [-1, -1]])
 })
@@ -28,7 +28,7 @@ test('queue page: withdrawn votes are not stored, and the oldest are evicted at 
   assert.deepEqual([votes.size, votes.has('t0'), votes.has('new')], [MAX_REMEMBERED, false, true])
 })
 
-test('queue page: a track that the user voted for counts as gone only if it is missing from a complete listing of the queue', () => {
+test('queue page: a track that the user voted for is taken to have left the queue if a full listing lacks it, but not if a partial one does', () => {
   const votes = counted(NONE, 'a', 1, 0)
   assert.deepEqual(notQueued(votes, part(1, 'b')), ['a'])
   assert.deepEqual(notQueued(votes, part(2, 'b')), [])

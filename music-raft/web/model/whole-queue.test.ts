@@ -33,7 +33,7 @@ test('queue page: paging reads every track once and in order, whatever the queue
   }
 })
 
-test('queue page: paging misses no track while others are played, or while it is voted to the front', async () => {
+test('queue page: a paginated read misses no queued track, even if tracks are played or move to the front between requests', async () => {
   const changes = [
     (queue: Track[]) => queue.splice(0, 50),
     (queue: Track[]) => queue.unshift(...queue.splice(-1)),

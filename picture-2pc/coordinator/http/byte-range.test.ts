@@ -42,7 +42,7 @@ async function slice(start: number, end: number, failure?: Error) {
   }
 }
 
-test('sliceOf yields any byte range of a stream, but withholds the last bytes and throws if the stream ends in an error', async () => {
+test('sliceOf yields a byte range of a stream, but throws before completing the range if the stream fails, even past the range', async () => {
   const damage = new Error('damaged')
   for (let start = 0; start < 10; start += 1) {
     for (let end = start + 1; end <= 10; end += 1) {

@@ -102,7 +102,7 @@ test('upload fan-out: when a receiver fails, the others still get everything', a
   assert.deepEqual(sound.bytes(), large)
 })
 
-test('upload fan-out: a slow receiver is given up at the deadline, however fast the others are, and is named', async () => {
+test('upload fan-out: a receiver that is still stalled at the deadline fails and is reported as too slow, while the others succeed', async () => {
   const receivers = ['fast', 'slow', 'stuck'].map((name) => receiver({ name }))
   for (const each of receivers.slice(1)) each.stall()
   const fan = fanOut(receivers.map(({ sink }) => sink))
@@ -145,7 +145,7 @@ test('upload fan-out: the body is read at the pace of the slowest receiver', asy
   assert.equal((await sending).size, 100 * LARGE_CHUNK_BYTES)
 })
 
-test('upload fan-out: small pieces of a body are sent together, but do not wait for a client that pauses', async () => {
+test('upload fan-out: small chunks of the body are coalesced, and flushed when the uploading client pauses', async () => {
   const { sink, got, bytes } = receiver()
   const pausing = async function* () {
     for (let count = 0; count < 100; count += 1) yield Buffer.alloc(10)

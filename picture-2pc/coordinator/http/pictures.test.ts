@@ -81,7 +81,7 @@ test('paging through listPictures returns each picture once, with all participan
   }
 })
 
-test('a search by file name finds every matching picture across result pages, although each request scans only some names', async (t) => {
+test('a paginated search by file name finds every matching picture, although each request scans only part of the store', async (t) => {
   const { all, pages } = await listing(t)
   const names = new Set(all.flatMap(({ pictures }) => [...pictures.keys()]))
   for (const text of ['777', '9.png', '7999', 'nothing']) {

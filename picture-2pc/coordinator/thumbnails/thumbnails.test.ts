@@ -131,17 +131,21 @@ test('thumbnails: if no decoder starts, that is logged once and not tried for ea
   assert.deepEqual([warnings.length, reads.length], [1, 1])
 })
 
-test('thumbnails enforce the limits on bytes, pixels and memory', NEEDS_SHARP, async (t) => {
-  const bytes = await photo({ width: 2000, height: 1500 })
-  const withLimits = (limits: Partial<ThumbnailLimits>) => setUp(t, limits, REAL).make(bytes)
-  const exact = await withLimits({ maxPixels: 3e6, maxPictureBytes: bytes.length })
-  assert.ok(exact instanceof Uint8Array, String(exact))
-  assert.match(String(await withLimits({ maxPictureBytes: bytes.length - 1 })), /has more than/)
-  assert.match(String(await withLimits({ maxPixels: 3e6 - 1 })), /pixel limit/)
-  // The decoder has more than this from its start. So it may be ended before it has read the size of the picture, and a
-  // picture of unknown size is never shown itself.
-  const small = await withLimits({ maxDecoderBytes: 1e6, maxOriginalPixels: 3e6 })
-  assert.match(String(small), /^original$|bytes of memory/)
-  const tooLarge = await withLimits({ maxDecoderBytes: 1e6, maxOriginalPixels: 3e6 - 1 })
-  assert.match(String(tooLarge), /bytes of memory/)
-})
+test(
+  'no thumbnail is made of a picture that exceeds the limit on file size, pixel count or decoder memory',
+  NEEDS_SHARP,
+  async (t) => {
+    const bytes = await photo({ width: 2000, height: 1500 })
+    const withLimits = (limits: Partial<ThumbnailLimits>) => setUp(t, limits, REAL).make(bytes)
+    const exact = await withLimits({ maxPixels: 3e6, maxPictureBytes: bytes.length })
+    assert.ok(exact instanceof Uint8Array, String(exact))
+    assert.match(String(await withLimits({ maxPictureBytes: bytes.length - 1 })), /has more than/)
+    assert.match(String(await withLimits({ maxPixels: 3e6 - 1 })), /pixel limit/)
+    // The decoder has more than this from its start. So it may be ended before it has read the size of the picture, and a
+    // picture of unknown size is never shown itself.
+    const small = await withLimits({ maxDecoderBytes: 1e6, maxOriginalPixels: 3e6 })
+    assert.match(String(small), /^original$|bytes of memory/)
+    const tooLarge = await withLimits({ maxDecoderBytes: 1e6, maxOriginalPixels: 3e6 - 1 })
+    assert.match(String(tooLarge), /bytes of memory/)
+  },
+)

@@ -109,7 +109,7 @@ test('BlobStore: a picture is read back in chunks, whatever its size', async () 
   }
 })
 
-test('BlobStore: a picture replaced or deleted before its file is opened is not reported as damaged', async () => {
+test('BlobStore: a read that races with a replacement or deletion of the picture does not report it as damaged', async () => {
   const [before, after] = [await stored(Buffer.from('before')), await stored(Buffer.from('after'))]
   await store.remove(before.blob)
   assert.equal((await read(before, after)).toString(), 'after')

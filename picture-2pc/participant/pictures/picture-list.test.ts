@@ -64,7 +64,7 @@ test('PictureList: paginating with any page size returns every picture exactly o
   )
 })
 
-test('PictureList: incremental updates give the same order as a full sort', () => {
+test('PictureList: after random uploads and deletes, the cached listing has the same order as a freshly sorted one', () => {
   const name = fc.constantFrom('a', 'b', 'c', 'ä', 'aa', 'Z', '0', 'b/', 'bb', 'c0')
   const change = fc.record({ name, page: fc.boolean() })
   fc.assert(
@@ -83,7 +83,7 @@ test('PictureList: incremental updates give the same order as a full sort', () =
   )
 })
 
-test('PictureList falls back to a full sort after more changes than it tracks', () => {
+test('PictureList: the cached listing stays correct after too many uploads and deletes to apply incrementally', () => {
   const state = stateOf(['b', 'z'])
   const list = new PictureList()
   list.page(state, all)

@@ -5,7 +5,7 @@ import { StallDetector } from '../../../common/disk/stall-detector.ts'
 import type { BlobStore } from './blob-store.ts'
 import { readPicture } from './reading.ts'
 
-test('verifying a large picture stops and closes the file when the caller disconnects', async () => {
+test('if the client disconnects while a large picture’s checksum is being verified, reading stops and the file is closed', async () => {
   const seen = { reads: 0, closed: false }
   const file = {
     read: async (_buffer: Buffer, _offset: number, bytesRead: number) => {

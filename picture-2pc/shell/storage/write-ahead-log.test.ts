@@ -59,7 +59,7 @@ test('WriteAheadLog: a checkpoint takes the place of the records before it, and 
   await again.wal.close()
 })
 
-test('WriteAheadLog: a checkpoint that found no room is tried again, because the log itself may fill the disk', async () => {
+test('WriteAheadLog: a checkpoint that failed on a full disk is retried, even while the disk is still full', async () => {
   let full = false
   const { wal } = await WriteAheadLog.open<Fact, readonly Fact[]>(folder, {
     fileSystem: {

@@ -28,7 +28,7 @@ function notes(count: number): Note[] {
 }
 
 describe('the simulated disk', () => {
-  test('a crash of the simulated disk keeps all synced data, and all or none of a save in progress', async () => {
+  test('a crash of the simulated disk keeps all synced log records, and leaves a prefix of the unsynced ones', async () => {
     const found = new Set<number>()
     for (let seed = 1; seed <= 300; seed += 1) {
       const disk = await written(12, 4)

@@ -8,7 +8,7 @@ const votes = [
   { node: 'grpc-node3', vote: 'none', reason: 'no answer within 2000 ms' },
 ]
 
-test('gallery: the answer to a commit names the nodes that have not acknowledged it yet', () => {
+test('gallery: the nodes that have not yet acknowledged a commit are read from the coordinator’s HTTP response', () => {
   const body = {
     transaction_id: 't',
     status: 'COMMITTED',
@@ -19,7 +19,7 @@ test('gallery: the answer to a commit names the nodes that have not acknowledged
   assert.deepEqual(stateOfAnswer(200, body), state)
 })
 
-test('gallery: the answer to an abort has the vote and the reason of each participant', () => {
+test('gallery: each participant’s vote and reason are read from the HTTP response of an aborted transaction', () => {
   const body = { transaction_id: 't', status: 'ABORTED', success: false, details: [], votes }
   assert.deepEqual(stateOfAnswer(409, body), {
     kind: 'aborted',
@@ -58,7 +58,7 @@ test('gallery: a 413 response is shown as refused; an unreachable node, internal
   assert.equal(isSettled(stateOfAnswer(502, null)), true)
 })
 
-test('gallery: an unrecognized error, or one that may follow a commit, leaves the outcome unknown', () => {
+test('gallery: an error code that is unrecognized, or does not rule out a commit, is shown as "outcome unknown"', () => {
   for (const code of ['COORDINATOR_FENCED', 'OUTCOME_UNKNOWN', 'UNREACHABLE', 'A_NEW_CODE']) {
     const state = stateOfAnswer(503, { code, error: 'No. (connect ECONNREFUSED 10.0.0.2:50051)' })
     assert.equal(state.kind, 'unknown', code)

@@ -85,7 +85,7 @@ test('transaction board: while the coordinator is dead, the page says which pict
   assert.match(lockedWords(told.board, 0), /, a\.png was locked\. .* may not decide alone/)
 })
 
-test('transaction board: all lock displays clear on commit, whether the participant’s or the coordinator’s event reports it', () => {
+test('transaction board: a picture stops being shown as locked once the participant reports its commit or the coordinator reports the Ack', () => {
   const told = new FakeCluster()
   const assertLocked = (count: number) => {
     assert.equal(told.board.nodes.get(ONE)?.locksTotal, count)
@@ -129,7 +129,7 @@ test('transaction board: a commit that a restarted coordinator resends is shown 
   assert.equal(phaseOf(told.transaction('t1')), 'committed')
 })
 
-test('transaction board: missing events are shown as a gap only in the lane of their process', () => {
+test('transaction board: events lost from one node are marked as a gap in that node’s timeline, and not in the others', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
@@ -210,7 +210,7 @@ test('transaction board: when opened in mid-transaction, it learns of open trans
   assert.equal(phaseOf(transaction), 'unknown', 'it is over, and nobody told how')
 })
 
-test('transaction board: the coordinator’s transaction history is merged with the events and does not replace them', () => {
+test('transaction board: loading the same transaction twice from the coordinator’s history shows each of its steps once', () => {
   const told = new FakeCluster()
   const at = (ms: number) => new Date(ms).toISOString()
   const body = {

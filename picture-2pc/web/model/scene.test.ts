@@ -26,7 +26,7 @@ test('2PC diagram: a commit is drawn from left to right, and no message goes bac
   assert.equal(scene.ticks[0]?.at, 0)
 })
 
-test('2PC diagram: things within one millisecond are still drawn in their order', () => {
+test('2PC diagram: a message’s arrow points forward in time even if it is sent and received in the same millisecond', () => {
   const told = new FakeCluster()
   Object.defineProperty(told, 'time', { get: () => 5000, set: () => undefined })
   told.commit('t1')
@@ -36,7 +36,7 @@ test('2PC diagram: things within one millisecond are still drawn in their order'
   assert.ok(width > 10)
 })
 
-test('2PC diagram: a long pause is drawn shorter and marked', () => {
+test('2PC diagram: a long gap between events is compressed into a marked break in the time axis', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
@@ -65,7 +65,7 @@ test('2PC diagram: a message to a dead process is drawn without an arrival, and 
   assert.notEqual(came?.receivedAt, null)
 })
 
-test('2PC diagram: a lost retransmission is not mistaken for the message that arrived', () => {
+test('2PC diagram: if a message is sent twice and only the first arrives, the arrival is drawn on the first arrow', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.message('sent', { ...order, number: 1 })
@@ -76,7 +76,7 @@ test('2PC diagram: a lost retransmission is not mistaken for the message that ar
   assert.equal(lost?.receivedAt, null)
 })
 
-test('2PC diagram: a participant that asks for the decision is not shown as the coordinator', () => {
+test('2PC diagram: a DecisionRequest between two participants does not change which node is shown as the coordinator', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)

@@ -50,7 +50,7 @@ test('gallery: a picture’s generation number changes when its content is repla
   assert.equal(shelf.pictures[0]?.generation, 1)
 })
 
-test('gallery: replacing a picture clears its cached size and upload time, and a changed upload time is treated as a replacement', () => {
+test('gallery: a picture counts as replaced when its upload time changes, but not when that time first becomes known', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a'], null))
   const [found] = page(['a'], null).pictures

@@ -20,7 +20,7 @@ function median(values: readonly number[]): number {
 
 describe('one of five nodes is degraded', () => {
   for (const stall of [50, 200, 1000, 5000, 30_000]) {
-    test(`a follower’s disk stall of ${stall} ms causes no election and no delay`, () => {
+    test(`a follower’s disk stall of ${stall} ms causes no election and does not slow down commits`, () => {
       lab((world) => {
         const leader = world.leader()
         const term = world.term()
@@ -72,7 +72,7 @@ describe('one of five nodes is degraded', () => {
     })
   })
 
-  test('a node that hears and answers two seconds late delays nobody', () => {
+  test('a follower whose messages are delayed by two seconds does not raise the median commit latency', () => {
     lab((world) => {
       const leader = world.leader()
       const well = median(latencies(world, leader, 50))

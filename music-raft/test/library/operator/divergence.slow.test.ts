@@ -35,7 +35,7 @@ function standingOf({ library }: Program): { ready: boolean; diverged: boolean }
 const SOUND = { ready: true, diverged: false }
 const DIVERGED = { ready: false, diverged: true }
 
-test('graceful restarts do not make a diverged follower leader, and wiping its disk repairs it', async () => {
+test('leadership is never transferred to a follower whose state differs from the other replicas, and wiping its disk repairs it', async () => {
   const { site, wrong, sound } = await diverged('follower')
   wrong.running?.replicated?.observe({ leadershipChanged: () => site.world.fail('it leads') })
   await assert.rejects(
@@ -49,7 +49,7 @@ test('graceful restarts do not make a diverged follower leader, and wiping its d
   await site.settle()
 })
 
-test('a node whose state has diverged stays unready after a snapshot and restart, unless an older release recorded the divergence', async () => {
+test('a node whose state differs from the other replicas stays unready after a restart, unless an older release found the mismatch', async () => {
   const { site, wrong } = await diverged('follower')
   await site.snapshot(wrong)
   await restart(site, wrong)
@@ -60,7 +60,7 @@ test('a node whose state has diverged stays unready after a snapshot and restart
   assert.deepEqual(standingOf(wrong), { ready: true, diverged: true })
 })
 
-test('a diverged node that wins an election transfers leadership before healthy nodes are marked as diverged', async () => {
+test('a node with corrupt state that wins an election hands over leadership, so healthy nodes are not flagged for differing from it', async () => {
   const { site, wrong, sound } = await diverged('follower')
   const { term } = wrong.library.status()
   wrong.running?.replicated?.campaign()
@@ -70,7 +70,7 @@ test('a diverged node that wins an election transfers leadership before healthy 
 })
 
 for (const hasSnapshots of [false, true]) {
-  test(`followers flagged for differing from a diverged leader become ready once it stops, ${hasSnapshots ? 'after' : 'before'} a snapshot`, async () => {
+  test(`healthy followers, unready as their state differs from a corrupt leader’s, turn ready once it stops (${hasSnapshots ? 'after' : 'before'} a snapshot)`, async () => {
     const { site, wrong, sound } = await diverged('leader')
     for (const member of hasSnapshots ? sound : []) {
       await site.snapshot(member)
@@ -87,7 +87,7 @@ for (const hasSnapshots of [false, true]) {
   })
 }
 
-test('a diverged node is ready once it is the only voter', async () => {
+test('a node that is unready because its state differs from the other replicas becomes ready once they are all removed', async () => {
   const { site, wrong, sound } = await diverged('follower')
   await site.snapshot(wrong)
   const { leader } = site

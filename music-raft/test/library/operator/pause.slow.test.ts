@@ -4,7 +4,7 @@ import { TIMEOUT_MS } from '../../../library/calls/call-queue.ts'
 import { Site } from './site.ts'
 
 for (const size of [1, 3]) {
-  test(`library: calls right after a restart succeed even if a snapshot blocks them beyond their timeout, in a cluster of ${size}`, async () => {
+  test(`library: reads and writes on a just-restarted node do not time out while it is busy with a snapshot (cluster of ${size})`, async () => {
     const site = new Site(1)
     await site.found(size)
     const member = site.anyMember()
@@ -27,7 +27,7 @@ for (const size of [1, 3]) {
   })
 }
 
-test('library: without a majority, a write still times out promptly although the node keeps pausing briefly for snapshots', async () => {
+test('library: frequent short snapshots do not keep postponing the timeout of a write that has no majority', async () => {
   const site = new Site(1)
   await site.found(3)
   for (const member of site.members) await site.stop(member)

@@ -27,7 +27,7 @@ function node(value: RaftNodeState, matchIndex: number | null = null): NodeView 
 const at = (index: number, more: Partial<RaftNodeState> = {}) =>
   state(2, { lastIndex: index, savedIndex: index, commitIndex: index, lastApplied: index, ...more })
 
-test('cluster page: the segments of a log bar are contiguous and end at the last index', () => {
+test('cluster page: the bar that depicts a node’s log is split into ranges (snapshot, applied, committed…) that cover it without gaps', () => {
   const index = fc.nat(1000)
   const any = fc.tuple(index, index, index, index, index)
   fc.assert(
@@ -56,7 +56,7 @@ test('cluster page: the segments of a log bar are contiguous and end at the last
   )
 })
 
-test('cluster page: zoomed to the ends of the logs, the index axis includes every node’s last index, however far apart', () => {
+test('cluster page: when the log chart is zoomed in on the newest entries, its axis still includes every node’s last index', () => {
   const index = fc.integer({ min: 1, max: 5_000_000 })
   fc.assert(
     fc.property(index, index, (one, other) => {
@@ -67,7 +67,7 @@ test('cluster page: zoomed to the ends of the logs, the index axis includes ever
   )
 })
 
-test('cluster page: the log axis moves in steps, not with every entry', () => {
+test('cluster page: as the logs grow, the log chart’s index axis shifts only every few entries', () => {
   const axes = Array.from({ length: 200 }, (_, more) =>
     JSON.stringify(logAxis([node(at(100_000 + more))], 'tail')),
   )

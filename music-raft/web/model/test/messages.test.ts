@@ -62,7 +62,7 @@ test('message diagram: a message that nobody received is lost, once it has had t
   assert.deepEqual(lost(), [], 'it may be one of the nine')
 })
 
-test('message diagram: many messages that nobody received are drawn as lost', () => {
+test('message diagram: messages reported only as a count are drawn as lost if their receiver does not report them in time', () => {
   const log = new MessageLog()
   const counts = [2, 3].map((peer) => ({
     direction: 'sent' as const,
@@ -87,7 +87,7 @@ test('message diagram: at low traffic, each message is drawn as its own arrow', 
   assert.deepEqual([arrows.length, groups.length, messages], [21, 0, 21])
 })
 
-test('message diagram: many messages are drawn as bundles without omitting any, and votes stay separate', () => {
+test('message diagram: under heavy traffic, AppendEntries are drawn as groups with exact counts, but a RequestVote keeps its own arrow', () => {
   const log = new MessageLog()
   for (let number = 0; number < 5000; number += 1) log.takeMessage(append(number), 1000 + number)
   log.takeMessage(append(9, { type: 'RequestVote' }), 3000)
@@ -150,7 +150,7 @@ test('message diagram: the number of arrows in the diagram is bounded', () => {
   assert.ok(diagramOf(log, 1000, 4000, ALL).arrows.length <= MAX_DRAWN)
 })
 
-test('message diagram: the live diagram ends slightly before the present', () => {
+test('message diagram: in live mode, the time axis lags the current time by a fixed delay', () => {
   const clock = new ViewClock()
   assert.equal(clock.end(10_000, 0), 10_000 - DELAY_MS)
   assert.equal(clock.span, SPAN_MS)
@@ -176,7 +176,7 @@ test('message diagram: at a tenth of the speed, the diagram advances ten times s
   assert.equal(clock.end(12_000, 0), 12_000 - DELAY_MS)
 })
 
-test('message diagram: slow motion stays between the oldest retained event and the present', () => {
+test('message diagram: the playback time never falls behind the oldest retained event or runs ahead of the live view', () => {
   const clock = new ViewClock()
   clock.setSpeed(0.01)
   clock.end(10_000, 0)

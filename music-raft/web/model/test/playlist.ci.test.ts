@@ -11,7 +11,7 @@ const read = (text: string) =>
 const tracks = (title: string) =>
   Array.from({ length: 600 }, (_, at) => ({ id: `t${at}`, title, artist: '', duration: 1 }))
 
-test('playlist import: a batch fits into one request, also if JSON makes its texts longer', () => {
+test('playlist import: a batch of tracks stays within the 64 KiB request limit, even if encoding expands their titles', () => {
   assert.equal(nextBatch(tracks('short'), NOT_BEGUN).length, MAX_TRACKS_AT_ONCE)
   for (const title of ['é'.repeat(256), '\u0001'.repeat(512)]) {
     const bytes = Buffer.byteLength(JSON.stringify({ tracks: nextBatch(tracks(title), NOT_BEGUN) }))

@@ -21,7 +21,7 @@ test('queue page: pending writes are sent one at a time, in order, with increasi
   assert.equal(outbox.next()?.requestId, 2)
 })
 
-test('queue page: when a different cluster takes over, acknowledged writes are marked as uncertain, and unsent ones keep waiting', () => {
+test('queue page: when the servers’ cluster id changes, acknowledged writes are marked as uncertain, and unsent ones stay queued', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.add(ADD)
@@ -70,7 +70,7 @@ test('queue page: a write that was temporarily refused is marked as retrying unt
   assert.equal(outbox.next()?.state, 'pending')
 })
 
-test('queue page: an abandoned write is reported as having no effect only if no attempt could have had one', () => {
+test('queue page: a write that is no longer retried is reported as not applied only if none of its attempts can have been applied', () => {
   const outbox = new Outbox()
   for (let times = 0; times < 3; times += 1) outbox.add(ADD)
   outbox.sent(1)
@@ -116,7 +116,7 @@ test('queue page: HTTP responses are interpreted as docs/HTTP.md specifies', () 
   assert.equal(kind(500, 'text'), 'unknown')
 })
 
-test('queue page: search finds every word, whatever case and accents', () => {
+test('queue page: search returns the tracks whose title or artist contain all the query’s words, ignoring case and accents', () => {
   const tracks = [
     { id: 'a', title: 'Électrique Été', artist: 'Løvstad' },
     { id: 'b', title: 'Retry', artist: 'Me' },
@@ -156,7 +156,7 @@ test('queue page: form input is parsed into a track, or gives a validation error
   assert.deepEqual(['', '90', '1:02:03', 'x', '-1'].map(secondsOf), [0, 90, 3723, null, null])
 })
 
-test('queue page: result messages contain no track id', () => {
+test('queue page: the message that tells the user a write’s result omits the internal ids in the server’s response', () => {
   const words = (body: unknown) => outcomeOf(200, body).message
   assert.equal(words({ code: 'APPLIED', message: 'track "0c3" has votes: 4' }), '')
   assert.equal(words({ code: 'ALREADY_QUEUED', message: 'track "0c3"' }), 'it is already queued')
@@ -164,7 +164,7 @@ test('queue page: result messages contain no track id', () => {
   assert.equal(words({ id: '' }), 'the queue is empty')
 })
 
-test('queue page: no error shows an address or the error of a socket', () => {
+test('queue page: error messages shown to the user contain no IP address or raw socket error', () => {
   for (const code of [...Object.keys(catalogue), 'NOTHING_SENT', 'NEW', '']) {
     if (code === 'INVALID_ARGUMENT') continue
     const body = { code, message: 'connect ECONNREFUSED 127.0.0.1:15152' }

@@ -86,7 +86,7 @@ test('the termination checker detects a leftover lock, a node that never decides
   )
 })
 
-test('the checker detects a false response to a client', async () => {
+test('the checker detects a response that contradicts what happened, such as "committed" for an aborted transaction', async () => {
   await assertSees(trueAnswers, /^answer: .* did not commit/, (_, { decisions }) => {
     decisions.set('n1', new Set(['abort']))
   })
