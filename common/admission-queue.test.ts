@@ -32,7 +32,7 @@ test('AdmissionQueue: a freed permit goes at once to the oldest waiter', () => {
   }
 })
 
-test('AdmissionQueue: new clients are admitted after one stall timeout, even behind a thousand stalled ones', (t) => {
+test('AdmissionQueue: a client queued behind a thousand stalled clients waits for only one stall timeout, not a thousand', (t) => {
   const { enter, pass } = start(t, 1)
   for (let count = 0; count < 1000; count += 1) enter('stalled')
   const clients = Array.from({ length: 10 }, () => enter('new'))

@@ -39,7 +39,7 @@ test('npm pack can be run twice in a fresh clone, and npx runs the resulting tar
   )
 })
 
-test('the commands of the manual work with the newest npm', {
+test('the commands in INSTALL.md work with the newest npm', {
   skip: needsLinux || needsThorough,
 }, async (context) => {
   const user = await OrdinaryUser.create(context)

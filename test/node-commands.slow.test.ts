@@ -22,7 +22,7 @@ async function raft(context: TestContext) {
   return { cluster, leader, one, other, url: `http://127.0.0.1:${one.httpPort}/` }
 }
 
-test('one Raft node’s fault injection API can make another node start an election, partition it, and kill it', async (context) => {
+test('through one Raft node’s fault injection API, another node can be made to start an election, be partitioned, and be killed', async (context) => {
   const { cluster, leader, one, other, url } = await raft(context)
   assert.equal(await command(url, `${other.id}/elect`), 200)
   await eventually('it leads', async () => (await other.status()).role === 'leader')

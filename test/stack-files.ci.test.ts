@@ -50,7 +50,7 @@ function settingsOf(name: string, { environment }: Service): object {
 }
 
 for (const half of ['2pc', 'raft']) {
-  test(`the stack file of ${half} runs the nodes of the compose file, each on a machine of its own`, async () => {
+  test(`the Swarm stack file of ${half} defines the same nodes as the Compose file, and pins each node to a machine`, async () => {
     const composed = await nodesOf(`docker-compose.${half}.yml`)
     const stacked = await nodesOf(`operating/docker-stack.${half}.yml`)
     assert.deepEqual([...stacked.keys()], [...composed.keys()])

@@ -76,7 +76,7 @@ test('closedLoop: the warm-up is excluded from the measured call count, duration
   assert(Math.abs(counts.latencies.maxValue - 10_000) < 10)
 })
 
-test('closedLoop: a call that outlasts the measurement counts pro rata for throughput, and fully for latency', async () => {
+test('closedLoop: a call still running when measuring ends counts as a fraction of a call for throughput, but with its full latency', async () => {
   const { counts } = await run(1, { warmMs: 0, ms: 100 }, (time) =>
     time.sleep(time.now() === 90 ? 500 : 10),
   )

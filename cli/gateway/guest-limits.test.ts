@@ -24,7 +24,7 @@ test('GuestLimits: each guest (unprivileged LAN client) has its own token bucket
   assert.deepEqual([allowance.take('a', 1001), allowance.take('a', 1000)], [false, true])
 })
 
-test('GuestLimits: if one client exhausts the shared connection pool, another still gets its guaranteed connections', () => {
+test('GuestLimits: if one client takes all shared connection slots, another can still open a guaranteed minimum of connections', () => {
   const limits = new GuestLimits(async () => 0)
   const open = (remoteAddress: string, count: number) =>
     Array.from({ length: count }, () => {

@@ -27,7 +27,7 @@ for (const engine of ['compose', 'swarm']) {
     }
   })
 
-  test(`${engine}: the backup-restore commands that a node suggests restore that node first, then all the others`, () => {
+  test(`${engine}: when a node prints the commands for restoring a backup, they cover every node, starting with itself`, () => {
     const commands = clusterOf(engine).commands({ do: 'restore' })
     assert.deepEqual(commands.join().match(/node\d/g), ['node2', 'node3', 'node1'])
   })

@@ -65,7 +65,7 @@ test('npm start saves the previous run’s recording (a replayable trace of the 
   )
 })
 
-test('if the previous run’s recorded trace cannot be archived, npm start only warns, but fails if asked to record a new trace over it', async (context) => {
+test('if archiving the previous run’s trace fails, npm start warns, or refuses to start if a new recording would overwrite that trace', async (context) => {
   const { data, offer } = await recorded(context)
   await writeFile(join(data, 'one', 'saved-recordings'), 'a file in place of the folder')
   assert.match(await offer(), /cannot be saved .* It stays in the folders/)

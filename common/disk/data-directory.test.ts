@@ -102,7 +102,7 @@ test('openDataDirectory: a file system without locks or directory fsync is a con
   })
 })
 
-test('openDataDirectory rejects a path with literal quotes, an unexpanded "~" or a trailing space, but only warns if it already holds data', async () => {
+test('openDataDirectory rejects a mistyped path (quotes, unexpanded "~", trailing space), or just warns if that directory already has data', async () => {
   const odd = { '"quoted"': /the quotes/, "'x'": /the quotes/, 'space ': /a space/ }
   for (const [name, message] of Object.entries(odd)) {
     // As `--env-file` passes it: the path is then relative, and begins with a quote.

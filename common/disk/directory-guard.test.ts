@@ -48,7 +48,9 @@ for (const inner of ['.', 'data-1']) {
     assert.equal(isFatal, error === StorageFailure)
   }
 
-  describe(`a locked directory with ${inner}/identity.json`, { skip: needsShell }, () => {
+  describe(`a locked data directory whose disk id is stored in ${inner}/identity.json`, {
+    skip: needsShell,
+  }, () => {
     test('DirectoryGuard: if another data directory is swapped in under a running node, writes are refused with a fatal error', async (context) => {
       const [data, other] = [await newDisk(context), await newDisk(context)]
       await rename(data.path, `${data.path}-away`)

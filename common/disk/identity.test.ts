@@ -16,7 +16,7 @@ test('an identity file round-trips, and every new disk gets a unique id', async 
   assert.notEqual(newIdentity().disk, newIdentity().disk)
 })
 
-test('a disk’s identity file in the old format, which has only the node name, is still read, and marks the disk as already used', async () => {
+test('an old-format identity file, which has only the node name, is read as belonging to a used disk, not a fresh one', async () => {
   const disk = new MemoryDisk()
   disk.put(PATH, Buffer.from('{"name":"node1"}'))
   const expected = { format: 2, cluster: '', disk: '', hasBegun: true, name: 'node1' }

@@ -83,7 +83,7 @@ test('event feed: a reconnecting subscriber resumes after its last event id, and
   )
 })
 
-test('event feed: a reconnecting subscriber’s missed-event count is unknown if the feed restarted, or was off for lack of subscribers', () => {
+test('event feed: a reconnecting subscriber is told "unknown" as its missed-event count if the feed restarted or stopped buffering', () => {
   const { log, clock, happen } = testLog()
   const first = new TestSink()
   const attached = log.feed.attach(first)
@@ -169,7 +169,7 @@ test('event feed: a subscriber beyond the limit is rejected, but a peer node tha
   assert.throws(() => log.feed.attach(new TestSink()), { code: 'TOO_MANY_VIEWERS' })
 })
 
-test('event feed: at the subscriber limit, the oldest long-connected subscriber is disconnected to admit a new one', () => {
+test('event feed: at the subscriber limit, a new subscriber evicts the oldest one if that has been connected for a minimum time', () => {
   const { log, clock, happen } = testLog()
   const silent = Array.from({ length: MAX_VIEWERS }, () => new TestSink())
   for (const sink of silent) log.feed.attach(sink)

@@ -35,7 +35,7 @@ describe('idle connections', { concurrency: true }, () => {
     assert.match(await ask(), /200 OK/)
   })
 
-  test('HTTP server: an unused connection is closed soon, but not before the announced keep-alive timeout', async (t) => {
+  test('HTTP server: a connection that never sends a request gets 408 within a minute, but not before the advertised keep-alive timeout', async (t) => {
     const open = await serve(t, 8)
     const announced = /keep-alive: timeout=(\d+)/i.exec(await (await open()).ask())?.[1]
     const began = performance.now()
@@ -48,7 +48,7 @@ describe('idle connections', { concurrency: true }, () => {
     )
   })
 
-  test('HTTP server: once half the connection limit is in use, further connections are closed early when idle, so new clients get in', async (t) => {
+  test('HTTP server: connections beyond half the connection limit get a shorter idle timeout, which leaves room for new clients', async (t) => {
     const open = await serve(t, 4)
     const connections = []
     for (let count = 0; count < 4; count += 1) {

@@ -149,7 +149,7 @@ test('page server: path traversal cannot reach a file outside the page’s folde
   }
 })
 
-test('page server: without a built page the answer says so, and a page that is built later is served', async (t) => {
+test('page server: requests get 404 while the web page has not been built, and succeed without a restart once it has', async (t) => {
   const folder = await built(t)
   const port = await served(t, folder)
   const get = async (path: string) => {

@@ -166,7 +166,7 @@ test('TransferSemaphore: an upload is not evicted because the server is slow to 
   assert.deepEqual(await Promise.all([first, second]), [200, 200])
 })
 
-test('TransferSemaphore: a request leaves the queue when its client goes, or the server stops', async (t) => {
+test('TransferSemaphore: a waiting request is removed from the queue when its client disconnects or the server stops', async (t) => {
   const stop = new AbortController()
   const { port, arrived, admitted, refused } = await gated(t, { stopping: stop.signal })
   stalled(t, port)

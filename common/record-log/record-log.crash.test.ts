@@ -105,7 +105,7 @@ test('RecordLog: records recovered after a kill in mid-write survive a later pow
   }
 })
 
-test('RecordLog: confirmed records survive a second power cut during recovery', async () => {
+test('RecordLog: acknowledged records survive a second power cut during recovery', async () => {
   const operations = await countOperations()
   for (let index = 1; index <= operations; index += 3) {
     const progress = await interrupted(index, 'crash')

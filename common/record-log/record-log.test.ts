@@ -37,7 +37,7 @@ test('RecordLog: random batches of records are read back unchanged across segmen
   )
 })
 
-test('RecordLog: a new log can start at any sequence number, and never reuses one', async () => {
+test('RecordLog: a new log can start at a given sequence number, and numbering continues after reopening', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk, { firstSequence: 1000 })
   assert.deepEqual([log.firstSequence, log.nextSequence], [1000, 1000])

@@ -171,7 +171,7 @@ function whole(session: ClientHttp2Session, path: string, message: Buffer, encod
 const SOON = { timeout: 30_000 }
 
 test(
-  'gRPC admission control: a call that sends its message, gzipped or not, but never half-closes is aborted when another needs its permit',
+  'gRPC admission control: a call that sends its message but never ends its request stream is aborted to make room for a waiting call',
   SOON,
   async (t) => {
     const { session } = await start(t, { large: 1, idleTimeoutMs: 200 })

@@ -115,7 +115,7 @@ test('gRPC reflection: the generated entry type of a map field is named as proto
   }
 })
 
-test('gRPC reflection: fields have the name of their .proto file, a JSON name and an absolute type', async () => {
+test('gRPC reflection: every field has its snake_case name and a camelCase JSON name, and type references are fully qualified', async () => {
   for (const service of ALL) {
     const { messageType = [] } = await fileOf(service)
     for (const { name = '', jsonName, typeName } of messageType.flatMap((m) => m.field ?? [])) {

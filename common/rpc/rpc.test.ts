@@ -100,7 +100,7 @@ test('gRPC: a CodedError reaches the client with its status and code, any other 
   await assert.rejects(ask(), { code: grpc.status.INVALID_ARGUMENT })
 })
 
-test('gRPC does not repeat a refused call by itself', async () => {
+test('gRPC: automatic retries are off, so a call that fails with UNAVAILABLE reaches the server only once', async () => {
   act = () => Promise.reject(new CodedError('UNREACHABLE'))
   calls = 0
   await assert.rejects(ask(), { code: grpc.status.UNAVAILABLE })

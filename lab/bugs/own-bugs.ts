@@ -230,7 +230,7 @@ export const ownBugs: readonly Mutation[] = [
     edits: [edit('picture-2pc/protocol/handshake.ts', '[formerly, committed]', '[committed]')],
     killer: killedBy(
       handshakeSafety,
-      'a coordinator replaced by a clone of itself is fenced when it returns',
+      'a coordinator superseded by one on a clone of its disk is fenced on restart',
       /agreement/,
     ),
   },
@@ -244,7 +244,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/protocol/fencing.test.ts',
-      'if a commit is decided while a yes voter restarts on',
+      'a participant that votes yes and restarts on',
     ),
   },
 ]

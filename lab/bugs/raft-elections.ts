@@ -99,7 +99,7 @@ export const raftElections: readonly Mutation[] = [
     ],
     killer: killedBy(
       stories,
-      'a vote survives a crash even if it was cast in a term that the server had already persisted',
+      'a server that adopts a term first and votes in it later persists that vote',
       /voted for/,
     ),
   },

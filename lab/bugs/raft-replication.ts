@@ -45,7 +45,7 @@ export const raftReplication: readonly Mutation[] = [
     ],
     killer: killedBy(
       regressions,
-      'a follower that receives entries it already has keeps its later entries',
+      'an AppendEntries that repeats a prefix of a follower’s log truncates nothing',
     ),
   },
   {
@@ -62,7 +62,7 @@ export const raftReplication: readonly Mutation[] = [
     ],
     killer: killedBy(
       regressions,
-      'a follower that receives entries it already has keeps its later entries',
+      'an AppendEntries that repeats a prefix of a follower’s log truncates nothing',
     ),
     also: seenBy(/State Machine Safety/),
   },

@@ -159,7 +159,7 @@ export const server: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/integrity/state-check.test.ts',
-      'a node whose state machine hash differs from the leader’s marks itself inconsistent until another node’s later hash matches',
+      'a node whose state hash differs from the leader’s counts as diverged until a later comparison with another node matches',
     ),
   },
 ]

@@ -228,7 +228,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/test/simulation/late-vote.slow.test.ts',
-      'a participant that told a peer to abort before voting never votes yes',
+      'a participant that has not voted and answers an in-doubt peer "abort" never votes yes afterwards',
       /agreement/,
     ),
   },
@@ -381,7 +381,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       coordinatorTest,
-      'abort is not presumed for a transaction begun by another coordinator',
+      'a coordinator does not presume abort for a transaction begun by another coordinator',
     ),
   },
   {

@@ -121,7 +121,7 @@ for (const { bug } of freePlay.raft.rules ?? []) {
   })
 }
 for (const { bug } of freePlay.commit.rules ?? []) {
-  test(`lab sandbox: with the Raft bug ${bug} injected, an automatic search finds user actions that violate an invariant`, () => {
+  test(`lab sandbox: with the 2PC bug ${bug} injected, an automatic search finds user actions that violate an invariant`, () => {
     assert.notEqual(clicks(bundled.commit, freePlay.commit, bug), null)
   })
 }

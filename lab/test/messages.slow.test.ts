@@ -69,7 +69,7 @@ test('lab: a message can be dropped, delayed and copied on its way, but not afte
   assert.deepEqual(got([send, ...slow]), ['hello 10000'], 'it arrives all the same')
 })
 
-test('lab: a simulated partition drops a message only if the link is cut when the message is halfway to its receiver', () => {
+test('lab: a message is lost to a simulated partition only if the link is down at the midpoint of the message’s travel time', () => {
   const cut = (at: number): TimedAction<string> => ({ at, kind: 'cut', a: 'b', b: 'a' })
   const join = (at: number): TimedAction<string> => ({ at, kind: 'join', a: 'a', b: 'b' })
   assert.deepEqual(got([send, cut(60)]), [])

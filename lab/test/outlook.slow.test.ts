@@ -48,7 +48,7 @@ function take<T extends Types>({ actions, waitMs }: Detour<T['request']>, run: R
 const ends: string[] = []
 
 function testLesson<T extends Types, L extends Lesson<T>>(course: Course<T, L>, lesson: L): void {
-  test(`lab: after random clicks in ${lesson.id}, the goal is reached or reported as unreachable`, () => {
+  test(`lab: after random clicks in lesson ${lesson.id}, the lesson’s goal is either reached or reported as unreachable`, () => {
     for (const seed of SEEDS) {
       const end = wild(course, lesson, seed)
       assert.match(end, /^(reached|lost)$/, `seed ${seed}`)

@@ -27,7 +27,7 @@ function leaders(world: World<RaftTypes>): string[] {
   })
 }
 
-test('lab: a cluster elects one leader, which copies a song to every disk', () => {
+test('lab: a Raft cluster elects one leader, which replicates an added song to every node’s disk', () => {
   const world = run(1, 8_000)
   const [leader, ...others] = leaders(world)
   assert.ok(leader !== undefined)

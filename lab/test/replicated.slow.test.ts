@@ -45,7 +45,7 @@ const deleteAll = (at: number, filename = 'sun'): ReplicatedAction[] =>
 
 const lead: ReplicatedAction = { at: 0, kind: 'ask', node: 'c1', request: { kind: 'timeout' } }
 
-test('lab: a picture is deleted everywhere, and all coordinators have the decision in their logs', () => {
+test('lab: with Raft-replicated coordinators, a 2PC delete removes the picture on all participants, and every coordinator logs the decision', () => {
   const world = run(1, 8_000, [lead, ...deleteAll(3_000)])
   for (const { pictures } of participants(world)) assert.deepEqual(pictures, ['sea', 'hill'])
   for (const name of ['c1', 'c2', 'c3']) {
@@ -93,7 +93,7 @@ function faultSchedule(seed: number): ReplicatedAction[] {
   return actions
 }
 
-test('lab: with Raft-replicated coordinators, random faults violate an invariant only if a new leader may act before it knows all decisions', () => {
+test('lab: 2PC with Raft-replicated coordinators keeps its invariants under random faults, but violates them once a failover bug is injected', () => {
   let broken = 0
   for (let seed = 1; seed <= 25; seed += 1) {
     const world = run(seed, 60_000, faultSchedule(seed))

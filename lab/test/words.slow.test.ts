@@ -8,7 +8,7 @@ import { excerpt } from '../run/excerpt.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
-test('lab: for each safety rule that the lab explains, the function it shows as the implementation exists and is bundled with the web page', () => {
+test('lab: every safety rule explained in the lab points to an existing function, whose source code is bundled with the web page', () => {
   const carried = readFileSync(join(ROOT, 'lab/web/source.ts'), 'utf8')
   for (const { term, code } of [...Object.values(raftRules), ...Object.values(commitRules)]) {
     const lines = excerpt(readFileSync(join(ROOT, code.file), 'utf8'), code.name).split('\n')

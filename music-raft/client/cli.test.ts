@@ -315,7 +315,7 @@ test('music-queue: retries against an unreachable cluster are logged only once p
   assert.equal(stderr.match(/sends RPC AddTrack/g)?.length, 2)
 })
 
-test('music-queue: a node can be given by its id or by its name', async () => {
+test('music-queue transfer --to accepts a node’s id (2) or its name (raft-node2)', async () => {
   await cli('transfer --to raft-node2')
   await cli('transfer --to 2')
   const asked = cluster.seen.filter(({ rpc }) => rpc === 'TransferLeadership')

@@ -92,7 +92,7 @@ test('QueueClient: a write whose response was lost is retried with the same clie
   )
 })
 
-test('QueueClient: a write that is never resolved is reported as unknown, not as rejected', async () => {
+test('QueueClient: if every attempt at a write times out, its outcome is reported as unknown, not as rejected', async () => {
   cluster.behave = () => ({
     code: status.DEADLINE_EXCEEDED,
     details: 'x',
@@ -221,7 +221,7 @@ test('the client quickly fails over from a hung node, even with a short timeout'
   still.close()
 })
 
-test('QueueClient: a node’s own error is reported in preference to connection errors of other nodes', async () => {
+test('QueueClient: if one node answers with an error and the others are unreachable, the caller gets that error, not a connection error', async () => {
   const gone = async (id: number) => ({ id, address: `127.0.0.1:${await freePort()}` })
   const endpoints = [await gone(4), ...cluster.endpoints.slice(0, 1), await gone(5)]
   cluster.behave = () => ({

@@ -34,7 +34,7 @@ test('music-queue: a closed output pipe is not a failure', { skip: needsShell },
   assert.equal(stderr, 'all printed, reader gone: 1\n')
 })
 
-test('music-queue: an output error other than a closed pipe is a failure that includes the lost text', {
+test('music-queue: if standard output is on a full device, the command exits with 1 and prints the unwritten text on standard error', {
   skip: needsLinux,
 }, async () => {
   const { code, stderr } = await shell(`${RUN} >/dev/full`)

@@ -36,7 +36,7 @@ const escapes: readonly [string, string][] = [
 ]
 
 for (const [text, escaped] of escapes) {
-  test(`text ${JSON.stringify(text)} is escaped as ${escaped}`, () => {
+  test(`in the client’s output, the string ${JSON.stringify(text)} is escaped as ${escaped}`, () => {
     assert.equal(
       trackText({ ...track, id: text, title: '', artist: '', duration: 0 }),
       `id: "${escaped}"\n`,

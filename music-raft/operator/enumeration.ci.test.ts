@@ -61,7 +61,7 @@ test('the doctor command does not advise starting a sixth Raft member that is al
 
 const BLIND = seeing(() => ({ replacedBy: null }))
 
-test('repair’s final data-loss check stops a harmful repair that was advised because the diagnosis overlooked a swapped disk', () => {
+test('if the doctor command overlooks a swapped disk and advises a repair that would lose data, the repair command’s own check stops it', () => {
   const enumeration = new Enumeration({ advisor: BLIND })
   enumeration.check(some(5, MOUNTED_LATE))
   assert(enumeration.taken.has('guard'))

@@ -6,7 +6,7 @@ import { Enumeration } from './test/follow-advice.ts'
 
 const SAMPLES = isThorough ? 20_000 : 500
 
-test('with two faulty nodes, the doctor command’s repair advice passes a sampled model check that does not treat nodes as interchangeable', () => {
+test('the doctor command’s repair advice passes a model check without symmetry reduction, on a sample of states with two faulty nodes', () => {
   const enumeration = new Enumeration({ renamed: false })
   for (const situation of sampleOf(situations(MUSIC_NODES, 2), 7)) enumeration.check(situation)
 })

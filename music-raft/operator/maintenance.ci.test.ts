@@ -79,7 +79,7 @@ test('verifying a backup counts its tracks, and rejects a file that is empty, tr
   }
 })
 
-test('restore gives all nodes the same cluster id, and rejects disks that hold data', async () => {
+test('restoring a backup gives all nodes the same cluster id, and is refused if a node’s disk already holds data', async () => {
   await maintenance.checkRestore(inventory)
   assert.deepEqual(await faults(), ['no-data'])
   assert.deepEqual(await readdir(folder), [], 'looking makes no folder')

@@ -65,7 +65,7 @@ async function survivor() {
   return found
 }
 
-describe('forced recovery changes nothing without confirmation', () => {
+describe('forced recovery without confirmation (dry run)', () => {
   test('forced recovery: a closed output pipe causes no error', { skip: needsShell }, async () => {
     await oldDisk(directory, { snapshotAt: 4 })
     const tool = join(import.meta.dirname, '../server/recover.js')
@@ -105,7 +105,7 @@ describe('forced recovery changes nothing without confirmation', () => {
   })
 })
 
-describe('forced recovery makes a node the only member of a new cluster', () => {
+describe('forced recovery of one node’s disk into a new single-member cluster', () => {
   for (const snapshotAt of [0, 4, 13]) {
     test(`forced recovery preserves the queue and play history, and keeps the original files (old disk’s snapshot index: ${snapshotAt})`, async () => {
       const old = await oldDisk(directory, { snapshotAt })
@@ -176,7 +176,7 @@ test('a node starts from the data that forced recovery wrote', async () => {
   assert.match(lines, /Node 1 begins in term 5 with a log up to 13/)
 })
 
-describe('forced recovery rejects an unsuitable disk and leaves it unchanged', () => {
+describe('forced recovery from an unsuitable disk', () => {
   /** Checks that the recovery is refused. `always`: also when its option is given. */
   async function refused(why: RegExp | (new (...args: never[]) => Error), always = true) {
     const before = await contents()

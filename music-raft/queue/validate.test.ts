@@ -111,7 +111,7 @@ test('checkNewTracks names the first invalid track of a batch', () => {
   assert.match(message, /number 2 is not: duration must be/)
 })
 
-test('validation computes the same UTF-8 length as the encoder', () => {
+test('utf8Length agrees with Buffer.byteLength for random strings', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       assert.equal(utf8Length(text), Buffer.byteLength(text))

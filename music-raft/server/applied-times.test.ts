@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { ManualClock } from '../../common/event-stream/test/world.ts'
 import { AppliedTimes } from './applied-times.ts'
 
-test('AppliedTimes estimates what lastApplied was a given time ago, and never overestimates it', () => {
+test('AppliedTimes estimates which log index had been applied N ms ago, and never gives too high an index', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   assert.equal(times.before(0), 0)

@@ -31,7 +31,7 @@ test('a leader accepts only queue commands that it can decode', () => {
   }
 })
 
-test('a retried write’s log entry tells how far the log has grown since the first attempt', () => {
+test('the log entry of a retried write records how many entries ago the write was first attempted', () => {
   const retry = new Replica().asRetry(data, 70)
   assert.equal(retry.command, 'REPEAT')
   assert.equal(decodeCommand(retry.data, 100)?.identity?.triedAgo, 30)

@@ -40,7 +40,7 @@ test('an AddTracks response says for each track whether it was added, was alread
   assert.deepEqual(codes, ['ALREADY_QUEUED', 'APPLIED', 'QUEUE_FULL'])
 })
 
-test('a PlayNext with an outdated request id fails with NOT_APPLIED, instead of answering as if the queue were empty', () => {
+test('a PlayNext with a request id below its client’s latest fails with NOT_APPLIED, instead of reporting an empty queue', () => {
   const { replica, answers } = queueOf(1)
   const by = (requestId: number) => ({ clientId: client(1), requestId })
   const played = answers.encode('PlayNext', replica.do(PLAY(), by(2)), false)

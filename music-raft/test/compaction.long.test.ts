@@ -5,7 +5,7 @@ import { LONG_TIMEOUTS, RaftCluster } from './cluster.ts'
 
 const MORE_THAN_ENOUGH = '1000000'
 
-describe('the log of real processes does not grow for ever', { concurrency: 2 }, () => {
+describe('log compaction in real processes', { concurrency: 2 }, () => {
   test('the log is compacted by entry count, even if the queue stays small', async () => {
     const env = { ...LONG_TIMEOUTS, SNAPSHOT_ENTRIES: '100', LOG_LEVEL: 'warn' }
     await using cluster = await RaftCluster.start({ size: 3, env })

@@ -69,7 +69,7 @@ describe('after a disaster, following the advice of the doctor command restores 
     assert.deepEqual(await musicQueue(cluster, 'status'), { code: 0, stderr: '' })
   })
 
-  test('if one node is restored from a backup while the others form an empty cluster, doctor’s advice reunites them with the backup’s data', async () => {
+  test('if one node is restored from a backup while the others form an empty cluster, doctor’s advice yields one cluster with the backup’s data', async () => {
     await using cluster = await RaftCluster.create(OPTIONS)
     fromBackup(cluster, backupOf(2))
     await Promise.all([2, 3].map((id) => start(cluster.node(id))))
@@ -140,7 +140,7 @@ describe('after a disaster, following the advice of the doctor command restores 
     })
   }
 
-  test('if reverting a follower’s disk to an old copy loses an acknowledged write, the status command says so once the old leader returns', async () => {
+  test('the status command reports an acknowledged write lost to a follower’s disk rollback, once the old leader that has the write restarts', async () => {
     await using cluster = await filled()
     const operator = new Operator(cluster)
     const first = await cluster.leader()

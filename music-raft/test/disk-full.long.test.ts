@@ -139,7 +139,7 @@ describe('real processes on small disks', { concurrency: 2, timeout: 300_000 }, 
     assert.equal(back.reply.code, 'APPLIED')
   })
 
-  test('a leader with a full disk and no successor rejects writes, serves paged reads, and recovers', {
+  test('a single-node cluster with a full disk rejects writes, still serves reads, and accepts writes again once space is freed', {
     skip,
   }, async () => {
     await using disk = await mountDisk(64)

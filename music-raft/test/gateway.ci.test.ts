@@ -140,7 +140,7 @@ test('when a node hangs, the gateway retries reads on another node, does not ret
   }
 })
 
-test('the gateway routes calls past a removed node that still runs, to a member', {
+test('the gateway sends calls to a current member instead of a node that was removed from the cluster but still runs', {
   skip,
 }, async () => {
   await using cluster = await RaftCluster.start({ size: 2, env: LONG_TIMEOUTS })

@@ -75,7 +75,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
   })
   after(() => cluster.stop())
 
-  test('any node forwards an HTTP write to the leader, and every node then returns it', async () => {
+  test('a follower forwards an HTTP write to the leader, and a read on any node then sees the write', async () => {
     const leader = await cluster.leader()
     const [follower] = cluster.followers(leader)
     assert.ok(follower !== undefined)

@@ -26,7 +26,7 @@ async function change(cluster: RaftCluster, method: string, request: object): Pr
   return members
 }
 
-describe('members come and go', { timeout: 180_000 }, () => {
+describe('adding and removing members', { timeout: 180_000 }, () => {
   let cluster: RaftCluster
   let client: Client
   let sixth: Node

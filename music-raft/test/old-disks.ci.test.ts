@@ -21,7 +21,7 @@ async function known(cluster: RaftCluster, node: Node): Promise<void> {
   }
 }
 
-describe('disks that were changed', { timeout: 240_000 }, () => {
+describe('nodes whose disk or address has changed', { timeout: 240_000 }, () => {
   test('a former leader refuses to start from an older copy of its disk, even after a full cluster restart, but rejoins with an empty one', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const node = await cluster.leader()
@@ -56,7 +56,7 @@ describe('disks that were changed', { timeout: 240_000 }, () => {
     await refusesCopy()
   })
 
-  test('after all addresses in the PEERS setting change, a wiped node reaches the leader although the Raft log has the old ones', async () => {
+  test('after all nodes move to new addresses, a wiped node finds the leader by its PEERS setting, not by the old addresses in the Raft log', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const [unused] = await freePorts(1)
     const first = await cluster.leader()

@@ -107,7 +107,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     await Promise.all(all)
   })
 
-  test('a node rejects the stale terms 0 and 1 and returns the current one', async () => {
+  test('Raft messages with term 0 or 1 change no node’s term, leader or commit index', async () => {
     for (const term of [0, 1]) {
       await undisturbed(
         ({ id: to }) => ({ clusterId, from: OUTSIDER, to, term }),

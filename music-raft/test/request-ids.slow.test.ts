@@ -49,7 +49,7 @@ describe('request ids', { timeout: 300_000 }, () => {
     assert.equal(await votes(), 3)
   })
 
-  test('an older request id that arrives late is stale on any node, and not applied', async () => {
+  test('a request whose id is lower than its client’s latest gets STALE_REQUEST from every node, and is not applied', async () => {
     assert.equal(await vote(follower, by(2, 9)), 'APPLIED')
     for (const node of cluster.nodes) assert.equal(await vote(node, by(2, 8)), 'STALE_REQUEST')
     assert.equal(await votes(), 4)
@@ -106,7 +106,7 @@ describe('request ids', { timeout: 300_000 }, () => {
   })
 })
 
-test('a retry of a ten-minute-old request is applied if it cannot be a duplicate, but rejected once its client’s session is evicted', {
+test('a request first tried ten minutes ago is applied if no client session was ever evicted, but rejected once its own session is evicted', {
   timeout: 120_000,
 }, async () => {
   await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '5' } })
@@ -119,7 +119,7 @@ test('a retry of a ten-minute-old request is applied if it cannot be a duplicate
   await assert.rejects(node.add('late', { sent }), /its answer is forgotten/)
 })
 
-test('after a restart, a retry with no client session is rejected if it is old enough for its session to have been evicted, else applied', {
+test('a restarted node applies a recent retry from an unknown client, but rejects one so old that its deduplication record may be evicted', {
   timeout: 120_000,
 }, async () => {
   await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '10' } })

@@ -39,7 +39,7 @@ function askAndReadNothing(node: Node, lists: number) {
   return { statuses, end: () => session.destroy() }
 }
 
-describe('clients that ask and do not read', { timeout: 300_000 }, () => {
+describe('clients that do not read their responses', { timeout: 300_000 }, () => {
   let cluster: RaftCluster
   let leader: Node
   before(async () => {

@@ -11,7 +11,7 @@ function* upToTwo(): Generator<Situation> {
 }
 
 // enumeration.long.test.ts tries all situations with two troubled nodes, and every `--from` in each.
-test('with up to two faulty nodes, following the doctor command’s advice terminates, with no silent data loss or false “healthy”', () => {
+test('with up to two faulty nodes, the doctor command’s repair advice never loops, loses data silently, or calls a broken cluster healthy', () => {
   const checker = new Checker()
   for (const situation of upToTwo()) checker.check(situation, isFirstOfItsKind(situation))
 })
@@ -53,7 +53,7 @@ const BLIND: Partial<typeof PRODUCT> = {
     }),
 }
 
-test('doctor’s advice loses no data if every node started on an empty directory and its real disk was mounted over it later', () => {
+test('the doctor command’s repair advice loses no data if every node was started before its data volume was mounted', () => {
   new Checker().check(MOUNTED_LATE)
 })
 

@@ -6,19 +6,19 @@ import { Checker, isFirstOfItsKind } from './test/follow.ts'
 
 const SAMPLES = isThorough ? 10_000 : 500
 
-test('in sampled cases with two faulty nodes, repair causes no silent data loss, whichever participant the operator copies from', () => {
+test('in sampled cases with two faulty nodes, repair causes no silent data loss, whichever participant is chosen as the source of the data', () => {
   const checker = new Checker()
   for (const situation of sampleOf(situations(PICTURE_NODES, 2), 7)) checker.check(situation)
 })
 
-test('with three faulty nodes, following the doctor command’s advice terminates, with no silent data loss or false “healthy”', () => {
+test('with three faulty nodes, the doctor command’s repair advice never loops, loses data silently, or calls a broken cluster healthy', () => {
   const checker = new Checker()
   for (const situation of sampleOf(situations(PICTURE_NODES, 3), 211)) {
     checker.check(situation, isFirstOfItsKind(situation))
   }
 })
 
-test(`in ${SAMPLES} cases with all four nodes faulty, following the doctor command’s advice terminates with no silent data loss`, () => {
+test(`in ${SAMPLES} cases with all four nodes faulty, the doctor command’s repair advice never loops or loses data silently`, () => {
   const checker = new Checker()
   const random = new Random(1, 'situations')
   for (let drawn = 0; drawn < SAMPLES; drawn += 1) {

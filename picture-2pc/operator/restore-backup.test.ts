@@ -41,7 +41,7 @@ test('verifying an uncompressed backup fails if it is truncated anywhere or a by
   await assert.rejects(verify(whole), /The backup is damaged at b\./)
 })
 
-test('restoring an uncompressed backup refuses a non-empty data directory, unless an interrupted restore left it', async (t) => {
+test('an uncompressed backup is not restored into a non-empty data directory, unless the files there are left from an interrupted restore', async (t) => {
   const folder = temporaryFolder('restore-')
   t.after(() => removeFolder(folder))
   const [own, coordinator] = await freePorts(2)

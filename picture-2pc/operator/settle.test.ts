@@ -38,7 +38,7 @@ function participantsWith(
   return { participants, known }
 }
 
-test('an operator’s “abort all” of in-doubt transactions instead commits those committed elsewhere, and skips those the coordinator can still decide', async () => {
+test('“abort all” aborts in-doubt transactions, but commits any that a participant has committed, and skips any the coordinator can still decide', async () => {
   const { participants, known } = participantsWith(
     {
       open: ['prepared', 'prepared'],

@@ -99,7 +99,7 @@ describe('coordinator: the Hello handshake', () => {
     return output?.kind === 'answer' && output.answer === 'abort'
   }
 
-  test('a restarted coordinator asks participants to accept it only after all have reported the last position they saw of its log', () => {
+  test('a restarted coordinator asks participants to accept its new incarnation only after all have said how much of its log they have seen', () => {
     const node = coordinator([start], {}, [])
     assert.deepEqual(hellos(helloReply(node, 'n1', logPosition(1))), [])
     assert.deepEqual(hellos(helloReply(node, 'n2', null)), [])
@@ -155,7 +155,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.equal(presumes(node), false)
   })
 
-  test('a replacement coordinator that has already committed fences itself if a participant still follows the old coordinator', () => {
+  test('a coordinator that took over and has committed fences itself if a participant then reports following the previous coordinator', () => {
     const lost = { log: 'lost', incarnation: 'lost.9', position: 900 }
     const node = coordinator([], {}, [])
     for (const from of ['n1', 'n2']) helloReply(node, from, lost)

@@ -233,7 +233,7 @@ describe('coordinator: committing', () => {
     assert.deepEqual(fail(node, 'n2', 70), [])
   })
 
-  test('coordinator: pending decisions are not all resent at once to a participant that was down', () => {
+  test('a restarted coordinator resends a large backlog of commit decisions in bounded batches', () => {
     const records = Array.from({ length: 200 }, (_, index) =>
       commitRecord({ transactionId: `T${index}`, origin: origin(index + 1) }),
     )
@@ -319,14 +319,14 @@ describe('coordinator: DecisionRequest', () => {
     assert.equal(asked(node, { transactionId: 'T9', origin: origin(9) }), 'abort')
   })
 
-  test('abort is not presumed for a transaction begun by another coordinator, or by this one on a previous disk', () => {
+  test('a coordinator does not presume abort for a transaction begun by another coordinator, or before its own disk was replaced', () => {
     const node = coordinator()
     assert.equal(asked(node, { coordinatorId: 'd' }), 'unknown')
     assert.equal(asked(node, { origin: { ...origin(1), log: 'a disk before' } }), 'unknown')
     assert.equal(asked(node, { origin: null, from: { name: 'n2', incarnation: '' } }), 'abort')
   })
 
-  test('coordinator: the log position that a reconnected participant reports in an Ack is ignored until it has redone the handshake', () => {
+  test('the coordinator does not trust the log length in a participant’s Ack that arrives between a reconnect and the new handshake', () => {
     const node = coordinator()
     begin(node)
     allYes(node)

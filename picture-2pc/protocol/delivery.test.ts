@@ -5,7 +5,7 @@ import { nodes } from './test/build.ts'
 
 const timing = { ackTimeout: 500, first: 50, most: 200 }
 
-describe('delivery', () => {
+describe('delivery of the coordinator’s decisions', () => {
   test('coordinator: a decision is sent to all participants at once, and is not resent before the RPC has timed out', () => {
     const delivery = new Delivery(nodes, 10, timing)
     assert.deepEqual(delivery.due(9), [])

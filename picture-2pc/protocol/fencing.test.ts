@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 import { decisionRequest, hasPicture } from './test/build.ts'
 import { deliver, stores, TestCoordinator, TestParticipant } from './test/harness.ts'
 
-describe('disks of the coordinator', () => {
+describe('a coordinator on an empty, cloned or outdated disk', () => {
   test('a second coordinator started on an empty disk ends up fenced if the original is still running and committing', () => {
     const participants = stores()
     const right = new TestCoordinator(participants)
@@ -98,8 +98,8 @@ function marked(participants: ReadonlyMap<string, TestParticipant>): readonly st
   return [...participants].flatMap(([name, { core }]) => (core.state.lacksPictures ? [name] : []))
 }
 
-describe('disks of a participant', () => {
-  test('a new coordinator flags a participant whose disk was replaced as missing data, unless that disk was restored from a backup', () => {
+describe('a participant on a replaced, restored or outdated disk', () => {
+  test('a new coordinator flags a participant on a replacement disk as lacking pictures, unless that disk was restored from a backup', () => {
     const participants = stores()
     new TestCoordinator(participants).begin('T1')
     assert.deepEqual(marked(participants), [])
@@ -176,7 +176,7 @@ describe('disks of a participant', () => {
     )
   })
 
-  test('a participant that committed on a replacement disk is not rejected as outdated by a coordinator that restarts and forgets its Ack', () => {
+  test('a participant’s replacement disk is still accepted after a coordinator crash loses the Ack of the first commit on that disk', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.late = []
@@ -195,7 +195,7 @@ describe('disks of a participant', () => {
   })
 
   for (const disk of ['an older copy', 'its own disk']) {
-    test(`if a commit is decided while a yes voter restarts on ${disk}, the voter is rejected only if its disk is outdated`, () => {
+    test(`a participant that votes yes and restarts on ${disk} while the commit is decided is rejected only if it has lost its prepare record`, () => {
       const participants = stores()
       const office = new TestCoordinator(participants)
       office.begin('T1')

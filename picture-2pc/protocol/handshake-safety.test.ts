@@ -33,7 +33,7 @@ test('once a coordinator on a stale disk clone has presumed abort, the original 
   world.assertAgreement()
 })
 
-test('a coordinator replaced by a clone of itself is fenced when it returns, even if a third one started on an empty disk in between', () => {
+test('a coordinator superseded by one on a clone of its disk is fenced on restart, even if a third coordinator has started on an empty disk', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', world.start(copy))
   assert.equal(world.decisionOf('n1', 'T0'), 'abort')
@@ -44,7 +44,7 @@ test('a coordinator replaced by a clone of itself is fenced when it returns, eve
   assert(back.core.fenced)
 })
 
-test('participants agree, and the original coordinator is fenced, if it commits while rivals on a cloned and an empty disk take over', () => {
+test('if a coordinator commits while two others, on a cloned and an empty disk, try to take over, it is fenced and participants still agree', () => {
   const world = new CoordinatorDisks()
   const original = world.start([])
   world.decide(original)

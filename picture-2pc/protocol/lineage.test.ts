@@ -11,7 +11,7 @@ function written(...incarnations: readonly (readonly [string, number])[]): Linea
   return lineage
 }
 
-test('a log recognizes a position as part of its history only if the given process incarnation really wrote that far', () => {
+test('rollback detection: a claim that incarnation X wrote a log up to record N is accepted only if the log’s own history confirms it', () => {
   const lineage = written(['A', 50], ['B', 10])
   assert.deepEqual(lineage.end, { log: 'A', incarnation: 'B', position: 60 })
   for (const [incarnation, position, covered] of [

@@ -97,7 +97,7 @@ function checkpoint(node: Participant): ParticipantSnapshot {
   return JSON.parse(JSON.stringify(node.state.snapshot()))
 }
 
-describe('participant: a restart in the middle of any run', () => {
+describe('participant: recovery after a random sequence of inputs', () => {
   test('participant: a checkpoint plus the later records gives the same state as replaying all records', () => {
     fc.assert(
       fc.property(incarnation, fc.nat(), (inputs, cut) => {

@@ -108,7 +108,7 @@ describe('participant state', () => {
     }
   })
 
-  test('a participant remembers the highest coordinator log position that any commit carried, even if commits arrive out of order', () => {
+  test('a participant remembers the greatest length of the coordinator’s log reported in any GlobalCommit, whatever their order of arrival', () => {
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(1) },
       hasPicture,

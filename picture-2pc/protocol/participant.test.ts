@@ -296,7 +296,7 @@ describe('participant: the handshake', () => {
     assert.equal(vote(node, voteRequest({ ...second, filename: 'b.png' })).length, 2)
   })
 
-  test('participant: a commit learned from a peer is recorded under the coordinator that began it, even if that one has been replaced', () => {
+  test('a participant attributes a commit to the coordinator that began the transaction, even if that coordinator has been replaced', () => {
     const by = { log: 'empty', incarnation: 'empty', position: 1 }
     const told = { type: 'commit', transactionId: 'T1', position: 0, by } as const
     const { state } = participant([hasPicture, prepare, told])
@@ -356,7 +356,7 @@ describe('participant: the handshake', () => {
   })
 })
 
-describe('participant: what it tells its operator', () => {
+describe('participant: an operator’s status queries and heuristic decisions', () => {
   const state = (node: Participant) => {
     const input = { kind: 'settle', callId: 5, transactionId: 'T1', decision: null } as const
     const [output] = node.step(input, 0)

@@ -42,7 +42,7 @@ const asks = (...nodes: readonly string[]) =>
     }
   })
 
-describe('participant: in doubt', () => {
+describe('an in-doubt participant’s requests for the decision', () => {
   test('an in-doubt participant asks the coordinator after a delay, and again while the decision is pending', () => {
     const node = participant()
     vote(node, voteRequest())
@@ -75,7 +75,7 @@ describe('participant: in doubt', () => {
   }
 
   for (const answer of [null, 'unknown', 'inDoubt'] as const) {
-    test(`an in-doubt participant asks all its peers at once when the coordinator says ${answer}`, () => {
+    test(`an in-doubt participant immediately asks all its peers if asking the coordinator yields no decision (reply: ${answer})`, () => {
       const node = participant([hasPicture, prepare])
       node.step({ kind: 'tick' }, 0)
       assert.deepEqual(node.step(answered('c', answer), 0), asks('n2', 'n3'))
@@ -128,7 +128,7 @@ describe('participant: in doubt', () => {
     return participant(records.flat())
   }
 
-  test('participant: at the limit of DecisionRequests in flight, a GlobalAbort for one transaction lets the next request go out', () => {
+  test('participant: a DecisionRequest held back by the in-flight limit is sent once another in-doubt transaction is aborted', () => {
     const node = inDoubt(65)
     assert.equal(node.step({ kind: 'tick' }, 0).length, 64)
     const message = decision('GlobalAbort', { transactionId: 'T0', filename: '0.png' })
@@ -164,7 +164,7 @@ describe('participant: in doubt', () => {
   })
 })
 
-describe('participant: asked by a peer', () => {
+describe('a participant’s answers to an in-doubt peer', () => {
   const answer = (given: DecisionAnswer, position = 1): ParticipantOutput => ({
     kind: 'answer',
     callId: 3,

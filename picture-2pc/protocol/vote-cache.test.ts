@@ -9,7 +9,7 @@ const ref = (number: number, incarnation?: string) => ({
   origin: origin(number, incarnation),
 })
 
-test('VoteCache keeps the last 10,000 votes, and reports an evicted vote as yes, since it may have been one', () => {
+test('VoteCache keeps a participant’s last 10,000 votes, and conservatively assumes that any evicted vote was yes', () => {
   const heard = new VoteCache()
   assert.equal(heard.lookup(ref(1)), null)
   for (let number = 1; number <= 10_002; number += 1) heard.record(ref(number), 'PICTURE_LOCKED')

@@ -75,7 +75,7 @@ test('EffectLoop: a message queued after a forced log record is not sent until t
   assert.deepEqual(events, ['saved a', 'voted'])
 })
 
-test('EffectLoop: a response waits for an earlier forced log write, even one queued from inside another input’s handling', async () => {
+test('EffectLoop: a response waits for an earlier forced log write, even if that write came from a re-entrant submit() call', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ submit: [{ force: 'a' }, { say: 'voted' }] }])
   await settle()
@@ -86,7 +86,7 @@ test('EffectLoop: a response waits for an earlier forced log write, even one que
   assert.deepEqual(events, ['saved a', 'voted', 'voted again'])
 })
 
-test('EffectLoop: a checkpoint waits for earlier log records to reach the disk, even if handling one input queues another', async () => {
+test('EffectLoop: a checkpoint waits for earlier log records to reach the disk, even if submit() is called re-entrantly', async () => {
   const { loop, events, save } = looped({ checkpointDue: true })
   loop.submit([{ write: 'a' }, { submit: [] }])
   await save()

@@ -39,7 +39,7 @@ test('a participant logs 2PC messages in the legacy format "Phase P of Node A se
   )
 })
 
-test('the log line of a no vote gives the reason and the coordinator, whose name is taken from the VoteRequest if the caller is unknown', () => {
+test('the log line of a no vote gives the reason and names the coordinator, even if the RPC’s caller did not identify itself', () => {
   const no = { voteGranted: false, reason: 'PICTURE_LOCKED' }
   const said = participantLogFormatter.replies(atNode('VoteRequest', 'unknown'), no)?.text ?? ''
   assert.match(said, /to Phase Voting of Node http-node1 · PICTURE_LOCKED · t1$/)

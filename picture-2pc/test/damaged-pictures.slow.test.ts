@@ -50,7 +50,7 @@ test('a picture that is corrupt on one participant can still be downloaded and b
   assert.ok(cluster.all.every(({ running }) => running))
 })
 
-test('a backup completes even if the participant it reads from dies, and another client has abandoned its own backup requests', async () => {
+test('a backup is not blocked by earlier abandoned backup requests, and completes even if a participant is killed midway', async () => {
   await using cluster = await PictureCluster.start()
   const names = Array.from({ length: 12 }, (_, at) => `${at}.png`)
   for (const name of names) await cluster.upload(name, LARGE)

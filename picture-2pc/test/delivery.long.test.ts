@@ -52,7 +52,7 @@ function failures({ name }: Child): Promise<number> {
   return metric(cluster, `picture_decision_delivery_failures_total{node="${name}"}`).catch(() => 0)
 }
 
-describe('a decision on its way to the participants', () => {
+describe('delivery of decisions to the participants', () => {
   before(async () => {
     cluster = await startCrashCluster({ relayed: true, env: { VOTE_TIMEOUT_MS: '30000' } })
     one = cluster.participant('grpc-node1')
@@ -60,7 +60,7 @@ describe('a decision on its way to the participants', () => {
   })
   after(() => cluster.stop())
 
-  test('Vitess CommitPreparedFail: the failure metric rises while a prepared participant does not commit', async () => {
+  test('Vitess CommitPreparedFail: the metric of failed deliveries rises while a prepared participant hangs instead of committing', async () => {
     const filename = await stored()
     const { answer } = await halfVoted(filename)
     const before = await failures(two)

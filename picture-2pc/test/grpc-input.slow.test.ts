@@ -110,7 +110,7 @@ test('a GlobalCommit for a transaction that was never prepared is an error, and 
   assert.deepEqual(await node.call('GlobalCommit', ghost(id)), ACK)
 })
 
-test('a participant never reverses a decision, and acknowledges a duplicate again', async () => {
+test('a participant never reverses a decision, and acknowledges a decision again if it is redelivered', async () => {
   const conflict = 'FAILED_PRECONDITION DECISION_CONFLICT'
   const aborted = randomUUID()
   await node.call('VoteRequest', ghost(aborted))
@@ -186,7 +186,7 @@ test('participant: empty and malformed ids, names and coordinators are refused b
   assert.deepEqual(likes, { success: true, likes: 1 }, 'the picture is locked or replaced')
 })
 
-test('participant: a coordinator that is not configured is refused', async () => {
+test('a participant refuses 2PC messages from a coordinator that is not listed in its configuration', async () => {
   const foreign = { ...ghost(randomUUID()), coordinator_id: 'http-node9' }
   for (const method of ['VoteRequest', 'GlobalCommit', 'GlobalAbort']) {
     const refused = 'PERMISSION_DENIED UNKNOWN_COORDINATOR'

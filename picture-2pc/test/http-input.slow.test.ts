@@ -67,7 +67,7 @@ const FORBIDDEN_IN_PATHS = [
   ...['x'.repeat(256), 'x'.repeat(300), '%c3%a9'.repeat(128)],
 ]
 
-test('picture API: names that could leave the directory, break a line or are too long are refused everywhere', async () => {
+test('picture API: filenames that allow path traversal, contain line breaks or are too long are rejected', async () => {
   for (const name of FORBIDDEN_IN_PATHS) {
     for (const [method, path, decisionRequest = ''] of NAMED_ROUTES) {
       const { status, json } = await ask(method, `${path}${name}${decisionRequest}`)
@@ -283,7 +283,7 @@ test('picture API: duplicate query parameters, unknown participants and out-of-r
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('picture API: a write whose ?node= parameter is misspelled or not supported there gets 400 and changes nothing', async () => {
+test('picture API: a write gets 400 and changes nothing if ?node=, which selects a participant, is misspelled or unsupported by the route', async () => {
   const body = multipart([{ disposition: 'name="file"; filename="kept.png"', bytes: 'other' }])
   const inForm = (field: string) =>
     multipart([
@@ -319,7 +319,7 @@ test('picture API: a write whose ?node= parameter is misspelled or not supported
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('picture API: another site may link to the coordinator, but its other cross-site requests are rejected', async () => {
+test('picture API: links from another website are served, but image, iframe and fetch requests from that site get 403', async () => {
   const foreign = '\r\nsec-fetch-site: cross-site\r\nsec-fetch-dest:'
   for (const path of ['/download/kept.png', '/list', '/participants', '/backup', '/']) {
     for (const destination of ['image', 'empty', 'iframe']) {
@@ -366,7 +366,7 @@ const PROVEN = [
   ['image/avif', Buffer.from('\0\0\0\x1cftypavif\0\0\0\0avifmif1miaf', 'latin1')],
 ] as const
 
-test('picture API: the content type follows from the bytes, never from the name', async () => {
+test('picture API: a download’s Content-Type is determined by the file’s content, never by its extension', async () => {
   const pretend = [
     ...['<!doctype html><script>alert(1)</script>', '<svg xmlns="http://www.w3.org/2000/svg"/>'],
     ...['%PDF-1.7\n', '<?xml version="1.0"?><svg/>', 'PK\x03\x04', 'GI', '\x89PNG'],
@@ -390,7 +390,7 @@ test('picture API: the content type follows from the bytes, never from the name'
   await cluster.deleteEverywhere('pretend.html')
 })
 
-test('picture API: content-disposition carries any name without breaking out of its quotes', async () => {
+test('picture API: any filename is safely escaped in the Content-Disposition header', async () => {
   const cases = [
     ['日本.png', "filename*=UTF-8''%E6%97%A5%E6%9C%AC.png"],
     ['a%22; filename=b', 'filename="a\\"; filename=b"'],

@@ -55,7 +55,7 @@ const ROUTES = [
 ] as const
 
 for (const [route, change, changed] of ROUTES) {
-  test(`${route}: 412 and no change unless If-Match has the ETag or is *`, async () => {
+  test(`${route}: a request with If-Match gets 412 and changes nothing, unless the header lists the picture’s current ETag or is *`, async () => {
     const tag = await stored('a.gif', 'old')
     for (const value of [WRONG, `W/${tag}`, tag.slice(1, -1), '"other"', '']) {
       const { status, body } = await change({ 'if-match': value })

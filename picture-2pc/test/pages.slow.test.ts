@@ -30,7 +30,7 @@ test('the first request for metrics already includes the process metrics', async
   assert.match(text, /^nodejs_eventloop_lag_seconds \d/m)
 })
 
-test('pages of other websites cannot change anything, also not with a form', async () => {
+test('cross-site requests, including form posts, cannot modify the picture store', async () => {
   const foreign: Record<string, string>[] = [
     { origin: 'http://evil.example' },
     { origin: 'null' },

@@ -16,7 +16,7 @@ before(async () => {
 })
 after(() => cluster.stop())
 
-test('2PC nodes with TLS commit transactions, and their pages and API require the token', async () => {
+test('a 2PC cluster with TLS commits an upload that carries the API token, and answers 401 to requests without the token', async () => {
   const file = new FormData()
   file.set('file', new Blob(['bytes']), 'a.png')
   const upload = (headers: Record<string, string>) =>

@@ -110,7 +110,9 @@ async function away(cluster: PictureCluster, t: TestContext): Promise<void> {
 }
 
 // They wait more than they work.
-describe('real processes recover at scale', { concurrency: 3 }, () => {
+describe('recovery of real processes with many transactions or long outages', {
+  concurrency: 3,
+}, () => {
   test('a participant with the maximum number of in-doubt transactions resolves them all soon after the coordinator starts', async (t) => {
     await using cluster = await PictureCluster.create({ participants: 1 })
     await prepareMany(join(cluster.folder, 'grpc-node1'))

@@ -48,7 +48,7 @@ function secondCoordinator(
 }
 
 // They wait more than they work.
-describe('real processes recover', { concurrency: 3 }, () => {
+describe('crash recovery of real processes', { concurrency: 3 }, () => {
   test('if the coordinator dies undecided after all voted yes, the picture stays locked until it restarts and the transaction aborts', async () => {
     await using cluster = await startCrashCluster()
     await dieUndecided(cluster, 'doubt.png')

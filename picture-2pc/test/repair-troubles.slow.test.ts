@@ -32,8 +32,8 @@ async function faults(cluster: OperatedCluster, verify: boolean, only?: string) 
 }
 
 // They wait more than they work.
-describe('a repair makes nothing worse', { concurrency: 3 }, () => {
-  test('repairing a participant warns that pictures uploaded to it alone, bypassing 2PC, are dropped, but does not count that as data loss', async () => {
+describe('edge cases of the repair command', { concurrency: 3 }, () => {
+  test('repair warns that rebuilding a participant drops pictures uploaded only to that node, but does not classify this as data loss', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.upload('alone', `?node=${ONE}`)
@@ -68,7 +68,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.deepEqual(await cluster.holders(), { a: 3 })
   })
 
-  test('repair refuses to rebuild a participant from itself, and one rebuilt from an empty peer is diagnosed as missing data', async () => {
+  test('repair refuses to rebuild a participant from itself; a participant rebuilt from an empty peer is diagnosed as lacking pictures', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.stop(ONE)
@@ -120,7 +120,7 @@ describe('a repair makes nothing worse', { concurrency: 3 }, () => {
     assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
   })
 
-  test('if every participant’s disk is lost or damaged, repair combines one node’s in-memory metadata with another’s picture files', async () => {
+  test('with no participant’s disk intact, repair recovers the pictures from a running node’s memory and the files left on a damaged disk', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.request('/like/a', { method: 'POST' })

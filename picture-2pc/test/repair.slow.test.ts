@@ -21,7 +21,9 @@ async function backupOf(cluster: OperatedCluster): Promise<Buffer> {
 }
 
 // They wait more than they work.
-describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, () => {
+describe('repair of a cluster by following the advice of the diagnostic command, doctor', {
+  concurrency: 3,
+}, () => {
   test('doctor’s advice repairs the cluster after the coordinator and a participant are lost and both start empty', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
@@ -93,7 +95,7 @@ describe('following doctor’s advice repairs the cluster', { concurrency: 3 }, 
     })
   }
 
-  test('doctor’s advice repairs the cluster after swapped disks, a bad checksum, a killed repair, and a rolled-back coordinator', async () => {
+  test('doctor’s advice fixes, in turn, swapped disks, a corrupt picture, an interrupted repair and a rolled-back coordinator disk', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.stop(ONE, TWO)

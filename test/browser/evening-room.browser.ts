@@ -39,7 +39,7 @@ async function press(page: Page, word: 'Kill' | 'Start', nodes: readonly string[
   }
 }
 
-test('while a teacher kills and restarts nodes, no classroom guest’s browser gets stuck, and writes shown as done exist once', {
+test('while a teacher kills and restarts nodes, no student’s browser gets stuck, and each write shown as successful is applied exactly once', {
   skip: needsNamespaces || needsThorough,
 }, async (t) => {
   await using room = await Room.open()

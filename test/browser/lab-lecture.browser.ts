@@ -34,7 +34,7 @@ async function assertSeen(target: Locator, what: string): Promise<void> {
 const clock = async (page: Page) => Number.parseFloat(await page.locator('.clock').innerText())
 
 for (const view of ['the usual view', 'the lecture view']) {
-  test(`lab: in ${view}, a lesson fits a small projector from its beginning to its end`, async () => {
+  test(`lab: in ${view} on a low-resolution projector, a lesson’s controls stay visible and nothing scrolls sideways`, async () => {
     await using tab = await projector()
     const { page } = tab
     if (view === 'the lecture view') await page.locator(byId('lecture')).click()
@@ -137,7 +137,7 @@ test('lab: the lecture view shows votes in large type, slows elections down, and
     .waitFor()
 })
 
-test('lab: playback of a counterexample found in the Raft sandbox starts less than 4 s before the invariant is violated', async () => {
+test('lab: with a Raft safety rule disabled, playback of the counterexample starts less than 4 s before the invariant is violated', async () => {
   await using tab = await projector()
   await openLesson(tab.page, 'free-raft', 'mouse')
   await tab.page.locator(byId('rule')).selectOption('O4-minority-elects')

@@ -102,7 +102,7 @@ test('lab: clicking a chapter, a timeline mark, a log line or “next event” s
   await tab.assertSound()
 })
 
-test('lab: crashing a node while replaying a recording continues as a simulation, which a link plus the recording file reproduces', async () => {
+test('lab: crashing a node during the replay of a recorded run forks a simulation, which others can reproduce from a link and the recording', async () => {
   await using tab = await openLab(browser, { size: 'laptop' })
   const { page } = tab
   await give(page, sample('leader-killed'))

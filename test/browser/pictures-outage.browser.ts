@@ -41,7 +41,7 @@ const request = (page: Page, state: string) =>
   page.locator(`[data-testid=request][data-state=${state}]`)
 
 for (const victim of ['grpc-node2', 'http-node1']) {
-  test(`gallery: a batch of uploads waits while ${victim} is dead, says why, and resumes without losing a photo`, async () => {
+  test(`gallery: while ${victim} is dead, a batch of uploads pauses and the page says why; the batch then resumes without losing a photo`, async () => {
     await using pictures = await open('small', '#protocol')
     const { page } = pictures
     const socketWords = await watchSocketWords(page)
@@ -100,7 +100,7 @@ test('gallery: uploads that wait can be cancelled, and are not sent when the nod
   assert.deepEqual(await stored('cancelled'), ['not-cancelled.png'])
 })
 
-test('gallery: a like whose response was lost counts once, and is not shown as refused if only its retry is refused', async () => {
+test('gallery: a like whose response is lost shows as "outcome unknown" even if a retry is refused, and in the end counts once', async () => {
   await cluster.upload('a liked.png', plain(1))
   await using pictures = await open('small', '#protocol')
   const { page } = pictures

@@ -95,7 +95,7 @@ test('the page does not show a coordinator that hangs as alive', async (t) => {
   await pictures.connected('live')
 })
 
-test('gallery: after a coordinator restart, the transaction list says "None since the coordinator started at" and the time', async () => {
+test('gallery: after a coordinator restart, the page says that there have been no transactions since the time of the restart', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('older.png', plain(1))
   await cluster.coordinator.end('SIGTERM')

@@ -121,7 +121,7 @@ test('on a slow link, the page does not mistake live nodes for dead', async (t) 
   assert.equal(await said.getAttribute('data-testid'), 'detour')
 })
 
-test('a page opened under a host name missing from the cluster’s config offers links to other nodes, not failover, when its node dies', async (t) => {
+test('if the node that serves the page dies, and the URL’s host name is not in the cluster’s config, the page shows links to the other nodes', async (t) => {
   const own = await cluster.leader()
   await using tab = await Tab.open(browser, `http://localhost:${own.httpPort}/#queue`)
   tab.expect(/ERR_\w+ http:\/\/localhost/)

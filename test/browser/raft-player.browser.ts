@@ -58,7 +58,7 @@ for (const screen of SCREENS) {
     await raft.assertLooksRight('the queue')
   })
 
-  test(`${screen.size}: a browser has one vote on a song, remembers it and can take it back`, async () => {
+  test(`${screen.size}: a user has one vote per song, which the browser remembers and the user can withdraw`, async () => {
     await leader.add('first')
     await leader.add('second')
     await using raft = await RaftPage.open(browser, leader, screen)

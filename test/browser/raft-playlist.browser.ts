@@ -81,7 +81,7 @@ for (const screen of SCREENS) {
   })
 }
 
-test('playlist import: a CSV row whose id belongs to a different queued song is skipped, and is added if the user deselects the id column', async () => {
+test('playlist import: a CSV row whose id clashes with another queued song is skipped, unless the user chooses to ignore the id column', async () => {
   await using raft = await RaftPage.open(browser, leader)
   const { page } = raft
   const load = async (titles: readonly string[], result: RegExp, idColumn = 'id') => {

@@ -47,7 +47,7 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     await page.getByRole('button', { name: 'Upload five samples' }).waitFor()
   })
 
-  test('a guest’s photo is stored under an unused name, and a guest can like photos but not delete them', async () => {
+  test('a guest’s photo is renamed if its filename is taken, and a guest can like photos but not delete them', async () => {
     await room.teacher.upload('image.png', plain(1))
     await using pictures = await PicturesPage.open(phones, `${GUESTS}/pictures`, { size: 'phone' })
     const { page, tab } = pictures
@@ -78,7 +78,7 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     await tab.assertSound()
   })
 
-  test('the page on an offline phone does not report a node as down', async () => {
+  test('when a phone goes offline, the page does not mistake that for a node failure', async () => {
     await using raft = await RaftPage.open(phones, GUESTS, { size: 'phone' })
     room.phones.ip('link set wifi down')
     const notice = raft.page

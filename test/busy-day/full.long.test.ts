@@ -11,7 +11,7 @@ const env = {
 
 // small.ci.test.ts plays the same day with less data.
 test(
-  'every client is served correctly during a long run of mixed workloads',
+  'on healthy clusters, a long run of concurrent picture, song and backup traffic has no failed request and no lost write',
   { skip: needsThorough },
   (t) =>
     playDay(

@@ -11,7 +11,7 @@ const env = {
 }
 
 // Node.js closes an HTTP/2 connection after 1,000 cancelled calls and 33 more for each second. The downloads must exceed that.
-test('every client is served correctly during a short run of mixed workloads', (t) =>
+test('on healthy clusters, a short run of concurrent picture, song and backup traffic has no failed request and no lost write', (t) =>
   playDay(
     { pictures: 100, songs: 5000, raftNodes: 3, downloads: 2500, abandoned: 300, env },
     (line) => t.diagnostic(line),

@@ -74,7 +74,7 @@ test('exactly the documented environment variables pass from the shell to the Co
   }
 })
 
-test('each published Compose port can be changed by a variable, and the page URLs follow it', async () => {
+test('each port that Compose publishes can be changed by an environment variable, and the configured URLs then use the new port', async () => {
   const music = [1, 2, 3, 4, 5, 6].flatMap((id) => [50050 + id, 18080 + id])
   const usual = [5001, 50061, 50062, 50063, 15051, 18080, ...music]
   const moved = Object.fromEntries(usual.map((port) => [`PORT_${port}`, String(port + 1000)]))

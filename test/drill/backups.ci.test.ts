@@ -145,7 +145,7 @@ test('backup reports a picture that has no intact copy, and prints a command tha
   assert.match(said, /holds 2 pictures.*Not in the backup: "large"/s)
 })
 
-test('the "nodes" command still lists running nodes after the file with its access token is deleted from the data folder', async () => {
+test('the "nodes" command still lists running nodes after the file with the token for controlling them is deleted', async () => {
   await rm(join(at.data, 'control-raft'))
   assert.match(await at.succeed('nodes'), /raft-node1 +running/)
 })

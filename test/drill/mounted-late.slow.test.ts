@@ -58,7 +58,7 @@ async function assertWhole(at: Installation): Promise<void> {
   for (const cluster of CLUSTERS) assert.deepEqual(await missing(at, cluster, NAMES), [], cluster)
 }
 
-test('if data disks are mounted only after the nodes have started, doctor advises a restart, repair refuses, and nothing is lost', async () => {
+test('if nodes start on empty folders and their disks are mounted later, doctor advises a restart, repair refuses to run, and nothing is lost', async () => {
   await using at = await Installation.create()
   await (await startUnmounted(at))()
   const { clusters } = await at.doctor()
@@ -89,7 +89,7 @@ test('Raft nodes whose disks are mounted over their data folders after startup e
 })
 
 // The enumerations check the same over their models.
-test('repair’s own safety check warns before overwriting a disk mounted after the node started, even if the initial scan missed that disk', {
+test('repair warns of data loss before overwriting a disk mounted after the node started, even if its earlier diagnosis overlooked that disk', {
   skip: needsThorough,
 }, async () => {
   await using at = await Installation.create()
@@ -131,7 +131,7 @@ test('repair’s own safety check warns before overwriting a disk mounted after 
   await assertWhole(at)
 })
 
-test('consent to a repair does not cover a disk that was mounted after the plan was shown', async () => {
+test('a repair aborts if a disk is mounted on the node’s data folder after the repair plan was shown to the operator', async () => {
   await using at = await Installation.create()
   const mount = await startUnmounted(at)
   await untilIdle(at)
@@ -154,7 +154,7 @@ test('consent to a repair does not cover a disk that was mounted after the plan 
   await assertWhole(at)
 })
 
-test('if nodes took writes before their disks were mounted, repair overwrites the disks only with consent, and can be undone', {
+test('if disks are mounted over folders in which nodes already stored writes, repair overwrites the disks only with consent, and can be undone', {
   skip: needsLinux,
 }, async () => {
   await using at = await Installation.create()

@@ -44,7 +44,7 @@ function seenFrom(folder: string, inventory: Inventory): Inventory {
   return { ...inventory, nodes }
 }
 
-describe('commands act on the folder that they are given', { skip: needsShell }, () => {
+describe('operator commands and the data folder that they act on', { skip: needsShell }, () => {
   before(async () => {
     at = await Installation.create()
     // An election would make the nodes write.
@@ -55,7 +55,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
   })
   after(() => at[Symbol.asyncDispose]())
 
-  test('commands run on a copy of the data folder leave the original’s running nodes alone, and say which folder those use', async () => {
+  test('commands run on a copy of the data folder do not touch nodes running on the original, and print the original’s path', async () => {
     const copy = join(at.folder, 'copy')
     await copyDisk(at.data, copy)
     assert.deepEqual(await findingsIn(copy), ['other-data', 'other-data'])
@@ -113,7 +113,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     await assertWhole()
   })
 
-  test('doctor mentions a leftover before-repair folder only if that folder contains data', async () => {
+  test('doctor mentions the folder in which an earlier repair saved a node’s old files only if that folder contains data', async () => {
     const kept = join(at.data, 'raft-node1/before-repair-1')
     await mkdir(join(kept, 'data-1'), { recursive: true })
     await writeFile(join(kept, 'current'), 'data-1')
@@ -152,7 +152,7 @@ describe('commands act on the folder that they are given', { skip: needsShell },
     }
   })
 
-  test('after running nodes lose their data folders, repair reports how many songs and pictures it recovers, excluding lost picture files', async () => {
+  test('after running nodes lose their data folders, repair reports how many songs and pictures it recovers, not counting pictures without a file', async () => {
     await untilIdle(at)
     const lose = (node: string): Promise<void> => rm(join(at.data, node), { recursive: true })
     for (const node of MUSIC_NODES) await lose(node)

@@ -44,7 +44,7 @@ test('mutation testing: a patch whose search text is missing from the source, or
   assert.throws(() => patched('a = 1; a = 1', edit), /more than once/)
 })
 
-test('mutations: a bug that no test sees is reported as survived', async () => {
+test('mutation testing: an injected bug that no test catches is reported as "survived"', async () => {
   const [any] = mutations
   assert(any !== undefined)
   const { module } = any.edits[0] ?? { module: '' }

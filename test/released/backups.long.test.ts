@@ -15,7 +15,7 @@ const HALVES = [
 ] as const
 
 for (const release of sampleOf(['d9225b2', '83386c0', '970b523b'], 3)) {
-  test(`doctor reports a cluster that mixes release ${release} with this build, and this build restores that release’s backups`, {
+  test(`doctor flags a cluster that is only partly upgraded from release ${release}, and backups made by that release can be restored`, {
     skip: build(release),
   }, async () => {
     await using at = await Installation.create()

@@ -124,7 +124,7 @@ for (const release of RELEASES) {
 
 for (const isUpgraded of [false, true]) {
   for (const hasSnapshots of [false, true]) {
-    test(`a node whose member list an old release erased rejoins: ${isUpgraded ? 'upgraded' : 'not upgraded'}, ${hasSnapshots ? 'after' : 'before'} a snapshot`, {
+    test(`a node that lost its membership list to an old release’s bug rejoins: ${isUpgraded ? 'upgraded' : 'not upgraded'}, ${hasSnapshots ? 'after' : 'before'} a snapshot`, {
       skip,
       timeout: 300_000,
     }, async (context) => {

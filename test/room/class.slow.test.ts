@@ -11,7 +11,9 @@ import { needsSlowDisk, SlowDisk } from '../half-failures/slow-disk.ts'
 import { needsNamespaces } from './machine.ts'
 import { GUESTS, LAPTOP, PHONES, Room } from './room.ts'
 
-describe('a whole class at once', { skip: needsNamespaces || needsSlowDisk }, () => {
+describe('concurrent load from a classroom of users', {
+  skip: needsNamespaces || needsSlowDisk,
+}, () => {
   let room: Room
   let disk: SlowDisk
   const phones = (count: number) => PHONES.slice(0, count).map((address) => room.guest(address))

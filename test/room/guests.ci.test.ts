@@ -84,7 +84,7 @@ describe('classroom mode, where guests use a teacher’s clusters without a pass
     }
   })
 
-  test('the guest and teacher listeners both reject a foreign Host and a foreign Origin', async () => {
+  test('the guests’ and the teacher’s HTTP ports both answer 403 if the Host or Origin header names another site', async () => {
     for (const [caller, url] of [
       [guest, GUESTS],
       [room.teacher, TEACHER],
@@ -118,7 +118,7 @@ describe('classroom mode, where guests use a teacher’s clusters without a pass
     }
   })
 
-  test('the teacher can restart nodes while all are dead, and what a guest added is preserved', async () => {
+  test('the teacher can restart the Raft nodes even when all are dead, and a song that a guest added earlier is still queued', async () => {
     const command = (word: string, ids: readonly number[]) =>
       Promise.all(ids.map((id) => room.teacher.ask(`/nodes/${id}/${word}`, { method: 'POST' })))
     assert.equal((await guest.call('queue/AddTrack', { id: 'a', title: 'A' })).body.code, 'APPLIED')

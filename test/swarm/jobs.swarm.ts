@@ -72,7 +72,7 @@ async function followDoctor(node: string): Promise<void> {
   assert.fail(`the advice has no end:\n${shell.transcript.slice(-5000)}`)
 }
 
-test('"swarm.sh run" returns its command’s exit code, removes its temporary service, and does not open the network to other containers', async () => {
+test('"swarm.sh run" returns the exit code of the command it runs, removes its temporary service, and leaves the Docker network non-attachable', async () => {
   const run = `operating/swarm.sh run music_raft-node3 sh -c 'test "$API_TOKEN" && ls /data && exit 7'`
   const { code, output } = await shell.run(run)
   assert.equal(code, 7, output)
@@ -83,7 +83,7 @@ test('"swarm.sh run" returns its command’s exit code, removes its temporary se
   assert.equal(await shell.succeed(services), SERVICES.replaceAll('music_', 'test-music_'))
 })
 
-test('in Docker Swarm, doctor’s advice completes a repair that was interrupted after any of its commands', async () => {
+test('in Docker Swarm, if an operator stops after any step of the repair procedure, following doctor’s advice completes the repair', async () => {
   const commands = swarm.repair('raft-node2', 'repair raft-node2')
   for (let count = 1; count <= commands.length; count++) {
     await shell.succeed(swarm.stop(['raft-node2']))
@@ -112,7 +112,7 @@ test('the one-off service left behind by a killed swarm.sh run is cleaned up by 
   assert(!(await exists()))
 })
 
-test('doctor’s advice restores a node’s overwritten Swarm service command even when docker service rollback no longer can', async () => {
+test('if a node’s Swarm service was changed to run another command and a rollback cannot undo that, doctor’s advice brings the node back', async () => {
   for (const words of ['doctor', 'repair raft-node1 --yes']) {
     await shell.succeed(
       `docker service update --detach --replicas 1 --no-healthcheck --restart-condition none --env-add STARTED_BY=swarm-update --args 'votelab ${words}' music_raft-node1`,
@@ -132,7 +132,7 @@ test('the restore procedure in MACHINES.md restores a backup in Docker Swarm', a
   await followDoctor('raft-node1')
 })
 
-test('with a Swarm machine down, doctor flags only that machine’s nodes as faulty, and a command run on one of them fails', async () => {
+test('with a Swarm machine down, doctor flags only that machine’s nodes as faulty, and fails with an explanation if run on such a node', async () => {
   await machine('crash', 2)
   try {
     const { code, output } = await shell.run(votelab('raft-node2', 'doctor'))

@@ -35,7 +35,7 @@ test('StreamReader: a node’s state comes from its highest-numbered state event
   assert.deepEqual(stream.node('a')?.state, { value: 50 })
 })
 
-test('StreamReader: only state events update a node’s known state, and an event with an old sequence number is flagged as a duplicate', () => {
+test('StreamReader: an ordinary event cannot overwrite a node’s last reported state, and an old sequence number marks a duplicate', () => {
   const stream = reader()
   stream.take(snapshot(4, 40), 1)
   stream.take(event(5, 'plain', { state: { value: 51 } }), 1)
@@ -53,7 +53,7 @@ test('StreamReader: missing sequence numbers are counted as a gap', () => {
   assert.equal(stream.node('a')?.missed, 3)
 })
 
-test('StreamReader: sequence gaps count as lost events among live events, but not among the selected past events sent on connect', () => {
+test('StreamReader: skipped sequence numbers count as lost events, except in the partial history that the server sends on connect', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)
@@ -65,7 +65,7 @@ test('StreamReader: sequence gaps count as lost events among live events, but no
   assert.equal(stream.take(event(36, 'plain', {}, 'b'), 1)?.gap, 2)
 })
 
-test('StreamReader: once a new stream has delivered two status events of a node, gaps in its sequence numbers count as lost events', () => {
+test('StreamReader: a node’s second status event ends the initial catch-up, after which skipped sequence numbers count as lost events', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)

@@ -58,7 +58,7 @@ test('lab: the table of contents of a 2PC replay lists transactions and in-doubt
   )
 })
 
-test('lab: a replay labels node stops and restarts with their recorded wall-clock times, even where its own timeline is stretched', () => {
+test('lab: a replay labels node stops and restarts with their recorded wall-clock times, even if its simulated clock has drifted from those', () => {
   const { seen } = told(music)
   const [first, second] = music.parts.filter(({ node }) => node === KILLED)
   const [stop, start] = seen.power
@@ -142,7 +142,7 @@ test('lab: the vote of a participant missing from a recording is taken from the 
   assert.ok(new Lines(commit, run).all().some(({ text }) => text.endsWith('from node 2: yes.')))
 })
 
-test('lab: the 2PC view groups a participant’s log records by transaction, and never hides a locked picture when it truncates the picture list', () => {
+test('lab: the 2PC view groups log records by transaction, and its shortened list of pictures still shows the one being deleted', () => {
   const lesson = { ...freePlay.commit, pictures: ['a.jpg', 'b.jpg', 'c.jpg', 'd.jpg', 'e.jpg'] }
   const run = new Run({ lesson, bug: null, actions: [] }, commit.protocol(lesson, null))
   const { recording } = run.world
@@ -166,7 +166,7 @@ test('lab: the 2PC view groups a participant’s log records by transaction, and
   )
 })
 
-test('lab: after a no vote, the coordinator’s abort is shown although it has no log record', () => {
+test('lab: a transaction aborted by a no vote is listed in the coordinator’s log view, although the coordinator logged nothing for it', () => {
   const { recording, now } = played(commit, oneNo).world
   assert.deepEqual(
     logLines(recording, 'c', now).map(({ label, types }) => [label, types]),

@@ -146,7 +146,7 @@ test('music-queue load: a row is skipped with a message if its id already belong
   assert.deepEqual(names, ['row 2 (line 3) left out: its id a1 is already queued as Blue / Me'])
 })
 
-test('music-queue load: songs rejected because their row-number ids clash with an earlier file’s are added by a rerun with --id-column 0', async () => {
+test('music-queue load: if two CSVs both use ids 1, 2, 3…, clashing songs are refused, and the suggested rerun that ignores ids adds them', async () => {
   const numbered = (titles: readonly string[]) =>
     `id,title,artist\n${titles.map((title, at) => `${at + 1},${title},Me\n`).join('')}`
   await writeFile(file, numbered(names(0, 600)))
@@ -171,7 +171,7 @@ test('music-queue load: songs rejected because their row-number ids clash with a
   assert.deepEqual(cluster.tracks.map(({ title }) => title).sort(), names(0, 1300).sort())
 })
 
-test('music-queue load: when a full queue ends the import, the summary still counts a row with another song’s id as refused', async () => {
+test('music-queue load: the summary counts a row refused for a duplicate id even if the import stops early on a full queue', async () => {
   await writeFile(file, 'id,title\na,Blue\na,Red\nb,Grey\nc,Tin\n')
   cluster.maxTracks = 2
   assert.equal((await load()).stdout, '3 rows: 2 added, 0 already queued, 1 refused\n')

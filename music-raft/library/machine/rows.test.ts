@@ -46,7 +46,7 @@ for (const [kind, derive] of Object.entries({
   Map: (text: string) => new Map([[1, { letters: asSet(text) }]]),
   Letters: (text: string) => new Letters(text),
 })) {
-  test(`library: a snapshot of state that holds a ${kind} object, which JSON drops, succeeds only if the state machine’s load() rebuilds it`, () => {
+  test(`library: if the state holds a ${kind} object, which JSON cannot store, a snapshot succeeds only if load() can rebuild that object`, () => {
     const { machine, replica, seen } = opened(derive)
     for (const chunks of [replica.snapshot(), replica.backup()]) {
       assert.match(String(Buffer.concat([...chunks])), /\n\{"text":"cd","derived":\{\}\}\n$/)
@@ -63,7 +63,7 @@ for (const [kind, derive] of Object.entries({
   })
 }
 
-test('library: snapshot verification passes if the state machine’s load() reorders records or adds fields, but fails if it mixes up values', () => {
+test('library: a snapshot’s save-and-load check tolerates reordered records and added fields, but not values swapped between records', () => {
   const save = (after: (items: Item[]) => Item[]) => [...opened(asSet, after).replica.snapshot()]
   save((items) => items.map(({ text, derived }) => ({ derived, text })).reverse())
   save((items) => items.map((item) => ({ ...item, added: 1 })))

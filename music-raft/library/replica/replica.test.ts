@@ -41,7 +41,7 @@ function registered(of = machine): Replica {
   return replica
 }
 
-test('Replica: a batch is applied once, and each result reflects the state right after its command', () => {
+test('Replica: a retried batch of commands is applied only once, and each command’s result is unaffected by later commands in the batch', () => {
   const replica = registered()
   const results = ['[["x"]]', '[["x","y"]]']
   assert.deepEqual(apply(replica, notes(2, 'x', 'y')), results)
@@ -136,7 +136,7 @@ test('Replica: the leader’s check before proposing rejects a malformed batch o
   }
 })
 
-test('Replica: restoring a snapshot or backup logs an error if downgraded state machine code lacks a command that was already applied', async () => {
+test('Replica: restoring a snapshot or backup logs an error if its state was built with a command that the running code does not define', async () => {
   const told: string[] = []
   const rolledBack = async (chunks: Iterable<Uint8Array>): Promise<Replica> => {
     const warnings = new Warnings((text, level) => told.push(`${level} ${text.slice(0, 18)}`))

@@ -231,7 +231,7 @@ test('playlist import: an artist that is a web address is read as it stands, wit
   )
 })
 
-test('playlist import: explicit options override what is detected in the list', async () => {
+test('playlist import: options that specify the columns or the artist/title order override auto-detection', async () => {
   const list = 'Party\nid,title,artist,Len,Who\n7,Me,Blue,225,You\n'
   assert.deepEqual(await read(list, { title: 'ARTIST', artist: 2, id: 'who' }), [`You: ${BLUE}`])
   assert.deepEqual(await read(list, { id: 0, artist: 0, duration: 0 }), ['Me: Me /  / 0'])

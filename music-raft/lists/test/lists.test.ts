@@ -326,7 +326,7 @@ async function secondsUnder(
   return songs.map((song) => Number(song.split(' / ').at(-1)))
 }
 
-test('playlist import: in a CSV with the native columns (id, title, artist, duration), durations up to 86,400 are read as seconds', async () => {
+test('playlist import: in a CSV with this project’s own columns (id, title, artist, duration), durations up to 86,400 are read as seconds', async () => {
   for (const heading of ['id,title,artist,duration', 'id,duration', 'Title, ID ,Duration']) {
     for (const values of [[50400, 61200], [7200, 14400], [86400], [0, 3, 225, 43201]]) {
       assert.deepEqual(await secondsUnder(heading, values), values, heading)
@@ -337,7 +337,7 @@ test('playlist import: in a CSV with the native columns (id, title, artist, dura
   assert.deepEqual(await secondsUnder('id,duration', [50400, '', 'soon']), [50400, 0, Number.NaN])
 })
 
-test('playlist import: durations like 50400 are read as milliseconds if the CSV is third-party, any duration exceeds 86,400, or the user says so', async () => {
+test('playlist import: a duration of 50400 is read as milliseconds in another program’s CSV, next to a value above 86,400, or on request', async () => {
   for (const heading of ['title,artist,duration', 'id;title;duration', 'id,title,album,duration']) {
     assert.deepEqual(await secondsUnder(heading, [50400, 61200]), [50, 61], heading)
   }

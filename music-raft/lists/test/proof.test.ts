@@ -13,7 +13,7 @@ const entry = (name: string, path: string) => `#EXTINF:200,${name}\n${path}.mp3\
 const turned = (title: string) => entry(`${title} - Me`, `/Me/First/01 ${title}`)
 const OPEN = entry('Left - Right', 'track')
 
-test('playlist import: entries are read as "title - artist" only if most file paths show that order and none contradicts it', async () => {
+test('playlist import: an ambiguous M3U entry "A - B" is read title first only if most entries’ file paths show that order and none the opposite', async () => {
   const [blue, red, grey] = [turned('Blue'), turned('Red'), turned('Grey')]
   for (const [list, last] of [
     [blue + red, 'Left / Right / 200'],
@@ -103,7 +103,7 @@ test('playlist import: in "artist - 22 - title", the number is stripped as a tra
   }
 })
 
-test('playlist import: a standard column heading such as "Seconds" wins over a guess such as "Len", unless its values are implausible', async () => {
+test('playlist import: if two columns could supply a field, the standard heading wins ("Seconds" over "Len"), unless its values are implausible', async () => {
   for (const [list, doubt] of [
     ['Title,Lead Singer,Album Artist,Length\nBlue,Ann,Me,225', /artist .* may be "Lead Singer"/],
     ['Len,Title,Artist,Time\n4,Blue,Me,3:45', /duration .* may be "Len"/],

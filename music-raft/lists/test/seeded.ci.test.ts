@@ -15,7 +15,7 @@ function expected(known: readonly Song[], isTimed: boolean): string[] {
 }
 
 for (const [name, { file, isTimed, write }] of Object.entries(FORMS)) {
-  test(`playlist import: random songs round-trip through a ${name} playlist, with default options and with those that warnings suggest`, async () => {
+  test(`playlist import: random songs written as a ${name} playlist are read back unchanged, also after following a warning’s advice`, async () => {
     const readsBack = async (known: Song[]) => {
       const list = write(known)
       const { warnings } = (await open(list, {}, file)).decision

@@ -74,7 +74,7 @@ test('client sessions: a retry is deduplicated even if it comes through a node w
   assert.equal(replica.do(PLAY(6), by(1, 2)).replayed, true)
 })
 
-test('client sessions: an older request id is stale and not applied', () => {
+test('client sessions: a request whose id is lower than the client’s latest is rejected as stale and not applied', () => {
   const replica = new Replica()
   replica.do(ADD('a'), by(1, 7))
   const stale = replica.do(ADD('b'), by(1, 6))
@@ -158,7 +158,7 @@ test('client sessions: cached responses survive a snapshot and a restart, and ke
   assert.equal(twin.machine.stateHash(), replica.machine.stateHash())
 })
 
-test('client sessions: a retry is rejected if its session may have been evicted, but a first attempt without a session is applied', () => {
+test('client sessions: a retry is rejected if the record of its first attempt may have been evicted, while new clients are still served', () => {
   const replica = new Replica()
   const vote = (n: number, triedAgo: number) =>
     replica.do(VOTE('a'), { ...by(n, 1, 3), triedAgo }).code

@@ -72,7 +72,7 @@ test('async_storage_writes_append_aba_race: an entry that is overwritten and the
   assert.deepEqual([a, b, again].map(savedAfter), [0, 0, 1])
 })
 
-test('SaveTracker: confirming a save confirms all earlier ones, and confirming an unknown save is an error', () => {
+test('SaveTracker: marking a storage write as durable also marks all earlier ones, and marking one that was never issued is an error', () => {
   const hardState = { currentTerm: 0, votedFor: null, recovering: 0 }
   const saves = new SaveTracker(0, hardState)
   for (const last of [1, 2, 3]) saves.take(hardState, last, false)
@@ -84,7 +84,7 @@ test('SaveTracker: confirming a save confirms all earlier ones, and confirming a
   assert.throws(() => saves.confirm(4), /never handed out/)
 })
 
-test('TestLeaderMsgAppSelfAckAfterTermChange: a save confirmed after stepping down commits nothing', () => {
+test('TestLeaderMsgAppSelfAckAfterTermChange: a leader’s log write that completes after it has stepped down commits nothing', () => {
   const server = new SingleNode({ ...start, voters: [1] })
   server.step({ kind: 'campaign' })
   server.step({ kind: 'saved', id: take(server).save?.id ?? 0 })

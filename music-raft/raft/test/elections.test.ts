@@ -64,7 +64,7 @@ for (const preVote of [false, true]) {
       }
     })
 
-    test(`TestLeaderElectionOverwriteNewerLogs${suffix}: a new leader overwrites an uncommitted entry even if its own entry there has an older term`, () => {
+    test(`TestLeaderElectionOverwriteNewerLogs${suffix}: a new leader’s term-1 entry replaces a follower’s uncommitted term-2 entry`, () => {
       // n1 won term 1, n3 won term 2 and told nobody, n4 and n5 voted for n3.
       const cluster = withLogs({ size: 5, preVote }, { 1: [1], 2: [1], 3: [2], 4: [], 5: [] })
       for (const id of [4, 5]) {
@@ -224,7 +224,7 @@ test('TestAllServerStepdown: every role steps down on a higher term', () => {
 })
 
 for (const name of ['TestCandidateResetTermMsgHeartbeat', 'TestCandidateResetTermMsgApp']) {
-  test(`${name}: an isolated candidate rejoins in the leader’s term`, () => {
+  test(`${name}: after a partition heals, a formerly isolated candidate and the other nodes agree on one term and one leader`, () => {
     const cluster = new Cluster({ size: 3, preVote: false, checkQuorum: false })
     cluster.elect(1)
     cluster.isolate(3)
@@ -322,7 +322,7 @@ test('TestStateTransition, TestCampaignWhileLeader: a leader ignores a request t
   assert.equal(server.node.ready(), null, 'and owes nothing')
 })
 
-test('leader election: votes from other rounds, other terms or non-voters are not counted', () => {
+test('leader election: duplicate votes, votes from non-voters and responses to an earlier term’s RequestVote are not counted', () => {
   const server = new SingleNode({ voters: ids(5), preVote: false })
   const old = server.step({ kind: 'campaign' }).sent('RequestVote')
   const asked = server.tick(19).sent('RequestVote')

@@ -20,7 +20,7 @@ function replicating(options = {}): SingleNode {
   return server
 }
 
-describe('probing', () => {
+describe('a leader’s tracking of followers, and its probing for the point where their logs match', () => {
   test('TestProgressLeader: a leader’s status shows its own persisted log index, and does not list the leader among its followers', () => {
     const server = new SingleNode({ voters: [1, 2] }).lead()
     server.drainReady()
@@ -33,7 +33,7 @@ describe('probing', () => {
     )
   })
 
-  test('TestProgressPaused, TestSendAppendForProgressProbe: a probe sends one message, then waits for a response or heartbeat', () => {
+  test('TestProgressPaused, TestSendAppendForProgressProbe: while a probe is unanswered, the leader sends that follower only heartbeats', () => {
     const server = new SingleNode({ heartbeatTicks: 3 }).lead()
     assert.equal(toTwo(server).length, 1, 'the no-op is the probe')
     for (let i = 0; i < 3; i += 1) assert.deepEqual(toTwo(server.propose()), [])
@@ -231,8 +231,8 @@ describe('the in-flight window', () => {
   })
 })
 
-describe('bounds', () => {
-  test('TestUncommittedEntryLimit: proposals are rejected at the limit, and accepted again below it', () => {
+describe('limits on log size and memory use', () => {
+  test('TestUncommittedEntryLimit: proposals are rejected when uncommitted entries reach their byte limit, and accepted again once those commit', () => {
     const size = entry(1, 2, 'ADD', bytes('x')).encoded.length
     const server = replicating({ maxUncommittedBytes: 4 * size })
     for (let i = 0; i < 6; i += 1) server.propose()

@@ -198,7 +198,7 @@ test('TestHandleHeartbeat: the commit index advances only over matching entries,
   assert.deepEqual([beat(2), beat(3), beat(1), beat(9, 0, 0)], [2, 3, 3, 3])
 })
 
-test('TestHandleHeartbeatResp: a follower behind is sent what it lacks, and then left alone', () => {
+test('TestHandleHeartbeatResp: a lagging follower is sent its missing entries, and after that only empty heartbeats', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.isolate(3)

@@ -344,7 +344,7 @@ describe('the leader leaves', () => {
     assert([2, 3].includes(cluster.leader?.id ?? 0), 'without an election timeout')
   })
 
-  test('§4.2.2 a server whose own removal is uncommitted can be elected to commit it', () => {
+  test('§4.2.2 if the leader of two servers restarts with its own removal uncommitted, the removal still completes and the other server leads', () => {
     const cluster = new Cluster({ voters: [1, 2] })
     cluster.elect(1)
     cluster.isolate(1)

@@ -181,7 +181,7 @@ describe('§5.2 elections', () => {
     ['TestFollowersElectionTimeoutNonconflict', 'follower'],
     ['TestCandidatesElectionTimeoutNonconflict', 'candidate'],
   ] as const) {
-    test(`${name}: usually only one server times out first`, () => {
+    test(`${name}: with randomized election timeouts, servers usually do not tie for the first timeout`, () => {
       let conflicts = 0
       const rounds = 1000
       const servers = ids(5).map((id) => plainServer({ id, voters: ids(5), seed: id * 77 }))

@@ -175,7 +175,7 @@ test('a follower retries a lost ReadIndex request, and eventually gives up', () 
   assert.equal(cluster.server(2).status.pendingReads, 0)
 })
 
-test('a late ReadIndex response confirms the read it was requested for, even after a retry, but no read that began later', () => {
+test('a follower accepts a late response to a ReadIndex request that it has since resent, but only for reads begun before the first send', () => {
   const server = new SingleNode({})
   const heartbeat = () => server.receive('AppendEntries', { from: 2, term: 1 })
   heartbeat().drainReady()

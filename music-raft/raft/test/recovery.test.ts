@@ -82,7 +82,7 @@ test('a server whose disk was wiped is a full voter again once the others commit
   assert.equal(cluster.server(1).commands.at(-1), 'ADD x')
 })
 
-test('by the time a server wiped during an election may vote again, its log is ahead of that election’s candidate', () => {
+test('when a server wiped during an election regains the right to vote, it holds a committed entry that the election’s candidate lacks', () => {
   const cluster = new Cluster({ size: 5, preVote: false })
   cluster.elect(1)
   cluster.tick()

@@ -133,7 +133,7 @@ describe('known bugs of other Raft implementations', () => {
     assert.deepEqual(save?.hardState, { currentTerm: 9, votedFor: null, recovering: 0 })
   })
 
-  test('a follower that receives entries it already has keeps its later entries, but does not commit them', () => {
+  test('an AppendEntries that repeats a prefix of a follower’s log truncates nothing, and commits nothing beyond that prefix', () => {
     const server = new SingleNode({ entries: log(1, 1, 2), currentTerm: 2 })
     const given = { from: 2, term: 2, entries: log(1, 1), leaderCommit: 3 }
     const { save } = server.receive('AppendEntries', given).drainReady()

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { SingleNode } from './build.ts'
 
-describe('what a follower is sent', () => {
+describe('flow control towards a slow follower', () => {
   const KIB = 1024
   const toTwo = (server: SingleNode) => server.sent('AppendEntries').filter(({ to }) => to === 2)
   const kibOf = (appends: ReturnType<typeof toTwo>) =>
@@ -27,7 +27,7 @@ describe('what a follower is sent', () => {
     assert(kibOf(toTwo(server)) < 48)
   })
 
-  test('the leader sends an unresponsive follower four heartbeats in a thousand reads, instead of one per read', () => {
+  test('while confirming 1,000 reads, the leader sends an unresponsive follower only four heartbeats, not one per read', () => {
     const server = new SingleNode().lead().acknowledge(2, 3)
     const sent = Array.from({ length: 1000 }, (_, requestId) => {
       const appends = server.step({ kind: 'read', requestId }).sent('AppendEntries')

@@ -283,7 +283,7 @@ describe('sending a snapshot', () => {
     [10, 22, 'are kept if they are smaller than the snapshot'],
     [100, 120, 'are compacted if the snapshot is smaller'],
   ] as const) {
-    test(`the entries that a slow follower lacks ${what}`, () => {
+    test(`when the leader takes a snapshot, the log entries that a slow follower still lacks ${what}`, () => {
       const cluster = new Cluster({ size: 3, trailingEntries: 2 })
       cluster.elect(1)
       for (let i = 0; i < 20; i += 1) cluster.propose(1, `song ${i}`)

@@ -55,7 +55,7 @@ test('a server with an outdated term is still elected if it is the only live one
   assert.equal(cluster.leader?.id, 3, 'n2 lacks an entry, so only n3 can')
 })
 
-test('a vote survives a crash even if it was cast in a term that the server had already persisted', () => {
+test('a server that adopts a term first and votes in it later persists that vote, and casts no second one after a crash', () => {
   const cluster = watched({ size: 5, ...original })
   for (const server of cluster.servers.values()) {
     server.crash()

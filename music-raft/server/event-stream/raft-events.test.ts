@@ -106,7 +106,7 @@ test('above its rate limit, the event stream reports Raft messages as counts, bu
   assert.equal(of('message').at(-1)?.number, 51, 'later there is room again')
 })
 
-test('the leader’s start time, as a node reports it, does not change when that node later becomes a follower', () => {
+test('the time at which a node learned of the current leader (leaderSince) is not reset when the node then becomes a follower', () => {
   const { events, clock, look } = watched()
   clock.advance(1000)
   events.event({ kind: 'leaderChanged', leaderId: 2, term: 3 })

@@ -64,7 +64,7 @@ test('an empty node joins no cluster while its peers report two different ones',
   assert.match(found.log, /hears of several clusters, old and new: stop the nodes of all but one/)
 })
 
-test('an empty node bootstraps a cluster despite a peer with a nonzero term, if all peers have answered and none holds client writes', async () => {
+test('a peer that has seen an election but holds no client writes does not stop an empty node from bootstrapping, once all peers answer', async () => {
   const elected = { ...empty, lastIndex: 1, term: 2 }
   const found = await concludes([elected, empty, empty, null], [elected, empty, empty, empty])
   assert.deepEqual([found.clusterId, found.term], ['', 2])
@@ -118,7 +118,7 @@ async function starts(answer: (id: number, now: number) => PositionInfo | null) 
   return { clusterId, now, answered }
 }
 
-test('while cluster discovery waits for one node to start, it does not query the nodes that have answered again', async () => {
+test('a starting node that waits for one missing peer polls only that peer, not those that have already answered', async () => {
   const found = await starts((id, now) => (id === 5 && now < 800 ? null : empty))
   assert.deepEqual(found, { clusterId: '', now: 800, answered: 4 })
 })
@@ -128,7 +128,7 @@ test('if a peer is down, an empty node waits 5 s before bootstrapping a new clus
   assert.equal((await starts((id) => (id === 5 ? null : { ...inUse, clusterId: 'a' }))).now, 0)
 })
 
-test('an empty node joins instead of bootstrapping if its peers report a cluster just as its wait for a missing peer ends', async () => {
+test('an empty node asks its peers again before bootstrapping, and joins a cluster that they formed while it waited', async () => {
   const member = { ...empty, clusterId: 'a' }
   const found = await starts((id, now) => (id === 5 ? null : now < 5000 ? empty : member))
   assert.equal(found.clusterId, 'a')

@@ -73,7 +73,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual(leaderAndTerm(cluster), [1, 1])
   })
 
-  test('a leader transfers leadership if one follower is partitioned from it and a firewall blocks the other’s requests to it', () => {
+  test('a leader transfers leadership if neither follower can send it requests: one is partitioned from it, one blocked by a one-way firewall', () => {
     const cluster = led(3)
     cluster.partition([1], [3])
     firewall(cluster, [2], [1])
@@ -96,7 +96,7 @@ describe('a leader whose entries reach nobody', () => {
     assert.deepEqual(leaderAndTerm(cluster), [2, 2])
   })
 
-  test('a leader that cannot commit keeps leading while its only follower is catching up', () => {
+  test('a leader whose entries are lost in transit keeps leading if its only live follower lacks those entries', () => {
     const cluster = led(3)
     cluster.crash(3)
     cluster.filter = withoutEntries
@@ -141,7 +141,7 @@ test('a leader that gives up leadership because its state machine is blocked or 
   }
 })
 
-test('confirming a read for a voter, but not for a learner, counts as progress that resets the leadership transfer backoff', () => {
+test('the backoff between automatic leadership transfers resets when the leader serves a voter’s ReadIndex request, but not a learner’s', () => {
   const { raft } = led(4).facts(1)
   const { voters } = raft.configuration
   const configuration = { voters: voters.slice(0, 3), learners: voters.slice(3) }
@@ -155,7 +155,7 @@ test('confirming a read for a voter, but not for a learner, counts as progress t
   assert.deepEqual([3, 4].map(backoffAfterReadOf), [1, 2])
 })
 
-describe('backoff, while no leader can commit', () => {
+describe('backoff between automatic leadership transfers', () => {
   /** The seconds that each of the next terms lasts. */
   const termSeconds = (cluster: Cluster, terms: number) => {
     cluster.filter = (message) => message.type !== 'AppendEntries' || message.entries.length === 0
@@ -168,7 +168,7 @@ describe('backoff, while no leader can commit', () => {
     })
   }
 
-  test('successive leaders that cannot commit wait twice as long before handing over, up to a minute, until a request succeeds', () => {
+  test('while no leader can commit, the wait before each leadership transfer doubles, up to a minute; a successful request resets it', () => {
     const cluster = led(9)
     assert.deepEqual(termSeconds(cluster, 7), [5, 5, 10, 19, 39, 60, 60])
     cluster.heal()

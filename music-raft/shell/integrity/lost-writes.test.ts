@@ -143,7 +143,7 @@ test('a follower treats a log hash that differs from its own as data loss only i
   assert(!restarted(5, 2, 2).detector.admits(message))
 })
 
-test('a follower detects that committed entries were lost if the leader’s read index is below what it had applied before asking', () => {
+test('a follower reports data loss if a ReadIndex response is below an index that the follower had applied before sending the request', () => {
   const { detector, member } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })
@@ -156,7 +156,7 @@ test('a follower detects that committed entries were lost if the leader’s read
   assert.equal(member.identity.forked, true)
 })
 
-test('a follower that retries a ReadIndex request suspects no data loss if the read index lacks only entries applied since the first try', () => {
+test('a follower reports no data loss if a ReadIndex response misses only entries applied between the request and its retry', () => {
   const { detector } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })

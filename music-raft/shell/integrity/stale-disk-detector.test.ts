@@ -84,14 +84,14 @@ test('a peer that has rejoined with a new disk is rejected if it later comes bac
   assert.equal(await (await again()).accepts({ disk: 'a', term: 9, index: 9 }), false)
 })
 
-test('a caller that uses a member’s node id without proving its cluster cannot get that member’s real disk rejected as outdated', async () => {
+test('an unverified caller that claims to be a member with a new disk does not get the real member locked out', async () => {
   const { accepts } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
   assert.equal(await accepts({ disk: 'stranger', term: 1, index: 1 }, false), true)
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
 })
 
-test('a node persists each peer’s last known disk id, term and log index without changing its own stored identity', async () => {
+test('a node saves each peer’s last reported disk id, term and log index in its identity file, and keeps the file’s other fields', async () => {
   const { accepts, fileSystem } = await node1()
   const before = (await readIdentity('/node1', fileSystem)) as Identity
   await accepts({ disk: 'a', term: 2, index: 9 })
@@ -106,7 +106,7 @@ test('a peer that briefly runs on an unknown disk with a shorter log is accepted
   assert.equal(await accepts({ disk: 'right', term: 2, index: 9 }), true)
 })
 
-test('a node asks a peer that was unreachable at startup what it remembers of the node’s log, and stops if its own disk has less', async () => {
+test('a running node stops if a peer that was unreachable at startup later reveals that the node’s disk was rolled back', async () => {
   for (const knownIndex of [0, 5]) {
     const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false, absentAt: 0 }
     const answers = [null, { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex }]
@@ -123,14 +123,14 @@ test('a node asks a peer that was unreachable at startup what it remembers of th
   }
 })
 
-test('a peer that reports fewer entries than it has acknowledged is rejected, even if this is its first report about its disk', async () => {
+test('a peer that reports a shorter log than it has acknowledged is rejected as rolled back, even with no earlier report to compare', async () => {
   const { accepts, confirms } = await node1()
   confirms(1, 4)
   assert.equal(await accepts({ disk: 'a', term: 1, index: 3 }), false)
   assert.equal(await accepts({ disk: 'a', term: 1, index: 4 }), true)
 })
 
-test('after forced recovery as a one-node cluster, a node refuses to start if a former member knows that its log was once longer', async () => {
+test('a node forcibly recovered as a one-node cluster refuses to start if a former member reveals that the node’s disk was rolled back', async () => {
   const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false, absentAt: 0 }
   const known = { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex: 5 }
   const peers = { position: async (id: number) => (id === 4 ? known : null) }

@@ -22,7 +22,7 @@ test('a node whose state machine hash equals the leader’s records no mismatch'
   assert.equal(String(check.latest), '2048 aa 1')
 })
 
-test('a node whose state machine hash differs from the leader’s marks itself inconsistent until another node’s later hash matches', () => {
+test('a node whose state hash differs from the leader’s counts as diverged until a later comparison with another node matches', () => {
   const { compare } = replica('bb')
   const divergence = { index: 1024, own: 'bb', leader: 'aa' }
   assert.deepEqual(compare(1024, 'aa'), divergence)
@@ -30,7 +30,7 @@ test('a node whose state machine hash differs from the leader’s marks itself i
   assert.equal(compare(2048, 'bb', 3), null)
 })
 
-test('during log replay, older comparisons of state machine hashes do not override the stored result of a newer one', () => {
+test('a node’s saved verdict on whether its state matches the leader’s is not overwritten by a comparison at an earlier log index', () => {
   const stored = { index: 2048, own: 'bb', leader: 'aa' }
   assert.deepEqual(replica('bb', 1, stored).compare(1024, 'bb'), stored)
   assert.equal(replica('bb', 1, { ...stored, leader: 'bb' }).compare(1024, 'aa'), null)
@@ -40,7 +40,7 @@ test('a stored mismatch with the leader’s state machine hash is cleared if rep
   assert.equal(replica('aa', 1, { index: 2048, own: 'bb', leader: 'aa' }).compare(2048, 'aa'), null)
 })
 
-test('a node hashes its state machine, to compare replicas, at each new leader’s no-op after the first 1,024 entries', () => {
+test('a node hashes its state for comparison with other replicas when it applies a no-op, except in the log’s first 1,024 entries', () => {
   const check = new StateCheck(1, { stateHash: () => 'aa' })
   const latest = [1023, 1025].map((index) => {
     check.applied({ ...add(index, 1, ''), command: NOOP })

@@ -34,7 +34,7 @@ function learner(told: { clusterId: string; absentAt: number }) {
   return { check, world, isRemovedAt }
 }
 
-test('a node asks its peers whether it was removed only while no leader contacts it, and an AppendEntries cancels their “yes”', async () => {
+test('a node that hears from no leader asks its peers whether it was removed, but considers itself a member again on any AppendEntries', async () => {
   const { check, world, isRemovedAt } = learner({ clusterId: 'a', absentAt: 8 })
   check.received({ type: 'AppendEntries' })
   assert.deepEqual([await isRemovedAt(999), world.asked], [false, 0])

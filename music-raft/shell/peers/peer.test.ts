@@ -245,7 +245,7 @@ test('a write that waits for a connection to a dead leader is refused as soon as
   assert((await Promise.race([refusal, nextTurn])) instanceof Refused)
 })
 
-test('forwarded writes are refused while the leader’s address leads to a different node, and succeed once it is right again', async (t) => {
+test('a follower’s forwarded writes are refused while the wrong node answers at the leader’s address, and succeed once the leader does', async (t) => {
   const other = await serveNode(t, { id: 3 })
   const leader = await serveNode(t, {
     write: async ({ data }) => responding(data),
@@ -266,7 +266,7 @@ test('forwarded writes are refused while the leader’s address leads to a diffe
   })
 })
 
-test('a node that stops answers the writes under way before it ends their streams', async (t) => {
+test('a leader that shuts down answers the forwarded writes in progress before it closes its gRPC streams', async (t) => {
   let apply: () => void = () => undefined
   const applied = new Promise<void>((resolve) => {
     apply = resolve

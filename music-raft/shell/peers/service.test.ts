@@ -85,7 +85,7 @@ test('a Raft message without a cluster id is accepted only from a member', async
   assert.deepEqual([...outsider.received, ...member.received], [])
 })
 
-test('a peer’s report of its term and last index decodes to null if it has no disk id, but not merely because both are 0', () => {
+test('readPosition treats a peer’s reported term and last index as absent if the disk id is empty, but accepts term 0 and index 0', () => {
   const asked = { envelope: null, term: 0, lastIndex: 0 }
   assert.equal(readPosition({ ...asked, disk: '' }), null)
   assert.deepEqual(readPosition({ ...asked, disk: 'a' }), { disk: 'a', term: 0, index: 0 })

@@ -32,7 +32,7 @@ async function entryOf(command: string, triedFrom: number, oldest: number): Prom
   return code || written
 }
 
-test('rolling upgrade: a write of a new log entry type is refused until all members support the type, and so is its retry', async () => {
+test('rolling upgrade: a write that needs a new log entry type, first attempt or retry, is refused until all members support that type', async () => {
   const byVersion = (command: string, triedFrom: number) =>
     Promise.all([1, 2, 3].map((oldest) => entryOf(command, triedFrom, oldest)))
   const WAITS = 'UPGRADE_UNFINISHED'

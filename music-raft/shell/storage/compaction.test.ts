@@ -127,7 +127,7 @@ describe('the log is compacted by entry count, by bytes, or by time', () => {
     assert.equal(taken.length, 3)
   })
 
-  test('with growsWithState, the log may exceed maxLogBytes: the next snapshot waits until the log is large relative to the last one', async () => {
+  test('with the growsWithState option, a large state lets the log grow beyond maxLogBytes before the next snapshot is taken', async () => {
     const { length } = entry(1, 200).encoded
     const policy = { maxLogBytes: 20 * length, growsWithState: true, growth: 2 }
     const { taken, apply } = compactor(policy, 400 * length)

@@ -32,7 +32,7 @@ test('a node can start after a kill or power loss at any step of initializing it
   assert(steps > 15, `only ${steps} steps`)
 })
 
-test('a node starts as new if its data directory holds only a file that points to a data subfolder which was never created', async () => {
+test('a node starts as new if its first start was interrupted after recording its data subfolder’s name but before creating the subfolder', async () => {
   const disk = new MemoryDisk()
   disk.put('/node1/current', Buffer.from('data-1\n'))
   assert.equal((await open(disk)).identity.hasBegun, false)
@@ -45,7 +45,7 @@ test('a Raft node refuses a data directory that belongs to a picture store node,
   assert.deepEqual(disk.paths, ['/node1/identity.json'])
 })
 
-test('no corrupted byte in the file that points to the active data folder makes a used disk look empty', async () => {
+test('corrupting any byte of the file that names a node’s active data subfolder gives an error or the right subfolder, never another', async () => {
   const disk = new MemoryDisk()
   await (await open(disk)).storage.close()
   const sound = Buffer.from(disk.bytes('/node1/current'))
@@ -58,14 +58,14 @@ test('no corrupted byte in the file that points to the active data folder makes 
   }
 })
 
-test('a data directory is reported as corrupt, not as empty, if it has a subfolder from a repair but no file naming the active subfolder', async () => {
+test('a data directory with data in a second subfolder is reported as corrupt, not empty, if the file naming the active subfolder is missing', async () => {
   const disk = new MemoryDisk()
   await disk.makeDirectory('/node1/data-2')
   disk.put('/node1/data-2/identity.json', Buffer.from('{}'))
   await assert.rejects(open(disk), { name: 'CorruptLog', message: /is missing.*data-2/ })
 })
 
-test('after a repair switches to a new, empty data folder, the node uses it although the old one remains', async () => {
+test('after switchDataFolder, a node’s active data folder is the new, empty one, although the old one still exists', async () => {
   const disk = new MemoryDisk()
   await (await open(disk)).storage.close()
   const folder = await nextDataFolder('/node1', disk)

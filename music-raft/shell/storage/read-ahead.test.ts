@@ -25,7 +25,7 @@ async function all(chunks: AsyncIterable<Uint8Array>): Promise<number[]> {
   return bytes
 }
 
-test('serializing a snapshot yields to the event loop, and a hung disk at most doubles the time it takes', async () => {
+test('snapshot serialization yields to the event loop, and finishes in memory, in at most twice the time, if the disk hangs', async () => {
   const { seen, chunks, options } = source()
   let turns = 0
   const hung = async (made: AsyncIterable<Uint8Array>) => {
@@ -37,7 +37,7 @@ test('serializing a snapshot yields to the event loop, and a hung disk at most d
   assert(seen.sleptMs > 90 && seen.sleptMs <= 100, `${seen.sleptMs} ms`)
 })
 
-test('readAhead calls onEnd exactly once if producing the chunks fails, writing them fails, or it is aborted', async () => {
+test('the snapshot write buffer (readAhead) calls its onEnd callback exactly once on a serialization error, a write error or an abort', async () => {
   const failing = source(true)
   await assert.rejects(readAhead(failing.chunks, all, failing.options), /no more/)
   const full = source()

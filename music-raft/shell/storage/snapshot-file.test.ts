@@ -23,7 +23,7 @@ async function diskWith(index: number, bytes: Uint8Array) {
   return { disk, file, snapshot }
 }
 
-describe('a snapshot is one file', () => {
+describe('the snapshot file', () => {
   test('after a crash, a snapshot that was written but not yet made current is ignored, and the previous one is read back', async () => {
     const bytes = Buffer.alloc(200_000, 9)
     const { disk, file } = await diskWith(9, bytes)

@@ -7,7 +7,7 @@ import { Cluster } from './cluster.ts'
 
 const machine = await exampleMachine()
 
-test('a leader behind a firewall is replaced, and a node that cannot serve says so in its status and its log', async (context) => {
+test('a leader whose inbound connections are blocked is replaced, and a node that cannot reach a leader reports not ready and logs why', async (context) => {
   const cluster = await Cluster.plan(context, machine, 3)
   const names = cluster.ids.map(String)
   const portOf = (name: string) => Number(cluster.peers[Number(name)]?.split(':')[1])

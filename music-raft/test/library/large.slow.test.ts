@@ -32,7 +32,7 @@ async function fill(node: NodeOf<typeof list>, writes: number): Promise<void> {
   for (let at = 0; at < writes; at += 1) await node.write('fill', FILLER)
 }
 
-test('library: random values read back as after a JSON round trip, both after a restart and after restoring a backup', async (context) => {
+test('library: after a restart or a restore from backup, each randomly generated value reads back as JSON.parse(JSON.stringify(value))', async (context) => {
   const cluster = await Cluster.start(context, list, 1)
   const samples = Array.from({ length: 300 }, (_, at) => sample(new Random(at + 1, 'value'), 0.2))
   const pushAll = () =>

@@ -7,7 +7,7 @@ import { restoreBackup } from '../../library/index.ts'
 import { Cluster } from './cluster.ts'
 import { bankOf } from './operator/bank.ts'
 
-test('an older state machine version that opens a newer one’s snapshot logs an error, or fails to start without changing the disk', async (context) => {
+test('a downgraded node logs an error if a newer command has changed its state, and fails to start, disk intact, if it cannot load the snapshot', async (context) => {
   const first = await Cluster.start(context, bankOf(3), 1)
   await first.node(1).write('fee', 7 as never)
   const file = join(first.folder, 'backup')

@@ -26,7 +26,7 @@ async function grown(context: TestContext, founders: number, size: number) {
   return { cluster, first }
 }
 
-describe('a node with an empty disk and old peers', { concurrency: true }, () => {
+describe('a wiped node with an outdated peer list', { concurrency: true }, () => {
   test('a wiped node rejoins the cluster that it once bootstrapped alone, and warns that its peer list is outdated', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.logs(/^1 warn Node 1 has the members 1, 2, 3, but its peers are 1\./)

@@ -13,7 +13,7 @@ const ONE = { key: 'n', amount: 1 }
 const STALE = { stale: true }
 const count = (values: Map<string, unknown>) => values.get('n')
 
-describe('what a node reports to the application that embeds it', { concurrency: 3 }, () => {
+describe('listeners, status, errors and backups in the library’s API', { concurrency: 3 }, () => {
   test('library: on every node, an onChange listener gets to see the latest write, even if other listeners throw', async (context) => {
     const cluster = await Cluster.start(context, machine, 3)
     assert.deepEqual(cluster.linesWith(/^\d (warn|error)/), [], 'a start is no trouble')
@@ -118,7 +118,7 @@ describe('what a node reports to the application that embeds it', { concurrency:
   })
 
   for (const isRestarted of [false, true]) {
-    test(`library: the only survivor of three nodes backs up all its data${isRestarted ? ', after a restart' : ''}`, async (context) => {
+    test(`library: a backup of the only survivor of three nodes includes even its uncommitted entries${isRestarted ? ', after a restart' : ''}`, async (context) => {
       const cluster = await Cluster.start(context, machine, 3)
       const leader = await cluster.leader()
       const { id } = leader.status()

@@ -58,6 +58,6 @@ test('under lasting partial failures, Raft library nodes that report ready serve
   await run(60, () => keyValueWorkload(machine, 0))
 })
 
-test('even while snapshots block them, Raft library nodes that report ready serve requests, and a healthy majority reports ready', async () => {
+test('with partial failures and pauses for snapshots, library nodes that report ready serve requests, and a healthy majority reports ready', async () => {
   await run(60, () => keyValueWorkload(machine))
 })

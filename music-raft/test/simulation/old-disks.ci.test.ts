@@ -176,7 +176,7 @@ test('nodes whose entries differ from the leader’s at the same term and index 
   }
 })
 
-test('nodes whose committed entries conflict with a second leader of the same term stop, even if its log is shorter than theirs', async () => {
+test('if a disk rollback allows a second leader in one term, nodes with the first leader’s committed entries stop, even if their log is longer', async () => {
   for (const other of ['x', '']) {
     for (const snapshotEntries of [1, 1000]) {
       const songs = ['abcdefgh', other] as const
@@ -186,7 +186,7 @@ test('nodes whose committed entries conflict with a second leader of the same te
   }
 })
 
-test('if a node holding committed entries that the majority has overwritten is elected, the majority stops and no node serves reads', async () => {
+test('if a disk rollback splits the committed history and a node of the minority’s branch is elected, the majority stops and no read is served', async () => {
   const found = await fork({
     leaders: [1, 4],
     songs: ['a', 'x'],

@@ -46,7 +46,7 @@ test('cluster page: a leader of an old term is not called the leader', () => {
   assert.deepEqual([leadership.kind, 'id' in leadership && leadership.id], ['leader', 2])
 })
 
-test('cluster page: a leader known only from its followers’ reports is marked as not heard from', () => {
+test('cluster page: a leader that its followers name, but from which the page has received no event, is marked as not heard from', () => {
   const { model, tellers, take, now } = cluster()
   const asked = new EventFactory(2)
   asked.sequence = tellers[1].sequence
@@ -230,7 +230,7 @@ test('cluster page: the newest membership is shown, whichever node reported it',
   assert.equal(view.nodes.find(({ id }) => id === 4)?.freshness, 'never')
 })
 
-test('cluster page: a non-member is shown until a minute after its last event', () => {
+test('cluster page: a node that was removed from the cluster stays visible for a minute after its last event', () => {
   const { model, tellers, take, now, pass } = cluster()
   take(tellers[0].status(leader({ members: members([1, 2]), membershipIndex: 50 })))
   const ids = () => clusterView(model, now()).nodes.map(({ id }) => id)

@@ -12,7 +12,7 @@ function page() {
   return { confirmed: read(true), stale: read(false) }
 }
 
-test('queue page: a stale read is used only if it is at least as new as every earlier read', () => {
+test('queue page: a non-linearizable read is shown only if its log index is at least that of every earlier read', () => {
   const { confirmed, stale } = page()
   assert.ok(confirmed('a', 20) && confirmed('a', 19))
   const used = [0, 19, 20, 21, 20].map((index) => stale('a', index))
@@ -20,7 +20,7 @@ test('queue page: a stale read is used only if it is at least as new as every ea
   assert.ok(stale('a', 22, 0), 'the last song was played')
 })
 
-test('queue page: an empty queue is shown on first load only if a leader confirms it', () => {
+test('queue page: on first load, an empty queue is believed only from a linearizable read, not from a possibly stale one', () => {
   assert.equal(page().stale('a', 0, 0), false)
   assert.equal(page().stale('a', 5, 1), true)
   assert.equal(page().confirmed('a', 1, 0), true)

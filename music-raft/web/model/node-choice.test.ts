@@ -14,7 +14,7 @@ function choose(said: readonly (number | null | 'silent' | 'locked')[], present:
   return chooseRoute(new Map(probes), 2, present)
 }
 
-test('queue page: requests go to the node the page was loaded from, also during an election, and return to it once it recovers', () => {
+test('queue page: the browser prefers the node that served the page, even during an election, and switches back when that node recovers', () => {
   assert.deepEqual(choose([1, 1, 1]), OWN)
   assert.deepEqual(choose(['silent', null, 1]), OWN, 'node 3 still believes in the dead leader')
   assert.deepEqual(choose([null, null, null]), OWN)
@@ -28,7 +28,7 @@ test('queue page: the page fails over from a dead node to one with a leader, and
   assert.deepEqual(choose([2, 'silent', 2]), other(1), 'before the election any node will do')
 })
 
-test('queue page: the page leaves a node that is partitioned from the leader', () => {
+test('queue page: the browser switches to another node if its current one is partitioned from the leader', () => {
   assert.deepEqual(choose([3, null, 3]), other(1, true))
   assert.deepEqual(choose([3, 4, 3, 'silent', 3]), other(1, true))
 })

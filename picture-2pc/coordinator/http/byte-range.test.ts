@@ -42,7 +42,7 @@ async function slice(start: number, end: number, failure?: Error) {
   }
 }
 
-test('sliceOf yields a byte range of a stream, but throws before completing the range if the stream fails, even past the range', async () => {
+test('sliceOf withholds the end of a byte range until the whole source stream is read, so that a later stream error still fails the range', async () => {
   const damage = new Error('damaged')
   for (let start = 0; start < 10; start += 1) {
     for (let end = start + 1; end <= 10; end += 1) {

@@ -117,7 +117,7 @@ test('upload fan-out: a receiver that is still stalled at the deadline fails and
   assert.deepEqual(tooSlow, ['stuck'])
 })
 
-test('upload fan-out: a receiver is reported as the bottleneck only while the upload mostly waits for it', async () => {
+test('upload fan-out: a stalled receiver is reported as the bottleneck, and the report clears after the receiver resumes', async () => {
   const [fast, slow] = [receiver(), receiver({ name: 'slow', highWaterMark: 1 })]
   slow.stall()
   const fan = fanOut([fast.sink, slow.sink])

@@ -50,7 +50,7 @@ test('thumbnails: image features that the sharp library decodes differently from
 })
 
 test(
-  'thumbnails: a truncated picture gives the right dimensions or none',
+  'thumbnails: inspecting a truncated image file gives its true pixel count or 0, never a wrong count',
   NEEDS_SHARP,
   async () => {
     const { matched, unmatched } = await oddPictures()

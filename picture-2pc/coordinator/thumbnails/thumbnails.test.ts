@@ -67,7 +67,7 @@ test('thumbnails: a decoder process is reused, and replaced when its memory has 
   pidIn(await make(gif('c')))
 })
 
-test('thumbnails: if the decoder rejects a picture or crashes, the original is served instead, provided it is known to be small', async (t) => {
+test('thumbnails: if decoding fails or crashes, a small picture is served as its own thumbnail, while any other gives an error', async (t) => {
   const { thumbnails, make } = setUp(t)
   const first = pidIn(await make(gif('a')))
   assert.equal(await make(gif('small odd')), 'original')
@@ -79,7 +79,7 @@ test('thumbnails: if the decoder rejects a picture or crashes, the original is s
   assert.match(String(await make(gif('greedy'))), /too much memory/)
 })
 
-test('thumbnails: an idle decoder ends, and the next picture starts another', async (t) => {
+test('thumbnails: the image decoder’s child process exits after an idle timeout, and a new one is started for the next picture', async (t) => {
   const { make } = setUp(t, { idleMs: 10 })
   await ended(pidIn(await make(gif('a'))))
   pidIn(await make(gif('b')))
@@ -125,7 +125,7 @@ test('thumbnails: if a picture is replaced or times out while being fetched, not
   pidIn(await make(gif('a')))
 })
 
-test('thumbnails: if no decoder starts, that is logged once and not tried for each picture', async (t) => {
+test('thumbnails: if the decoder process fails to start, one warning is logged, and the next request fails without another attempt', async (t) => {
   const { make, warnings, reads } = setUp(t, {}, `${SCRIPTED}.missing`)
   assert.deepEqual([await make(gif('a')), await make(gif('b'))], ['unavailable', 'unavailable'])
   assert.deepEqual([warnings.length, reads.length], [1, 1])

@@ -76,7 +76,7 @@ test('upload staging: dropping a transaction deletes its uploaded file, even whi
   staging.drop('never heard of')
 })
 
-test('upload staging: a file claimed by a prepared transaction stays on disk when its staging entry is dropped', async () => {
+test('upload staging: cleaning up a finished upload does not delete its file if a prepared transaction needs the file', async () => {
   await staging.receive('t', chunks('ab'), 10)
   staging.claim('t')
   staging.drop('t')

@@ -14,7 +14,7 @@ const ref = { transactionId: 'T8', coordinatorId: 'c', coordinatorDisk: 'disk', 
 const like = { filename: 'a.png', operation: { kind: 'like' }, participants: ['n1'] }
 const origin = { log: 'disk', incarnation: '1798077343831', number: 8 }
 
-test('a participant restores pictures, in-doubt transactions and commits from a checkpoint of the first format', () => {
+test('a participant restores pictures, in-doubt transactions and commits from a checkpoint in the oldest on-disk format', () => {
   const picture = { size: 1, sha256: 'ab', blob: 'b', likes: 3, uploadTime: 7 }
   const committed = { ...ref, transactionId: 'T7', decision: 'commit', reason: null }
   const snapshot = {
@@ -39,7 +39,7 @@ test('a participant restores pictures, in-doubt transactions and commits from a 
   assert.equal(state.prepared.size, 0)
 })
 
-test('a coordinator resumes the commits in a checkpoint of the first on-disk format', () => {
+test('a coordinator resumes the unfinished commits of a checkpoint in the oldest on-disk format', () => {
   const commit = { type: 'commit', transactionId: 'T8', order, ...like, likes: 1, requestKey: null }
   const snapshot = { unfinished: [commit], requests: [commit] }
   const records = [{ type: 'end', transactionId: 'T1' }] as unknown as CoordinatorRecord[]

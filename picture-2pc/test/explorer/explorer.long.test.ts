@@ -21,7 +21,7 @@ const MEETS: Partial<Record<string, readonly string[]>> = {
 }
 
 for (const [name, bounds] of sampleOf(Object.entries(LARGE), 5)) {
-  test(`two-phase commit holds in every interleaving with ${name}`, (t) => {
+  test(`the model checker finds no undocumented violation of 2PC’s guarantees in any interleaving with ${name}`, (t) => {
     const { states, excused, violation } = explore(cores, bounds)
     t.diagnostic(`${states} states`)
     assert.equal(violation, null)

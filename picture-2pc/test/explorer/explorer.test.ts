@@ -10,7 +10,7 @@ import { LIMITS } from './limits.ts'
 const cores = await loadCores()
 
 for (const [name, bounds] of Object.entries(SMALL)) {
-  test(`two-phase commit holds in every interleaving with ${name}`, () => {
+  test(`the model checker finds no undocumented violation of 2PC’s guarantees in any interleaving with ${name}`, () => {
     assert.equal(explore(cores, bounds).violation, null)
   })
 }
@@ -21,7 +21,7 @@ test('the violations that the model checker tolerates are exactly the limitation
   assert.deepEqual(named.sort(), Object.keys(LIMITS).sort())
 })
 
-test('with no violation tolerated, the model checker finds that losing the coordinator’s disk leaves a participant in doubt forever', () => {
+test('the model checker finds a known limitation unless told to ignore it: losing the coordinator’s disk leaves a participant in doubt forever', () => {
   const { violation } = explore(cores, { ...SMALL['a changed disk'], only: ['c:empty'] }, {})
   assert.match(violation ?? '', /^in doubt for ever: n1: T1\n.*c starts on an empty disk/s)
 })

@@ -33,7 +33,7 @@ const ofTheCores = mutations.filter(({ edits }) =>
 )
 for (const { id, edits } of sampleOf(ofTheCores, 5)) {
   const [needed, why] = [NEEDS[id], OUT_OF_REACH[id]]
-  test(`the explorer ${why === undefined ? `finds ${id}` : `misses ${id}: ${why}`}`, async () => {
+  test(`the model checker ${why === undefined ? `finds the injected bug ${id}` : `misses the injected bug ${id}: ${why}`}`, async () => {
     const cores = await loadCores(edits)
     const tried = needed === undefined ? Object.values(SMALL) : [LARGE[needed]]
     assert.equal(

@@ -9,11 +9,11 @@ import { matrixPage, roles, rowKey, runRow } from './table.ts'
 
 const PAGE = join(import.meta.dirname, '../../../../docs/2PC-MATRIX.md')
 
-describe('every moment × role × crash, pause, cut in, cut out, duplicate, reorder', () => {
+describe('the fault matrix: crashes, pauses and network faults of each 2PC role at each protocol step', () => {
   const rows = new Map<string, readonly (readonly Run[])[]>()
   for (const moment of moments) {
     for (const [victim, role] of roles) {
-      test(`2PC stays atomic under each fault of the ${role} at this point: ${moment.title}`, async () => {
+      test(`a transaction stays atomic whichever fault hits the ${role} at this protocol step: ${moment.title}`, async () => {
         const row = await runRow(moment, victim)
         assert.equal(row.length, faults.length)
         rows.set(rowKey(moment, victim), row)
@@ -21,7 +21,7 @@ describe('every moment × role × crash, pause, cut in, cut out, duplicate, reor
     }
   }
 
-  test('the documented fault matrix matches what the code does', () => {
+  test('the documentation’s table of outcomes per fault and protocol step matches the outcomes observed in these tests', () => {
     assert.equal(rows.size, moments.length * roles.length)
     const page = matrixPage(rows)
     if (process.env['UPDATE_MATRIX'] === '1') {

@@ -82,7 +82,7 @@ const expected: readonly (readonly [Scenario, readonly number[]])[] = [
 /** Each transaction has more pairs of places than this. With fewer, runs are left out by mistake. */
 const MIN_PAIRS = 1000
 
-describe('one transaction, every place at which something can go wrong', () => {
+describe('a single transaction with a failure injected at each possible step', () => {
   for (const [scenario, places] of expected) {
     const { operation, votes } = scenario
     test(`${operation}, ${votes}: without faults, 2PC reaches the expected decision`, async () => {

@@ -50,7 +50,7 @@ async function run(): Promise<World> {
   return world
 }
 
-test('a participant that told a peer to abort before voting never votes yes, even after a crash', async () => {
+test('a participant that has not voted and answers an in-doubt peer "abort" never votes yes afterwards, even after a crash', async () => {
   const world = await run()
   const found = await checkInvariants(world)
   if (process.env['MUTATION_STORY'] !== undefined) console.log(storyOf(world.lines ?? [], found))

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LoadQueue } from './load-queue.ts'
 
-test('LoadQueue starts loads in order as permits become free, and never starts a cancelled one', () => {
+test('LoadQueue limits concurrent image downloads, starts waiting ones in order, and skips cancelled ones', () => {
   const queue = new LoadQueue(2)
   let started = ''
   const [a, , c] = [...'abcde'].map((name) =>

@@ -41,7 +41,7 @@ test('gallery: live updates add, change and remove pictures in name order, but a
   assert.deepEqual(names(shelf), ['a', 'm'])
 })
 
-test('gallery: a picture’s generation number changes when its content is replaced', () => {
+test('gallery: the count of how often a picture was replaced rises on a replacement, and survives a reload of the picture list', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a'], null))
   assert.equal(shelf.pictures[0]?.generation, 0)
@@ -112,7 +112,7 @@ test('gallery: pictures pinned to the top appear first and only once, even if pa
   assert.deepEqual([shown(), shelf.unlisted.length], ['abc', 24])
 })
 
-test('gallery: while an up-to-date participant is unreachable, a lagging one’s listing does not roll back the pictures and likes shown', () => {
+test('gallery: pictures and likes already shown are kept if the participant that has them is unreachable and only a lagging one answers', () => {
   const shelf = new Shelf()
   const after = (body: object, silent: readonly string[]) => {
     shelf.take('', pageOf(body, null, silent))

@@ -36,7 +36,7 @@ describe('one of five nodes is degraded', () => {
       })
     })
 
-    test(`a leader’s disk stall of ${stall} ms causes an election only if it is long`, () => {
+    test(`a leader whose disk stalls for ${stall} ms stays if that is below the election timeout, and is replaced if it is 5 s or more`, () => {
       lab((world) => {
         const leader = world.leader()
         const term = world.term()
@@ -56,7 +56,7 @@ describe('one of five nodes is degraded', () => {
     })
   }
 
-  test('a follower paused for 400 ms a hundred times: no election', () => {
+  test('pausing a random follower for 400 ms, a hundred times in a row, causes no election', () => {
     lab((world) => {
       const leader = world.leader()
       const term = world.term()

@@ -49,7 +49,7 @@ test('leadership is never transferred to a follower whose state differs from the
   await site.settle()
 })
 
-test('a node whose state differs from the other replicas stays unready after a restart, unless an older release found the mismatch', async () => {
+test('a node whose state has diverged from the other replicas stays unready after a restart, unless that was recorded in an older format', async () => {
   const { site, wrong } = await diverged('follower')
   await site.snapshot(wrong)
   await restart(site, wrong)
@@ -60,7 +60,7 @@ test('a node whose state differs from the other replicas stays unready after a r
   assert.deepEqual(standingOf(wrong), { ready: true, diverged: true })
 })
 
-test('a node with corrupt state that wins an election hands over leadership, so healthy nodes are not flagged for differing from it', async () => {
+test('a node whose state is known to have diverged gives up leadership if elected, and the healthy nodes stay ready', async () => {
   const { site, wrong, sound } = await diverged('follower')
   const { term } = wrong.library.status()
   wrong.running?.replicated?.campaign()
@@ -70,7 +70,7 @@ test('a node with corrupt state that wins an election hands over leadership, so 
 })
 
 for (const hasSnapshots of [false, true]) {
-  test(`healthy followers, unready as their state differs from a corrupt leader’s, turn ready once it stops (${hasSnapshots ? 'after' : 'before'} a snapshot)`, async () => {
+  test(`followers marked as diverged because the leader’s state is corrupt turn ready once that leader stops (${hasSnapshots ? 'after' : 'before'} a snapshot)`, async () => {
     const { site, wrong, sound } = await diverged('leader')
     for (const member of hasSnapshots ? sound : []) {
       await site.snapshot(member)
@@ -87,7 +87,7 @@ for (const hasSnapshots of [false, true]) {
   })
 }
 
-test('a node that is unready because its state differs from the other replicas becomes ready once they are all removed', async () => {
+test('a node that is unready because its state has diverged from the other replicas is ready again once it is the only member', async () => {
   const { site, wrong, sound } = await diverged('follower')
   await site.snapshot(wrong)
   const { leader } = site

@@ -27,7 +27,7 @@ for (const size of [1, 3]) {
   })
 }
 
-test('library: frequent short snapshots do not keep postponing the timeout of a write that has no majority', async () => {
+test('library: a write without a majority still times out promptly on a node that pauses briefly every second, as for a snapshot', async () => {
   const site = new Site(1)
   await site.found(3)
   for (const member of site.members) await site.stop(member)

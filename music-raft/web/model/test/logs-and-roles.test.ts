@@ -79,7 +79,7 @@ test('cluster page: a node that is 100 entries behind has a visibly shorter log 
   assert.ok(positionOn(axis, 1_000_000) - positionOn(axis, 999_900) > 0.2)
 })
 
-test('cluster page: a log is called the same as the leader’s only if it is, to the last entry', () => {
+test('cluster page: a follower is shown as in sync only if it has matched and applied the leader’s whole log', () => {
   const terms = [
     { term: 1, from: 1, to: 8000 },
     { term: 3, from: 8001, to: 9000 },

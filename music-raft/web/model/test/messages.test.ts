@@ -62,7 +62,7 @@ test('message diagram: a message that nobody received is lost, once it has had t
   assert.deepEqual(lost(), [], 'it may be one of the nine')
 })
 
-test('message diagram: messages reported only as a count are drawn as lost if their receiver does not report them in time', () => {
+test('message diagram: a group of messages that its sender reported is drawn as lost if the receiver does not report it in time', () => {
   const log = new MessageLog()
   const counts = [2, 3].map((peer) => ({
     direction: 'sent' as const,
@@ -104,7 +104,7 @@ test('message diagram: under heavy traffic, AppendEntries are drawn as groups wi
   )
 })
 
-test('message diagram: a bundle of messages keeps its time span and contents as the diagram scrolls', () => {
+test('message diagram: scrolling does not change which messages are drawn together as a group', () => {
   const log = new MessageLog()
   for (let number = 0; number < 5000; number += 1) log.takeMessage(append(number), 1000 + number)
   const middle = (begin: number) =>
@@ -185,7 +185,7 @@ test('message diagram: the playback time never falls behind the oldest retained 
   assert.equal(clock.end(100_000, 0), 100_000 - DELAY_MS)
 })
 
-test('message diagram: an election is played from its beginning, a hundred times slower', () => {
+test('message diagram: the slow-motion replay of an election starts where the election began, and runs 100 times slower', () => {
   const clock = new ViewClock()
   clock.end(60_000, 0)
   clock.playSlowlyFrom(40_000)

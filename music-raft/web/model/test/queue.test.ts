@@ -172,7 +172,7 @@ test('queue page: error messages shown to the user contain no IP address or raw 
   }
 })
 
-test('queue page: a write whose session has expired ends as unknown, and the next write is sent', () => {
+test('queue page: if the servers can no longer tell whether a write was applied, the page stops retrying it and sends the next write', () => {
   const expired = { code: 'OUTCOME_UNKNOWN', outcome: 'unknown', retryable: false }
   for (const outcome of [outcomeOf(504, expired), outcomeOf(200, { code: 'STALE_REQUEST' })]) {
     const outbox = new Outbox()
