@@ -8,17 +8,17 @@ import { eventually } from './child.ts'
 
 const root = join(import.meta.dirname, '../..')
 
-test('a rebuild keeps the files that running clusters use until the new build is complete', async () => {
+test('rebuilding the project leaves the old build in dist/ until the new one is complete', async () => {
   const old = join(root, 'dist', 'of-the-old-build')
   mkdirSync(join(root, 'dist'), { recursive: true })
   writeFileSync(old, '')
   const build = spawn(process.execPath, ['scripts/build.mjs'], { cwd: root, stdio: 'inherit' })
   const ended = once(build, 'exit')
-  const compiled = join(root, `dist-${build.pid}`, 'cli', 'start.js')
+  const compiled = join(root, `dist-${build.pid}`, 'cli', 'main.js')
   await eventually('the new build has a file', () => existsSync(compiled))
   assert.ok(existsSync(old), 'the old build is gone before the new one is whole')
   assert.deepEqual(await ended, [0, null])
   assert.ok(!existsSync(old))
-  assert.ok(existsSync(join(root, 'dist', 'cli', 'start.js')))
+  assert.ok(existsSync(join(root, 'dist', 'cli', 'main.js')))
   assert.ok(existsSync(join(root, 'dist', 'web', 'raft', 'index.html')))
 })
