@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { lengthOf, wantsMore } from './compare.ts'
 
-test('bench: a comparison stops at its round count or time limit, but runs at least five rounds', () => {
+test('bench: two systems are measured in rounds until the requested count or the time limit, which cannot stop them before round five', () => {
   const effort = { seconds: 0.1, rounds: 50, until: 100, failovers: 0 }
   assert.equal(wantsMore(effort, 49, 99), true)
   assert.equal(wantsMore(effort, 50, 99), false)

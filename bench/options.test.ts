@@ -43,14 +43,14 @@ test('bench: repeating the benchmark with --runs disables the time limit, so tha
   assert.throws(() => raft('--runs 0'), /--runs takes/)
 })
 
-test('bench: --cold (measure only the first calls after startup) skips failover and bulk import, and is rejected for the photo benchmark', () => {
+test('bench: --cold measures only the first calls after startup, and is rejected for the photo benchmark', () => {
   const { onlyCold, effort, bulkLoads } = raft('--cold')
   assert.deepEqual([onlyCold, effort.failovers, bulkLoads], [true, 0, 0])
   assert.throws(() => raft('--cold --only reads'), /either --cold or --only/)
   assert.throws(() => photosOptions(['--cold']), /--cold is for/)
 })
 
-test('bench: --idle N (measure photo transfers again after N idle seconds) disables the benchmark’s time limit', () => {
+test('bench: the --idle option, which adds a pause between measurements, disables the benchmark’s overall time limit', () => {
   const { idle, effort } = photosOptions(['--idle', '300'])
   assert.deepEqual([idle, effort.until], [300, Number.POSITIVE_INFINITY])
   assert.equal(photosOptions([]).idle, 0)

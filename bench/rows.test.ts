@@ -9,7 +9,7 @@ function run(perSecond: number, callsMs: readonly number[] = [1]) {
   return { perSecond, latencies: times, serverMicros: 100, loadMicros: 10 }
 }
 
-test('bench: a result row has the geometric mean of each system’s throughput, and of their per-round throughput ratios', () => {
+test('bench: throughputs, and the ratio between the two compared systems, are averaged over rounds with the geometric mean', () => {
   const rounds = [
     [run(10), run(20)],
     [run(160), run(20)],
@@ -33,7 +33,7 @@ test('bench: one extremely slow outlier round changes neither the mean nor its e
   assert.deepEqual([disturbed.mean, disturbed.error, disturbed.least], [mean, error, 0.01])
 })
 
-test('bench: the error margin covers the true ratio in about 19 of 20 runs', () => {
+test('bench: the 95 % confidence interval for two systems’ speed ratio contains the true ratio in about 95 % of simulated runs', () => {
   let seed = 1
   const random = () => {
     seed = (seed * 48_271) % 2_147_483_647

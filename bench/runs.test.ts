@@ -23,6 +23,6 @@ test('bench: repeated runs alternate which of the two compared systems is measur
   assert.deepEqual(facts[0]?.figures, { ours: 100, theirs: 7 })
 })
 
-test('bench: a single run reports the error margin across its rounds', async () => {
+test('bench: a benchmark that is run only once reports that run’s result and error margin unchanged', async () => {
   assert.deepEqual(await repeat(1, async () => measured(80)), measured(80))
 })

@@ -80,7 +80,7 @@ for (const [burst, pauseMs] of [
   })
 }
 
-test('AdmissionQueue: under random requests and stalls, the limits hold and a waiter is overtaken a bounded number of times', () => {
+test('AdmissionQueue: under random load, admitted requests never exceed the capacity, and no waiting request starves', () => {
   const request = fc.record({ weight: fc.integer({ min: 1, max: 4 }), connection: fc.nat(2) })
   const step = fc.record({ request, hasStalled: fc.boolean() })
   const steps = fc.array(step, { minLength: 600, maxLength: 600 })

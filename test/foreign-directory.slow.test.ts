@@ -71,7 +71,7 @@ describe('a running node whose data directory is replaced by another cluster’s
     await assertExits(cluster.node(1).child, () => cluster.node(1).add(`${Math.random()}`))
   })
 
-  test('an idle music node exits when its snapshot is due, without modifying the other cluster’s files', async () => {
+  test('an idle music node notices the swapped directory at its next periodic snapshot, and exits without modifying the files in it', async () => {
     await using cluster = await RaftCluster.start({
       size: 1,
       env: { SNAPSHOT_INTERVAL_MS: '15000' },

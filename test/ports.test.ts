@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { test } from 'node:test'
 import { freePort } from './ports.ts'
 
-test('freePort also works for a second OS user, who cannot reserve a port that the first user has reserved', async () => {
+test('the test helper that reserves free ports works for two OS users at once, and does not give one a port that the other has reserved', async () => {
   const program = `const { freePort, take } = await import(${JSON.stringify(import.meta.resolve('./ports.js'))})
     if (process.getuid?.() === 0) process.setuid(65534)
     process.stdout.write([await take(${await freePort()}), await freePort()].join())`

@@ -15,7 +15,9 @@ const DOCKER = `case "$1 $2" in
   'inspect --type') echo 'complete 0' ;;
 esac`
 
-test('swarm.sh exits even if a job’s log stream never ends', { skip: needsLinux }, (t) => {
+test('"swarm.sh run" exits with an error instead of hanging if "docker service logs" never ends', {
+  skip: needsLinux,
+}, (t) => {
   const bin = temporaryFolder('swarm-')
   t.after(() => removeFolder(bin))
   const timeout = execFileSync('sh', ['-c', 'command -v timeout'], { encoding: 'utf8' }).trim()

@@ -76,7 +76,7 @@ test('closedLoop: the warm-up is excluded from the measured call count, duration
   assert(Math.abs(counts.latencies.maxValue - 10_000) < 10)
 })
 
-test('closedLoop: a call still running when measuring ends counts as a fraction of a call for throughput, but with its full latency', async () => {
+test('load generator: a call that outlasts the measurement window counts pro rata for throughput, and in full for latency', async () => {
   const { counts } = await run(1, { warmMs: 0, ms: 100 }, (time) =>
     time.sleep(time.now() === 90 ? 500 : 10),
   )
@@ -85,7 +85,7 @@ test('closedLoop: a call still running when measuring ends counts as a fraction 
   assert(Math.abs(counts.latencies.maxValue - 500_000) < 500)
 })
 
-test('closedLoop: throughput is measured accurately even if responses arrive in bursts and the measurement is short', async () => {
+test('load generator: throughput is measured accurately even if responses arrive in bursts and the measurement is short', async () => {
   // 100 responses every 30 ms: 3,333 a second.
   for (const warmMs of [5, 15, 29]) {
     const { counts } = await run(100, { warmMs, ms: 100 }, (time) => time.sleep(30))

@@ -139,7 +139,7 @@ test('gateway: all event subscribers share one upstream connection, to a node th
   assert.deepEqual([new Set(feeds).size, streams], [1, 1])
 })
 
-test('gateway: the idle timeout ends a download when the node is silent, and not while the reader is slow', async (context) => {
+test('gateway: a proxied download times out if the backend node stops sending, but not if the client is slow to read', async (context) => {
   const bytes = 32 * 1024 * 1024
   const port = await serve(context, (_url, _headers, response) =>
     response.write(Buffer.alloc(bytes)),

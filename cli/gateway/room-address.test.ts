@@ -12,7 +12,7 @@ const VIRTUAL = [
   { campus: at('172.17.0.1', '00:00:00:00:00:00') },
 ]
 
-test('--room (serve the LAN) prefers a physical interface’s private or carrier-grade NAT address, and gives no warning for it', () => {
+test('when serving the LAN (--room), a private Wi-Fi address is preferred to a public address or that of a virtual interface', () => {
   for (const virtual of VIRTUAL) {
     for (const wifi of ['10.1.2.3', '100.64.3.4']) {
       const interfaces = {
@@ -29,7 +29,7 @@ test('--room (serve the LAN) prefers a physical interface’s private or carrier
   }
 })
 
-test('--room (serve the LAN) warns if it picks a virtual interface’s address, and suggests the physical interface’s as HOST', () => {
+test('serving the LAN on a virtual network interface, such as Docker’s, gives a warning that suggests the physical interface’s address', () => {
   for (const virtual of VIRTUAL) {
     const interfaces = { lo, ...virtual, wlan0: at('203.0.113.7') }
     assert.equal(roomAddresses('127.0.0.1', interfaces)[0], '172.17.0.1')
@@ -37,7 +37,7 @@ test('--room (serve the LAN) warns if it picks a virtual interface’s address, 
   }
 })
 
-test('--room (serve the LAN) uses a public address, or one on the loopback interface, only if HOST names it, and then warns', () => {
+test('serving LAN guests (--room) on a public or virtual IP address requires setting HOST to that address, and prints a warning', () => {
   const interfaces = { lo, eth1: at('172.32.0.1'), eth2: at('2001:db8::1') }
   assert.throws(() => roomAddresses('127.0.0.1', interfaces), /has none.*HOST=172\.32\.0\.1/)
   for (const [host, warning] of [

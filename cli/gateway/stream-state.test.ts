@@ -4,7 +4,7 @@ import { RAFT_RETAINED_KINDS } from '../../music-raft/server/event-stream/types.
 import { EventFactory, hello, leader, peer, state } from '../../music-raft/web/model/test/events.ts'
 import { StreamState } from './stream-state.ts'
 
-test('gateway: a new event subscriber first gets the latest state and past election events of each node that was heard from recently', () => {
+test('gateway: a new subscriber to the monitoring stream first gets each node’s state and past elections, except for long-silent nodes', () => {
   const [first, second, third] = [new EventFactory(1), new EventFactory(2), new EventFactory(3)]
   const known = new StreamState(hello(first), RAFT_RETAINED_KINDS)
   const won = second.tell('becameLeader', { term: 4 })

@@ -13,7 +13,7 @@ function clusterOf(STARTED_BY: string) {
 }
 
 for (const engine of ['compose', 'swarm']) {
-  test(`${engine}: the suggested repair commands first stop the node’s container, unless keepRunning is set`, () => {
+  test(`${engine}: the commands suggested for repairing a node first stop its container, unless the repair needs the state in its memory`, () => {
     const cluster = clusterOf(engine)
     const step = { do: 'repair', node: 'raft-node2' } as const
     assert.match(cluster.commands(step)[0] ?? '', / stop /)
@@ -27,7 +27,7 @@ for (const engine of ['compose', 'swarm']) {
     }
   })
 
-  test(`${engine}: when a node prints the commands for restoring a backup, they cover every node, starting with itself`, () => {
+  test(`${engine}: the shell commands suggested for restoring a backup cover every node, starting with the node that prints them`, () => {
     const commands = clusterOf(engine).commands({ do: 'restore' })
     assert.deepEqual(commands.join().match(/node\d/g), ['node2', 'node3', 'node1'])
   })

@@ -72,7 +72,7 @@ test('if archiving the previous run’s trace fails, npm start warns, or refuses
   await assert.rejects(offer('tuesday'), /a new one would delete it/)
 })
 
-test('under npm start, a download of the cluster’s recorded trace includes a dead node’s trace, read from its data folder', async (context) => {
+test('under npm start, the downloadable event trace of the cluster includes a killed node’s events, read from its disk', async (context) => {
   const { data, recorder } = await recorded(context)
   const control = { cluster: 'test', port: await freePort(), dataFolder: data }
   const runner = new Child('runner', 'cli/test/runner.js', { CONTROL: JSON.stringify(control) })

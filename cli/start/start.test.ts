@@ -112,7 +112,7 @@ test('npm start: a node can be paused and resumed, and a paused node can still b
   assert.ok(runner.lines.includes('second | second stops'))
 })
 
-test('a node can restart a dead peer through the control endpoint of npm start, but only with the right secret', async (context) => {
+test('a node can ask the process supervisor (npm start) to restart a dead peer, but only with the right secret', async (context) => {
   const { runner, control, order } = await started(context, { SHOW: 'CONTROL_URL' })
   const url = `http://127.0.0.1:${control.port}/`
   await runner.line(new RegExp(`^second \\| CONTROL_URL is ${url}$`))
@@ -134,7 +134,7 @@ test('a node can restart a dead peer through the control endpoint of npm start, 
   await assert.rejects(commands(secret).run('second', 'start', ''), { code: 'NODE_NOT_MOVED' })
 })
 
-test('npm start: the control endpoint requires the secret, and can stop all nodes', async (context) => {
+test('npm start: an HTTP request to the process supervisor to stop all nodes succeeds with its secret token, and gets 401 without', async (context) => {
   const { runner, control } = await started(context)
   const { mode } = await stat(join(control.dataFolder, 'control-test'))
   if (!isWindows) assert.equal(mode & 0o777, 0o600)
@@ -302,7 +302,7 @@ test('commands suggested to the user are written for the way the program was lau
   assert.equal(byName(root, { npm_lifecycle_event: 'npx' })('nodes'), 'npx votelab nodes')
 })
 
-test('commands suggested to the user repeat the --data option and the npx package source that the program was launched with', {
+test('a command suggested to the user includes the same --data folder and npx package argument that the user launched the program with', {
   skip: isWindows && 'Windows has other quotes',
 }, async () => {
   const elsewhere = withData(byNpm, '/my data')

@@ -22,7 +22,7 @@ test('makeCertificates writes container-readable files into an owner-only folder
   }
 })
 
-test('generated certificates are reported as valid for a HOST they were issued for and for 0.0.0.0, but not for another address', async () => {
+test('generated TLS certificates are accepted for listening on the address they were issued for or on 0.0.0.0, but not on another address', async () => {
   const folder = temporaryFolder('certificates-')
   await makeCertificates(folder, ['127.0.0.7'])
   const fits = ['0.0.0.0', '127.0.0.7', '127.0.1.1'].map((host) =>

@@ -58,7 +58,7 @@ for (const inner of ['.', 'data-1']) {
       await assertRefused(data, StorageFailure)
     })
 
-    test('DirectoryGuard: overwriting the identity file with another disk’s is a fatal error', async (context) => {
+    test('DirectoryGuard: if a running node’s identity file is overwritten with another disk’s, writes are refused with a fatal error', async (context) => {
       const data = await newDisk(context)
       await writeIdentity(join(data.path, inner), newIdentity())
       await assertRefused(data, StorageFailure)
@@ -83,7 +83,7 @@ for (const inner of ['.', 'data-1']) {
       await assert.rejects(write(data), /ENOENT/)
     })
 
-    test('DirectoryGuard: a corrupt id in identity.json or a deleted lock file is not mistaken for a swapped disk, so writes succeed', async (context) => {
+    test('the check for a disk swapped under a running node does not block writes if the disk id is merely corrupt or the lock file is deleted', async (context) => {
       const data = await newDisk(context)
       const path = join(data.path, inner, 'identity.json')
       await writeFile(path, (await readFile(path, 'utf8')).replace('"disk": "', '$&x'))
@@ -99,7 +99,7 @@ for (const inner of ['.', 'data-1']) {
       await write(data)
     })
 
-    test('DirectoryGuard: changed inode numbers are not mistaken for a swapped disk if the lock file’s content is the same', async (context) => {
+    test('the check for a disk swapped under a running node passes if the lock file has a new inode number but the same content', async (context) => {
       const { path } = await newDisk(context)
       const file = await stat(import.meta.filename, { bigint: true })
       const signature = await readFile(join(path, 'LOCK'), 'utf8')

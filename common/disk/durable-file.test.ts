@@ -67,7 +67,7 @@ test('a completed replaceFile survives a power cut', async () => {
   assert(found.equals(fresh), 'the old content is back')
 })
 
-test('if a process is killed during replaceFile, the new content that readIfExists then returns survives a later power cut', async () => {
+test('if a process is killed while atomically replacing a file, new content that the next process has read survives a power cut', async () => {
   const disk = await withOld()
   disk.fault = ({ name }) => (name === 'rename' ? 'crash' : undefined)
   await assert.rejects(replaceFile(PATH, fresh, disk))

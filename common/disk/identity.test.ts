@@ -32,7 +32,7 @@ test('an identity file from a newer build is rejected as too new, whatever else 
   })
 })
 
-test('an identity file with a changed byte, or from another program, is reported as damaged', async () => {
+test('the file that says which node owns a disk is reported as corrupt if a byte was changed or its format is wrong', async () => {
   const disk = new MemoryDisk()
   await writeIdentity('data', identity, disk)
   const bytes = disk.bytes(PATH)

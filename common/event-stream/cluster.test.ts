@@ -88,7 +88,7 @@ test('ClusterFeed merges the events of all nodes, and reports which nodes are un
   )
 })
 
-test('ClusterFeed: a late subscriber first gets each node’s latest state, its past election events and whether it is reachable', () => {
+test('a late subscriber to the cluster’s monitoring stream first gets each node’s latest state, past elections and reachability', () => {
   const { all, listening, clock, say } = cluster()
   all.feed.attach(new TestSink())
   const heard = [
@@ -136,7 +136,7 @@ test('ClusterFeed drops a batch of events from a peer if one is malformed or nam
   assert.ok(sink.events.every(({ reachable }) => reachable !== true))
 })
 
-test('ClusterFeed listens to new members, and no longer to removed ones', () => {
+test('the cluster-wide event feed subscribes to nodes that join the cluster, and unsubscribes from removed ones', () => {
   const { all, listening, clock, members, say } = cluster()
   const sink = new TestSink()
   all.feed.attach(sink)

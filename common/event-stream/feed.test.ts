@@ -14,7 +14,7 @@ import { TestSink, testLog } from './test/world.ts'
 /** Longer than new events wait for others. */
 const FLUSH_MS = 30
 
-test('event feed: without subscribers, routine events are discarded, but those marked as retained are kept for later subscribers', () => {
+test('event feed: while nobody is subscribed, only events flagged as worth keeping are stored and shown to the next subscriber', () => {
   const { log, clock, made, happen } = testLog()
   happen(100)
   assert.equal(log.active, false)
@@ -33,7 +33,7 @@ test('event feed: without subscribers, routine events are discarded, but those m
   assert.equal(snapshot?.sequence, 1)
 })
 
-test('event feed: every subscriber gets all events, numbered consecutively from 1, followed by an update of the node’s state', () => {
+test('event feed: every subscriber gets all of a node’s events with consecutive sequence numbers, plus periodic status updates', () => {
   const { log, clock, happen } = testLog({ capacity: 100 })
   const sinks = [new TestSink(), new TestSink()]
   for (const sink of sinks) log.feed.attach(sink)
@@ -83,7 +83,7 @@ test('event feed: a reconnecting subscriber resumes after its last event id, and
   )
 })
 
-test('event feed: a reconnecting subscriber is told "unknown" as its missed-event count if the feed restarted or stopped buffering', () => {
+test('event feed: a subscriber that reconnects after a server restart or a long absence is told that it missed an unknown number of events', () => {
   const { log, clock, happen } = testLog()
   const first = new TestSink()
   const attached = log.feed.attach(first)
@@ -159,7 +159,7 @@ test('event feed: a stalled subscriber whose connection cannot be force-closed s
   assert.equal(log.feed.viewers, 2)
 })
 
-test('event feed: a subscriber beyond the limit is rejected, but a peer node that relays the events is still admitted', () => {
+test('event feed: at the subscriber limit, another client is rejected, but another cluster node can still subscribe', () => {
   const { log } = testLog()
   const attached = Array.from({ length: MAX_VIEWERS }, () => log.feed.attach(new TestSink()))
   assert.throws(() => log.feed.attach(new TestSink()), { code: 'TOO_MANY_VIEWERS' })
@@ -169,7 +169,7 @@ test('event feed: a subscriber beyond the limit is rejected, but a peer node tha
   assert.throws(() => log.feed.attach(new TestSink()), { code: 'TOO_MANY_VIEWERS' })
 })
 
-test('event feed: at the subscriber limit, a new subscriber evicts the oldest one if that has been connected for a minimum time', () => {
+test('event feed: when all subscriber slots are held by long-standing connections, a new subscriber evicts the oldest', () => {
   const { log, clock, happen } = testLog()
   const silent = Array.from({ length: MAX_VIEWERS }, () => new TestSink())
   for (const sink of silent) log.feed.attach(sink)

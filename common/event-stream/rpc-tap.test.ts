@@ -5,7 +5,7 @@ import { withTap } from './rpc-tap.ts'
 
 const seen: RpcInfo = { rpc: 'AddTrack', node: '1', peer: '2', request: undefined }
 
-test('withTap passes logged RPCs to an observer only while the observer is enabled, and does not change the log lines', () => {
+test('an observer attached to the RPC logger sees RPCs only while it is enabled, and does not change the log output', () => {
   const shown: string[] = []
   const tap = {
     active: false,

@@ -101,7 +101,7 @@ test('WatchClient cancels its event stream if the server turns out not to be the
   assert.ok(told.closed)
 })
 
-test('WatchClient: after close it makes no more calls, and has no timer left', async () => {
+test('a closed event stream client does not reconnect, and leaves no timer running', async () => {
   const { client, clock, streams, told, pass, last } = watching()
   await pass(100)
   client.close()

@@ -48,7 +48,7 @@ describe('idle connections', { concurrency: true }, () => {
     )
   })
 
-  test('HTTP server: connections beyond half the connection limit get a shorter idle timeout, which leaves room for new clients', async (t) => {
+  test('HTTP server: once half the allowed connections are in use, further ones are closed sooner when idle, to leave room for new clients', async (t) => {
     const open = await serve(t, 4)
     const connections = []
     for (let count = 0; count < 4; count += 1) {

@@ -36,14 +36,14 @@ test('a misspelled query parameter is rejected and named', () => {
   }
 })
 
-test('refuseMisspelled accepts the correct query parameter and unrelated ones such as utm_source', () => {
+test('the check for misspelled query parameters accepts the correct spelling, and unrelated parameters such as utm_source', () => {
   refuseMisspelled(
     ['node', 't', '_', '', 'no', 'cache', 'nocache', 'utm_source', 'from', 'id'],
     'node',
   )
 })
 
-test('refuseMisspelled does not mistake a real word such as "mode" for a typo of the query parameter "node"', () => {
+test('the check for misspelled query parameters does not mistake a real word such as "mode" for a typo of "node"', () => {
   const words = `note mode code none nose nope Mode NOTE code[] code2 anode inode inode_count nodejs NodeJS node.js
     nodejs_version node-js-version NODE_ENV node_version nodelay noDelay no_delete nodebug no-default casino_deal`
   for (const name of words.split(/\s+/)) {

@@ -91,7 +91,7 @@ function steadyReader(t: TestContext, port: number, rate: number): void {
   t.after(() => socket.destroy())
 }
 
-test('TransferSemaphore: when requests are queued, a download at 4 KiB/s is evicted, but downloads at 17 KiB/s or more are not', {
+test('when clients wait for a download slot, a download at 4 KiB/s is cut off to free one, but those at 17 KiB/s or more continue', {
   skip: process.platform !== 'linux' && 'only Linux lists what a client has yet to receive',
 }, async (t) => {
   const rates = [17, 28, 100, 4]
@@ -156,7 +156,7 @@ test('TransferSemaphore: a burst of requests waits, and is admitted in the order
   assert(admitted.every((request, index) => request === arrived[index]))
 })
 
-test('TransferSemaphore: an upload is not evicted because the server is slow to read it', async (t) => {
+test('an upload is not cut off as too slow if it is the server that is slow to read it, even while another client waits', async (t) => {
   const { post, open, arrived } = await gated(t)
   const first = post(LARGE.length)
   await eventually('its body is arriving', () => (arrived[0]?.readableLength ?? 0) > 0)

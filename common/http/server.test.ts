@@ -36,7 +36,7 @@ async function serving(t: TestContext, handler: RequestListener) {
   return { server, close, open, ask }
 }
 
-test('HTTP server: shutdown tells a keep-alive client that its connection closes, and awaits no further request', async (t) => {
+test('HTTP server: shutdown lets responses in progress finish, then closes their keep-alive connections at once', async (t) => {
   const waiting: ServerResponse[] = []
   const { close, ask } = await serving(t, (_request, response) => {
     waiting.push(response)

@@ -47,7 +47,7 @@ test('a picture or music backup can be read from its own file or from a combined
   }
 })
 
-test('a backup is read even if npm’s banner precedes it', async () => {
+test('a backup file is readable even if it begins with the banner lines that "npm run" prints to standard output', async () => {
   const banner = (words: string) => `\n> votelab@1.0.0 backup\n> node cli/program.mjs ${words}\n\n`
   const long = banner(`backup - --data /${'föl der/'.repeat(200)}`)
   for (const before of [banner('backup -'), long, long + long, long.replaceAll('\n', '\r\n')]) {
@@ -60,7 +60,7 @@ test('a backup is read even if npm’s banner precedes it', async () => {
   }
 })
 
-test('openBackup distinguishes an empty picture backup from an empty music backup', async () => {
+test('a backup file is recognized as the picture store’s or the music queue’s even if it holds no pictures or songs', async () => {
   const kindsOf = async (bytes: number) =>
     (await openBackup(Readable.from([Buffer.alloc(bytes)]))).kinds
   assert.deepEqual(await kindsOf(1024), ['pictures'])

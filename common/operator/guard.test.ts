@@ -12,7 +12,7 @@ function at(
   return { history, position: [term, index], hasWrites: true, isMemory: false, text, ...more }
 }
 
-test('repair warns of data loss if it would overwrite a node’s data with an older version, an empty state, or another cluster’s in-memory state', () => {
+test('the repair command warns of data loss before it replaces a node’s data with, for example, an older or empty copy', () => {
   const old = at('a', 2, 5)
   const cases: [DataSummary | null, ReplacementSummary, boolean][] = [
     [old, at('a', 2, 4), true],

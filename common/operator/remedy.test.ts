@@ -9,7 +9,7 @@ import {
 } from '../disk/storage-errors.ts'
 import { withRemedy } from './remedy.ts'
 
-test('a fatal disk error suggests a command that matches how the node was started', () => {
+test('the message for a fatal disk error suggests an npm or a Docker Compose repair command, depending on which started the node', () => {
   const errors = [
     new CorruptLog('1.log', 7, 'a checksum is wrong'),
     new OlderCopy(),

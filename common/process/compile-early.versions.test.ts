@@ -30,7 +30,7 @@ test('a node sets its V8 JIT tuning flags after 100 RPCs in quick succession, an
   assert.equal(setsFlags('compileEarlyOnceBusy(); calls(100, 10)'), true)
 })
 
-test('a node’s V8 compiler flags are tuned only under load: a day of heartbeats does not trigger it, but a later burst of RPCs does', {
+test('a node turns on earlier JIT compilation only once it is busy: a burst of RPCs triggers it, but a day of heartbeats does not', {
   skip,
 }, () => {
   const idle = 'compileEarlyOnceBusy(); calls(4 * 86_400, 250)'

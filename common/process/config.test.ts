@@ -71,7 +71,7 @@ test('configuration: a list may have a trailing comma, and keywords are case-ins
   })
 })
 
-test('configuration: the error for an invalid list shows an example of that kind of list', () => {
+test('configuration: the error for a malformed list of peer addresses shows an example of a valid one', () => {
   const shape = { PEERS: namedAddresses('1=host:50050,2=host:50050') }
   assert.throws(() => readConfig({ PEERS: 'a' }, shape), /a list like 1=host:50050,2=host:50050,/)
 })

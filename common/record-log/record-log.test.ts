@@ -65,7 +65,7 @@ test('RecordLog: dropBefore deletes whole segments, oldest first, never the one 
   assert.deepEqual([...records.keys()], [10, 11])
 })
 
-test('RecordLog: an empty last segment preserves the sequence number when all earlier segments are dropped', async () => {
+test('RecordLog: sequence numbers do not start over if all records are deleted and only an empty segment file remains', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk)
   for (let i = 1; i <= 3; i++) await log.append([record(i, 450)])

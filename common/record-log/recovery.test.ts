@@ -163,7 +163,7 @@ describe('recovery rules', () => {
     assert.deepEqual([log.scan().ending, log.scan().end], ['torn', start])
   })
 
-  test('log recovery reports corruption if a frame has a flipped bit in its header and its body is present (rule 5c)', () => {
+  test('log recovery reports corruption, not a torn write, if a fully written frame has a flipped bit in its header (rule 5c)', () => {
     const log = new Builder()
     const { start } = log.add([text('one')])
     log.bytes.writeUInt8(log.bytes.readUInt8(start + 1) ^ 4, start + 1)

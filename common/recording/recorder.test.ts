@@ -44,13 +44,13 @@ test('Recorder: a recording stops at its byte limit, and is marked as full', asy
   assert.ok(part?.isFull === true && part.held.length >= 5)
 })
 
-test('Recorder: if a node had no space to start recording its trace, the trace file lists that node as missing', async (t) => {
+test('Recorder: a node that had no space to record its events is listed as missing in the cluster’s trace file', async (t) => {
   const recorder = await begun(t, 30)
   await recorder.close()
   assert.deepEqual((await read(fileOf(recorder))).missing, ['1'])
 })
 
-test('Recorder: a recording ends when the disk has little space left', async (t) => {
+test('a node stops recording its execution trace when the disk is nearly full', async (t) => {
   const recorder = await begun(t, 2000, 1)
   await eventually('it ends', async () => (await read(fileOf(recorder))).parts[0]?.isFull === true)
   recorder.held(() => assert.fail('nothing more is written'))

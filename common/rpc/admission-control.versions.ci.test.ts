@@ -171,7 +171,7 @@ function whole(session: ClientHttp2Session, path: string, message: Buffer, encod
 const SOON = { timeout: 30_000 }
 
 test(
-  'gRPC admission control: a call that sends its message but never ends its request stream is aborted to make room for a waiting call',
+  'gRPC admission control: a client that leaves its request unfinished gets a timeout error when another call needs its slot',
   SOON,
   async (t) => {
     const { session } = await start(t, { large: 1, idleTimeoutMs: 200 })
@@ -188,7 +188,7 @@ test(
 )
 
 test(
-  'gRPC admission control: bytes buffered for queued requests count towards the memory limit, beyond which the oldest is rejected',
+  'gRPC admission control: when waiting requests have buffered more bytes than the memory limit, the oldest is rejected',
   SOON,
   async (t) => {
     // Each has shown less than 70 KB when it is told to wait, and then takes in at least 64 KB more.
@@ -229,7 +229,7 @@ test(
 )
 
 test(
-  'gRPC admission control: a call whose response is not read is aborted and releases its permit',
+  'gRPC admission control: a client that never reads its response does not block the next large request for ever',
   SOON,
   async (t) => {
     const { session, take } = await start(t, { large: 1, writeTimeoutMs: 200 })
@@ -239,7 +239,7 @@ test(
 )
 
 test(
-  'gRPC admission control: the chunks of an upload do not wait for a permit',
+  'gRPC admission control: a streaming upload’s 64 KiB chunk is accepted even when no slot for large requests is free',
   SOON,
   async (t) => {
     const { session } = await start(t, { large: 0 })
@@ -248,7 +248,7 @@ test(
   },
 )
 
-test('gRPC admission control: concurrent callers on one channel each get a fair share of the calls', async (t) => {
+test('gRPC admission control: when 16 callers keep sending large requests over one channel, none of them is starved', async (t) => {
   const { take } = await start(t, {})
   let all = 0
   const counts = await Promise.all(
@@ -264,7 +264,7 @@ test('gRPC admission control: concurrent callers on one channel each get a fair 
   assert(Math.min(...counts) >= 5, `calls of each worker: ${counts}`)
 })
 
-test('gRPC admission control: a new large message is admitted ahead of hundreds of stalled ones', async (t) => {
+test('gRPC admission control: a new large request is served without waiting behind hundreds of requests whose senders have stalled', async (t) => {
   const { session, take, streams } = await start(t, { large: 2, idleTimeoutMs: 1000 })
   const calls = Array.from({ length: 200 }, () => begin(session, 40_000))
   const ended = () => calls.filter(({ code }) => code !== null).length

@@ -21,7 +21,7 @@ for (const load of [loadMessage<Entry, Entry>, loadFastMessage<Entry, Entry>]) {
     assert.equal(codec.deserialize(Buffer.alloc(0)).term, 0)
   })
 
-  test(`${load.name}: invalid UTF-8 is decoded as U+FFFD, so that validation can name the field`, () => {
+  test(`${load.name}: invalid UTF-8 in a protobuf string is decoded as U+FFFD instead of failing the whole message`, () => {
     const bytes = codec.serialize({ command: 'a?b' })
     bytes[bytes.indexOf('?')] = 0xff
     assert.equal(codec.deserialize(bytes).command, 'a\ufffdb')

@@ -47,7 +47,7 @@ describe('the memory budget for unread responses', () => {
     assert.equal(lists.unreadBytes, 30)
   })
 
-  test('ResponseBudget: a request that waits too long is rejected with a message, and leaks no budget', async () => {
+  test('a request that waits too long for memory for its response is rejected as OVERLOADED, and leaves no memory reserved', async () => {
     const lists = new ResponseBudget({ ...BOUNDS, waitMs: 20 })
     const calls = Array.from({ length: 3 }, () => new Call('slow'))
     const ends = await Promise.allSettled(calls.map((call) => lists.respond(call, 10, make)))
@@ -121,7 +121,7 @@ describe('the memory budget for unread responses', () => {
   })
 })
 
-test('ResponseBudget: small answers do not keep a large one waiting for ever', async () => {
+test('under the memory limit for responses, a steady stream of small responses does not starve a large one', async () => {
   const lists = new ResponseBudget({ ...BOUNDS, connectionBytes: 30 })
   let last = new Call('small')
   await lists.respond(last, 10, make)

@@ -135,7 +135,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       oldDisks,
-      'a node whose disk is rolled back to before the first election refuses to start',
+      'a node that has acknowledged entries refuses to start on a copy of its disk from before the first election',
       /it has begun with the old/,
     ),
   },
@@ -153,7 +153,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       oldDisks,
-      'if a disk reverted to an old copy lets the cluster overwrite committed entries',
+      'if a disk rollback made the cluster overwrite committed entries',
       /Two histories/,
     ),
   },
@@ -230,7 +230,7 @@ export const ownBugs: readonly Mutation[] = [
     edits: [edit('picture-2pc/protocol/handshake.ts', '[formerly, committed]', '[committed]')],
     killer: killedBy(
       handshakeSafety,
-      'a coordinator superseded by one on a clone of its disk is fenced on restart',
+      'a coordinator replaced by its clone is fenced when it restarts',
       /agreement/,
     ),
   },
@@ -244,7 +244,7 @@ export const ownBugs: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/protocol/fencing.test.ts',
-      'a participant that votes yes and restarts on',
+      'after voting yes is treated as outdated only if that disk lacks its prepare record',
     ),
   },
 ]

@@ -173,7 +173,7 @@ export const raftReplication: readonly Mutation[] = [
     ],
     killer: killedBy(
       'music-raft/shell/health/hand-over.test.ts',
-      'a leader transfers leadership when a write to its disk is overdue',
+      'a leader transfers leadership once a disk write has been pending for 50 ticks',
     ),
   },
   {

@@ -107,7 +107,7 @@ export const server: readonly Mutation[] = [
     ],
     killer: killedBy(
       loopTest,
-      'the log is discarded only once the snapshot that replaces it is on disk',
+      'a follower discards its log and acknowledges InstallSnapshot only once the installation is saved to disk',
     ),
   },
   {

@@ -245,7 +245,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       'picture-2pc/protocol/termination.test.ts',
-      'a restarted participant with no record of an earlier transaction answers a peer "unknown"',
+      'a restarted participant with no record of a transaction tells a peer "unknown"',
     ),
   },
   {
@@ -357,7 +357,7 @@ export const twoPhaseCommit: readonly Mutation[] = [
     ],
     killer: killedBy(
       participantTest,
-      'participant: a VoteRequest from a coordinator that skipped the handshake is refused',
+      'participant: a VoteRequest from an unrecognized coordinator process is refused',
     ),
   },
   {

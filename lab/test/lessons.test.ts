@@ -26,7 +26,7 @@ import { played } from './follow.ts'
 const cores = { RaftNode, Coordinator, Participant }
 
 function testLesson<T extends Types, L extends Lesson<T>>(course: Course<T, L>, lesson: L): void {
-  test(`lesson ${lesson.id}: the prescribed clicks reach the goal and violate no invariant`, () => {
+  test(`lesson ${lesson.id}: following the tutorial’s instructions completes all its steps and violates no protocol invariant`, () => {
     const run = played(course, lesson)
     assert.equal(run.done.length, lesson.steps.length)
     assert.deepEqual(run.world.recording.violations, [])
@@ -48,7 +48,7 @@ function testLesson<T extends Types, L extends Lesson<T>>(course: Course<T, L>, 
 
   // Left alone, the timers of this lesson split the vote too.
   if (lesson.id === 'split-vote') return
-  test(`lesson ${lesson.id}: the goal is not reached if a prescribed click is omitted`, () => {
+  test(`lesson ${lesson.id}: the lesson does not complete by itself, only after the user follows its instructions`, () => {
     const isDone = (clicks: number) =>
       played(course, lesson, null, clicks).done.length === lesson.steps.length
     const needed = [0, 1, 2, 3, 4, 5, 6].find(isDone)
@@ -64,7 +64,7 @@ for (const lesson of replicatedLessons) {
   const course = replicatedCourse(cores)
   testLesson(course, lesson)
 
-  test(`lesson ${lesson.id}: with its safety rule disabled, the clicks violate an invariant`, () => {
+  test(`lesson ${lesson.id}: following its instructions violates an invariant if the protocol safety rule that it teaches is disabled`, () => {
     const run = played(course, lesson, lesson.without?.bug)
     assert.equal(run.done.length, lesson.without?.steps.length)
   })
@@ -130,7 +130,7 @@ test('lab: a 2PC delete takes more messages and forced writes with three Raft-re
   })
 })
 
-test('lab: the captions do not count the silence of a partitioned node as a no vote', () => {
+test('lab: the narration of a simulated 2PC run describes a partitioned participant as silent, not as voting no', () => {
   const course = commitCourse(cores, { Coordinator: {}, Participant: {} })
   const run = played(course, freePlay.commit)
   run.advanceTo(2_000)
@@ -142,7 +142,7 @@ test('lab: the captions do not count the silence of a partitioned node as a no v
   assert.match(told.join(), /heard 2 yes, 0 no, and nothing from 1 of them/)
 })
 
-test('lab: the message and forced-write counts shown for a 2PC delete exclude those of a second delete right after it', () => {
+test('lab: if two 2PC deletes run back to back, the cost shown (messages and forced log writes) is that of one, not of both', () => {
   const protocol = commitCluster(cores, { pictures: ['sun', 'sea'] })
   const world = new World({ seed: 1, protocol, delay: [160, 220] })
   for (const [at, filename] of [

@@ -54,7 +54,7 @@ function got(actions: readonly TimedAction<string>[]): readonly string[] {
 
 const send: TimedAction<string> = { at: 0, kind: 'ask', node: 'a', request: 'hello' }
 
-test('lab: a message arrives once, after its delay', () => {
+test('lab: the simulated network delivers a message exactly once, after the configured latency', () => {
   assert.deepEqual(got([send]), ['hello 100'])
 })
 

@@ -63,7 +63,7 @@ for (const lesson of commitLessons) {
 }
 for (const lesson of replicatedLessons) testLesson(replicatedCourse(cores), lesson)
 
-test('lab: some random clicks make a lesson’s goal unreachable, and others do not', () => {
+test('lab: playing lessons with random clicks covers both endings: the lesson’s goal is reached, or it becomes unreachable', () => {
   assert.deepEqual([...new Set(ends)].toSorted(), ['lost', 'reached'])
 })
 
@@ -81,7 +81,7 @@ function watched(lesson: RaftLesson) {
   return { run, look }
 }
 
-test('lab: a lesson’s goal still counts as reachable if restarting one crashed node suffices, and the hint names that node', () => {
+test('lab: if the user crashes a majority during a lesson, the lesson is not failed, and a hint names a node to restart', () => {
   const { run, look } = watched(loseNoSong)
   run.act({ kind: 'ask', node: 'n1', request: { kind: 'add', song: 'A' } })
   run.advanceTo(run.now + 1_000)
@@ -94,7 +94,7 @@ test('lab: a lesson’s goal still counts as reachable if restarting one crashed
   assert.ok(ended(follow(raft, run, 0)))
 })
 
-test('lab: the split-vote lesson completes without any user action, and its goal is never reported as unreachable on the way', () => {
+test('lab: the split-vote lesson completes without user action, and is never wrongly reported as impossible to finish', () => {
   const { run, look } = watched(splitVote)
   while (run.done.length < run.steps.length && run.now < 30_000) {
     run.advanceTo(run.now + 700)
@@ -103,7 +103,7 @@ test('lab: the split-vote lesson completes without any user action, and its goal
   assert.equal(run.done.length, run.steps.length)
 })
 
-test('lab: an unreachable goal is reported with the click that caused it and with what the goal needs', () => {
+test('lab: if a user action makes a lesson impossible to finish, the explanation names that action and what the lesson requires', () => {
   const { run, look } = watched(splitVote)
   run.act({ kind: 'ask', node: 'n1', request: { kind: 'timeout' } })
   run.act({ kind: 'start', node: 'n5' })

@@ -70,7 +70,7 @@ test('lab: the same seed and actions give the same simulation trace, whether tim
   assert.notDeepEqual(run(8, 30_000, actions).recording.flights, one.recording.flights)
 })
 
-test('lab: crashes, partitions and one lost disk at a time violate no invariant', () => {
+test('lab: simulated Raft keeps its invariants under crashes, partitions and the loss of one disk at a time', () => {
   for (let seed = 1; seed <= 40; seed += 1) {
     const actions: RaftAction[] = []
     for (let turn = 0; turn < 20; turn += 1) {

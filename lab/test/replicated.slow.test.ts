@@ -59,7 +59,7 @@ test('lab: with Raft-replicated coordinators, a 2PC delete removes the picture o
   assert.deepEqual(world.recording.violations, [])
 })
 
-test('lab: if the coordinator dies after all votes, another one finishes the transaction', () => {
+test('lab: with a Raft-replicated 2PC coordinator, no participant stays in doubt if the coordinator’s leader crashes in mid-transaction', () => {
   const world = run(1, 20_000, [
     lead,
     ...deleteAll(3_000),

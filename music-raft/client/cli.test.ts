@@ -102,7 +102,7 @@ test('music-queue exits with 3 on an unknown outcome, and the suggested retry ta
   assert.equal(cluster.applied, applied + 1)
 })
 
-test('music-queue: a retry that reaches no leader does not claim that the first attempt had no effect', async () => {
+test('music-queue: if a retried write finds no leader, the error does not say "no effect", since the first attempt may have been applied', async () => {
   cluster.behave = () => ({ answer: { message: 'No Leader Elected Yet' } })
   const repeat = (id: string) => cli(`${ADD} --timeout 1s --client-id ${id} --request-id 1`)
   const told = await repeat(timedId(Date.now() - 1000))
@@ -272,7 +272,7 @@ test('member add --voter sends the admin token, and retries until the leader acc
   assert.match(terminal.stdout, /^NODE +ADDRESS/)
 })
 
-test('music-queue: if npm consumes an option because the "--" separator is missing, nothing is sent and the error shows the correct command', async () => {
+test('music-queue: if npm run swallows a flag because "--" was left out, nothing is sent and the error shows the correct command line', async () => {
   for (const [words, taken, advice] of [
     ['add 5', { npm_config_id: 'true' }, 'add --id …'],
     ['transfer', { npm_config_token_description: '3' }, 'transfer --to …'],
@@ -288,7 +288,7 @@ test('music-queue: if npm consumes an option because the "--" separator is missi
   assert.equal(cluster.seen.length, 0)
 })
 
-test('music-queue: unrelated npm settings, such as a timeout in .npmrc, do not trigger the error about a missing "--" before options', async () => {
+test('music-queue does not mistake npm’s own settings, such as a timeout in .npmrc, for command-line options that npm swallowed', async () => {
   for (const ofNpm of [
     { npm_package_name: 'votelab', npm_config_timeout: '60000' },
     { npm_package_name: 'party', npm_config_limit: '5' },

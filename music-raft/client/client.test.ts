@@ -103,7 +103,7 @@ test('QueueClient: if every attempt at a write times out, its outcome is reporte
   assert.equal(last.code, 'OUTCOME_UNKNOWN')
 })
 
-test('QueueClient: one ambiguous attempt followed by definite failures leaves the outcome unknown', async () => {
+test('QueueClient: a write’s outcome is reported as unknown if its first attempt may have been applied, even if all retries are rejected', async () => {
   cluster.behave = ({ node }) =>
     node === 1 && cluster.seen.length === 1
       ? { after: status.UNAVAILABLE }
@@ -189,7 +189,7 @@ test('QueueClient: a failed read is never reported as an unknown outcome', async
   assert.equal((await failure((await open(1000)).getQueue())).outcome, 'refused')
 })
 
-test('QueueClient: an interruption while a write is under way leaves its outcome unknown', async () => {
+test('QueueClient: a write that the caller aborts while it is in flight is reported as having an unknown outcome', async () => {
   const stop = new AbortController()
   cluster.behave = () => {
     setImmediate(() => stop.abort())

@@ -45,7 +45,7 @@ test('music-queue: after an unknown outcome, the error says how to find out whet
   }
 })
 
-test('music-queue: ageOf computes a generated client id’s age from its embedded timestamp, and returns 0 for a random UUID', () => {
+test('music-queue: a client id that the command generates encodes its creation time, so its age is known; a random UUID has age 0', () => {
   const now = Date.now()
   const id = timedId(now)
   assert.equal(checkClientId(id), id)

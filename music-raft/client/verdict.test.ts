@@ -36,11 +36,11 @@ const table: readonly [Verdict, status, string, string?][] = [
 ]
 
 for (const [verdict, code, details, errorCode] of table) {
-  test(`failureOf classifies ${status[code]} ${errorCode ?? ''} ${details} as ${verdict}`, () => {
+  test(`to decide whether a retry is safe, the client classifies the gRPC error ${status[code]} ${errorCode ?? ''} ${details} as "${verdict}"`, () => {
     assert.equal(failureOf(failed(code, details, errorCode)).verdict, verdict)
   })
 }
 
-test('failureOf classifies a non-gRPC error as an unknown outcome', () => {
+test('the client treats a request that fails with a non-gRPC error as having an unknown outcome', () => {
   assert.equal(failureOf(new Error('something else')).verdict, 'unsure')
 })

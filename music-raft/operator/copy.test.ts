@@ -32,7 +32,7 @@ function pages(method: keyof typeof held) {
   }
 }
 
-test('writeCopy backs up a running node with its songs, votes and history', async (t) => {
+test('a backup taken from a running node over gRPC contains its queued songs, their votes and the play history', async (t) => {
   const { log } = createLogger({ node: '1', level: 'silent', format: 'json' })
   const others = Object.keys(queueService.definition).map((name) => [name, async () => ({})])
   const lists = { GetQueue: pages('GetQueue'), GetHistory: pages('GetHistory') }

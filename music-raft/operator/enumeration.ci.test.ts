@@ -53,7 +53,7 @@ function seeing(change: (node: NodeDescription) => Partial<NodeDescription>): Ad
   }
 }
 
-test('the doctor command does not advise starting a sixth Raft member that is already running but missing from its configured node list', () => {
+test('the doctor command gives valid recovery advice for a six-member cluster with three wiped disks, though configured with only five nodes', () => {
   const enumeration = new Enumeration({ size: { members: 6, listed: 5 } })
   enumeration.check(some(3, { disk: 'empty', process: 'runs' }))
   assert(enumeration.taken.has('recover'))

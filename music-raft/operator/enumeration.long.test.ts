@@ -6,7 +6,7 @@ import { Enumeration } from './test/follow-advice.ts'
 
 const SAMPLES = isThorough ? 20_000 : 500
 
-test('the doctor command’s repair advice passes a model check without symmetry reduction, on a sample of states with two faulty nodes', () => {
+test('the doctor command’s repair advice passes model checking on sampled two-node faults, without treating nodes as interchangeable', () => {
   const enumeration = new Enumeration({ renamed: false })
   for (const situation of sampleOf(situations(MUSIC_NODES, 2), 7)) enumeration.check(situation)
 })

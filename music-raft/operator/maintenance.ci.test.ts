@@ -92,14 +92,14 @@ test('restoring a backup gives all nodes the same cluster id, and is refused if 
   await assert.rejects(maintenance.checkRestore(inventory), /raft-node1 holds data/)
 })
 
-test('if all disks are empty, repair fails instead of reporting the node as healthy', async () => {
+test('repairing a node fails with an explanation if every node’s disk is empty, so that there is nothing to recover from', async () => {
   await assert.rejects(plan(2), {
     message: /No readable disk holds the music/,
     next: [{ do: 'inspect', node: 'raft-node2' }],
   })
 })
 
-test('if a Raft node’s data directory holds a picture-store node’s files, repair moves them aside and sets the node to catch up from its peers', async () => {
+test('repairing a Raft node whose directory holds a 2PC node’s files moves them to a subfolder, and lets the node catch up from its peers', async () => {
   await restore(1)
   await rm(directoryOf(2), { recursive: true })
   await mkdir(join(directoryOf(2), 'pictures'), { recursive: true })
@@ -113,7 +113,7 @@ test('if a Raft node’s data directory holds a picture-store node’s files, re
   assert.equal((await readAnyNode(directoryOf(2)))?.recovering, true)
 })
 
-test('a repair that was killed before it took effect can be run again', async () => {
+test('repairing a Raft node’s damaged data directory succeeds despite half-written files left by an earlier, killed attempt', async () => {
   await restore(1)
   await writeFile(join(directoryOf(2), 'current'), 'damaged')
   await mkdir(join(directoryOf(2), 'data-2'))

@@ -159,7 +159,7 @@ describe('forced recovery of one node’s disk into a new single-member cluster'
   })
 })
 
-test('a node starts from the data that forced recovery wrote', async () => {
+test('a node can start from its disk after an operator has forcibly converted that disk into a single-member cluster', async () => {
   await oldDisk(directory)
   await run(DO)
   const [peer, PORT, HTTP_PORT] = (await freePorts(3)).map(String)
@@ -196,7 +196,7 @@ describe('forced recovery from an unsuitable disk', () => {
     await refused(/The log in .* is empty/, false)
   })
 
-  test('forced recovery rejects a wiped disk that has not caught up, unless --despite-lost-disk is given', async () => {
+  test('forced recovery refuses to rebuild the cluster from a node still catching up after a disk wipe, unless --despite-lost-disk is given', async () => {
     const { machine } = await oldDisk(directory, { recovering: 77 })
     await refused(/had lost its disk and had not caught up.*--despite-lost-disk/, false)
     assert.match(await run(LOOK), /Warning: It had lost its disk before/)

@@ -15,7 +15,7 @@ for (const [members, listed] of [
   [6, 5],
   [7, 5],
 ] as const) {
-  test(`the doctor command’s repair advice is correct for a cluster of ${members} members, ${listed} of them in its configured node list`, () => {
+  test(`the doctor command gives correct repair advice for a cluster of ${members} members when its configuration lists ${listed} of them`, () => {
     const enumeration = new Enumeration({ size: { members, listed } })
     const nodes = musicNodes(listed)
     for (const count of [0, 1, 2])

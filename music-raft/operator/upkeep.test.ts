@@ -11,7 +11,7 @@ function adviceFor(freeRatio: number): string {
   return JSON.stringify([finding?.next, finding?.alternatives])
 }
 
-test('for hanging disk writes, the doctor command lists "free space" as the first remedy on a (nearly) full disk, but not on a half-empty one', () => {
+test('when a node’s disk writes hang, the doctor command’s first advice is to free space only if the disk is full or nearly full', () => {
   assert.match(adviceFor(0.5), /finishes no write.*quota.*Free space/)
   assert.match(adviceFor(0.02), /Free space.*If it has room.*finishes no write/)
   assert.match(adviceFor(0), /Free space/)

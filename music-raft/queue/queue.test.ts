@@ -99,7 +99,7 @@ test('queue: track ids that equal JavaScript object property names work like any
   assert.deepEqual(replica.ids(), ['__proto__', 'constructor', 'toString'])
 })
 
-test('queue: votes stay within int32', () => {
+test('queue: a vote that would overflow a track’s 32-bit vote count is rejected', () => {
   for (const [votes, up] of [
     [MAX_VOTES, true],
     [MIN_VOTES, false],
@@ -127,7 +127,7 @@ test('queue: the maximum queue length is carried in each replicated add command,
   assert.equal(replica.do(ADD('d', { maxTracks: 3 })).code, 'OK')
 })
 
-test('queue: the play history keeps only the newest tracks, up to the limit carried in each replicated play command', () => {
+test('queue: playing a track trims the play history to the newest tracks, up to the size limit given in that command', () => {
   const replica = new Replica()
   for (let i = 0; i < 100; i++) replica.do(ADD(`${i}`))
   for (let i = 0; i < 50; i++) replica.do(PLAY(50))

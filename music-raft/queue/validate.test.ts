@@ -102,7 +102,7 @@ test('validation rejects an invalid page offset, page limit or vote direction', 
   refusal(() => checkUp('false'))
 })
 
-test('checkNewTracks names the first invalid track of a batch', () => {
+test('validation of a batch of new tracks says which track is invalid, and rejects an empty or oversized batch', () => {
   const tracks = (count: number) =>
     Array.from({ length: count }, (_, i) => ({ ...track, id: `${i}` }))
   assert.equal(checkNewTracks(tracks(MAX_TRACKS_AT_ONCE)).length, MAX_TRACKS_AT_ONCE)

@@ -31,7 +31,7 @@ async function applyAndStop(directory = folder): Promise<void> {
   await file.close()
 }
 
-test('a restarted node estimates its downtime as the smaller of the advances in wall clock and system uptime', async () => {
+test('a restarted node does not overestimate how long it was down, even after a clock jump or a reboot', async () => {
   await applyAndStop()
   for (const [wallMs, uptimeMs, elapsedMs] of [
     [1_060_000, 560_000, 59_000],
@@ -45,7 +45,7 @@ test('a restarted node estimates its downtime as the smaller of the advances in 
   }
 })
 
-test('the file recording when entries were applied is ignored if damaged or from another cluster; failing to write it is harmless', async () => {
+test('a node ignores its file of log entry apply times if that is corrupt or from another cluster, and tolerates failing to write it', async () => {
   await applyAndStop()
   assert.equal((await start('b', STOPPED)).times.before(0), 0)
   for (const text of ['', '{"clusterId":"a"', '{"clusterId":"a","samples":7}']) {

@@ -19,7 +19,7 @@ test('AppliedTimes estimates which log index had been applied N ms ago, and neve
   assert.equal(times.before(10_000), 0)
 })
 
-test('AppliedTimes knows when the last entry of a burst was applied, even if no further entry follows', () => {
+test('looking up which log index had been applied some seconds ago gives the last entry of an earlier burst, even if the node was idle since', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   for (let index = 1; index <= 50; index += 1) times.applied({ index })
@@ -27,7 +27,7 @@ test('AppliedTimes knows when the last entry of a burst was applied, even if no 
   assert.equal(times.before(4000), 50)
 })
 
-test('the record of when entries were applied is saved as under 100 samples, without making any entry seem older than it is', () => {
+test('the times at which 9,000 log entries were applied are condensed to under 100 samples that never overstate an entry’s age', () => {
   const clock = new ManualClock()
   const times = new AppliedTimes(clock)
   for (let index = 1; index <= 9000; index += 1) {

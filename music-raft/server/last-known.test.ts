@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { orLastKnown } from './last-known.ts'
 
-test('while an async query hangs, orLastKnown returns the previous result and does not start a second query', async () => {
+test('a cached async lookup returns its last result while a refresh hangs, and starts no second refresh', async () => {
   const open: ((answer: number) => void)[] = []
   const ask = orLastKnown(() => new Promise<number>((resolve) => open.push(resolve)), 0)
   const first = ask()

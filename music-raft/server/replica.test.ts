@@ -31,7 +31,7 @@ test('a leader accepts only queue commands that it can decode', () => {
   }
 })
 
-test('the log entry of a retried write records how many entries ago the write was first attempted', () => {
+test('a write first tried when the log was at index 70, and retried at index 100, is decoded as a retry that is 30 entries old', () => {
   const retry = new Replica().asRetry(data, 70)
   assert.equal(retry.command, 'REPEAT')
   assert.equal(decodeCommand(retry.data, 100)?.identity?.triedAgo, 30)

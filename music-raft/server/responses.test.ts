@@ -13,7 +13,7 @@ function queueOf(count: number) {
   return { replica, ids, answers: new ResponseEncoder(replica) }
 }
 
-test('the response to a write lists the first 50 queued tracks, plus the affected track if it is further back', () => {
+test('the response to a queue change lists the first 50 tracks, plus the track that the request named if it is not among them', () => {
   const { replica, ids, answers } = queueOf(60)
   const told = (outcome: ReturnType<Replica['do']>, brief = false) =>
     AddTrack.responseDeserialize(answers.encode('AddTrack', outcome, brief))
@@ -40,7 +40,7 @@ test('an AddTracks response says for each track whether it was added, was alread
   assert.deepEqual(codes, ['ALREADY_QUEUED', 'APPLIED', 'QUEUE_FULL'])
 })
 
-test('a PlayNext with a request id below its client’s latest fails with NOT_APPLIED, instead of reporting an empty queue', () => {
+test('a request to play the next track that has an outdated request id fails with NOT_APPLIED, instead of reporting an empty queue', () => {
   const { replica, answers } = queueOf(1)
   const by = (requestId: number) => ({ clientId: client(1), requestId })
   const played = answers.encode('PlayNext', replica.do(PLAY(), by(2)), false)

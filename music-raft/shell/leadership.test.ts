@@ -7,7 +7,7 @@ import { Leadership, transferLeadership } from './leadership.ts'
 
 const leads = { kind: 'roleChanged', role: 'leader', term: 2, leaderId: 1, reason: 'won' } as const
 
-test('if the target of a leadership transfer does not respond, the next follower is tried well before the deadline', async () => {
+test('if the target of a leadership transfer does not respond, the leader tries another follower before the transfer times out', async () => {
   const clock = new ManualClock()
   const leadership = new Leadership(2, clock)
   leadership.leaderChanged(leads)

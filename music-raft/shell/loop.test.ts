@@ -149,7 +149,7 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
     assert.equal(sent.length, 21)
   })
 
-  test('a leader whose disk hangs still sends heartbeats, and can hand over', async () => {
+  test('a leader whose disk hangs still sends heartbeats, and can transfer leadership', async () => {
     const { loop, disk, sent, events, finish } = opened()
     loop.start()
     try {
@@ -212,7 +212,7 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
     await stop
   })
 
-  test('the log is discarded only once the snapshot that replaces it is on disk, and reads wait for that', async () => {
+  test('a follower discards its log and acknowledges InstallSnapshot only once the installation is saved to disk', async () => {
     const snapshotPieces = [Buffer.from(JSON.stringify(Array(9).fill('t')))]
     const [bytes = Buffer.of()] = snapshotPieces
     const { loop, disk, sent, machine, finish } = opened({ snapshotPieces })
@@ -260,7 +260,7 @@ test('while a disk write is stuck, at most 1,000 Raft responses wait for it, and
   await loop.stop()
 })
 
-test('if a node stops while restoring a snapshot, a write that it has already appended fails with OUTCOME_UNKNOWN', async () => {
+test('a client write that is already in the log fails with OUTCOME_UNKNOWN if the node stops while restoring a snapshot', async () => {
   const snapshot = { lastIncludedIndex: 5, lastIncludedTerm: 1 }
   const nothing = { sendNow: [], save: null, send: [], apply: [], releaseTo: null, events: [] }
   const accepted = { kind: 'accepted', requestId: 1, index: 6, term: 2 }

@@ -140,7 +140,7 @@ describe('after a disaster, following the advice of the doctor command restores 
     })
   }
 
-  test('the status command reports an acknowledged write lost to a follower’s disk rollback, once the old leader that has the write restarts', async () => {
+  test('if rolling back a follower’s disk loses an acknowledged write, the status command reports the loss once the old leader rejoins', async () => {
     await using cluster = await filled()
     const operator = new Operator(cluster)
     const first = await cluster.leader()

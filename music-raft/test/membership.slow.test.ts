@@ -138,7 +138,7 @@ test('a node that first starts after the others have formed the cluster catches 
   assert.doesNotMatch(lines(), /(lost|losing) its disk/)
 })
 
-test('a founding member with a wiped disk rejoins with JOIN=true, even if no snapshot or log entry lists the members yet', async (context) => {
+test('a wiped node started in join mode (JOIN=true) rejoins a cluster that has never changed its membership or taken a snapshot', async (context) => {
   const cluster = await RaftCluster.start({ size: 3 })
   context.after(() => cluster.stop())
   const client = new Client(cluster)

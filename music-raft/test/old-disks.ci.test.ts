@@ -56,7 +56,7 @@ describe('nodes whose disk or address has changed', { timeout: 240_000 }, () => 
     await refusesCopy()
   })
 
-  test('after all nodes move to new addresses, a wiped node finds the leader by its PEERS setting, not by the old addresses in the Raft log', async () => {
+  test('after all nodes change address, a wiped node reaches the leader at its newly configured address, not the old one in the Raft log', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const [unused] = await freePorts(1)
     const first = await cluster.leader()

@@ -152,7 +152,7 @@ describe('a caller on the peer port that is no member', { timeout: 300_000 }, ()
     assert.equal((await leader.status()).term, found.term)
   })
 
-  test('a forwarded write is rejected if its log entry type does not match its method, such as a configuration entry in AddTrack', async () => {
+  test('the leader rejects a forwarded write of the wrong type, such as a membership change disguised as an AddTrack call', async () => {
     const { Forward } = definition
     const envelope = { clusterId, from: OUTSIDER, to: leader.id, sequence: 0 }
     const written = async (method: string, command: string) => {

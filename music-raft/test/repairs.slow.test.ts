@@ -25,7 +25,7 @@ async function faults(inventory: Inventory) {
 describe('the doctor command (diagnosis and repair advice) against real processes', {
   timeout: 600_000,
 }, () => {
-  test('when all disks are lost, repair recovers the queue from unapplied log entries in the memory of the last running node', async () => {
+  test('when all disks are lost but one node still runs, the repair command recovers the music queue from that node’s in-memory log', async () => {
     await using cluster = await filled()
     const last = cluster.node(3)
     await kill(...cluster.nodes)

@@ -106,7 +106,7 @@ describe('request ids', { timeout: 300_000 }, () => {
   })
 })
 
-test('a request first tried ten minutes ago is applied if no client session was ever evicted, but rejected once its own session is evicted', {
+test('a request is not rejected for being ten minutes old, but its retry is once the server has evicted that client’s session', {
   timeout: 120_000,
 }, async () => {
   await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '5' } })
@@ -119,7 +119,7 @@ test('a request first tried ten minutes ago is applied if no client session was 
   await assert.rejects(node.add('late', { sent }), /its answer is forgotten/)
 })
 
-test('a restarted node applies a recent retry from an unknown client, but rejects one so old that its deduplication record may be evicted', {
+test('after a restart, a retried write with no deduplication record is applied if recent, but rejected if its record may have been evicted', {
   timeout: 120_000,
 }, async () => {
   await using small = await RaftCluster.start({ size: 1, env: { MAX_SESSIONS: '10' } })

@@ -6,7 +6,7 @@ import { readIdentity } from '../shell/storage/identity.ts'
 import { Client } from './client.ts'
 import { NO_ELECTIONS, RaftCluster } from './cluster.ts'
 
-test('SaveState writes a running node’s in-memory state back to its deleted data directory, and the cluster restarts from it', async () => {
+test('if the data directories of running nodes are deleted, the SaveState RPC rewrites them from memory, and the queue survives a restart', async () => {
   await using cluster = await RaftCluster.start({ size: 3, env: NO_ELECTIONS })
   const { nodes } = cluster
   const leader = await cluster.leader()

@@ -32,7 +32,7 @@ describe('divergent logs in one term', { timeout: 600_000 }, () => {
     [1, 4],
     [3, 3],
   ] as const) {
-    test(`if a disk rollback lets node ${second} lead the term that node ${first} already led, nodes with the earlier commits exit with their data intact`, async () => {
+    test(`if a rolled-back disk lets nodes ${first} and ${second} lead the same term, nodes holding the overwritten commits exit and keep them`, async () => {
       await using cluster = await RaftCluster.create({ env: { HEARTBEAT_INTERVAL_MS: '500' } })
       const { nodes } = cluster
       const [returning, others] = [nodes.slice(0, 2), nodes.slice(2)]

@@ -45,7 +45,7 @@ test('transaction history: a commit resumed after a coordinator restart is shown
   assert.deepEqual([view?.decision, view?.filename, view?.endedAt], ['commit', 'a', null])
 })
 
-test('the history keeps all active transactions and the last thousand finished ones', () => {
+test('the coordinator’s transaction history keeps all active transactions and the last thousand finished ones', () => {
   const history = new History()
   history.observe(began('open'), 0)
   for (let index = 0; index < 1500; index++) {

@@ -164,7 +164,7 @@ test('ParticipantLink reconnects by itself when a participant comes back after a
   await eventually('it is connected again', () => link.connected)
 })
 
-test('ParticipantLink: a participant’s error rejects the request with its message; an empty response rejects too', async (t) => {
+test('a coordinator’s call to a participant fails with the participant’s error code and message, and also fails if the reply is empty', async (t) => {
   const { fake, link, vote } = await start(t)
   const refused = { code: 'UNKNOWN_TRANSACTION', details: 'never prepared' }
   fake.onBatch = (stream, { messages }) =>

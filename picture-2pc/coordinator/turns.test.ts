@@ -48,7 +48,7 @@ for (const [what, outcome] of [
   ['misses an acknowledgement', { ...COMMIT, details: ['FAILED'] }],
   ['fails', new Error('fenced')],
 ] as const) {
-  test(`if a transaction ${what}, those queued behind it for the same picture all start at once instead of one at a time`, async () => {
+  test(`if a transaction ${what}, all transactions waiting for the same picture are started at once, to avoid long waits`, async () => {
     const { begun, add, end } = await line(3)
     await end(0, outcome)
     await add(3)
@@ -59,7 +59,7 @@ for (const [what, outcome] of [
   })
 }
 
-test('transactions queued for the same picture stop taking turns and all start once one has waited for MAX_WAIT_MS', async () => {
+test('transactions queued behind a stuck one on the same picture all start after MAX_WAIT_MS, instead of waiting for ever', async () => {
   const { clock, begun } = await line(3)
   for (const [ms, count] of [
     [MAX_WAIT_MS - 1, 1],
@@ -71,7 +71,7 @@ test('transactions queued for the same picture stop taking turns and all start o
   }
 })
 
-test('transactions queued for the same picture stop taking turns and all start once more than MAX_WAITING are queued', async () => {
+test('the coordinator stops running one picture’s transactions one at a time, and starts them all, when too many are waiting', async () => {
   const { begun, add } = await line(1 + MAX_WAITING)
   assert.equal(begun.length, 1)
   await add(1 + MAX_WAITING)

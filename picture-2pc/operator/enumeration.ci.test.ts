@@ -16,7 +16,7 @@ test('with up to two faulty nodes, the doctor command’s repair advice never lo
   for (const situation of upToTwo()) checker.check(situation, isFirstOfItsKind(situation))
 })
 
-test('repair causes no silent data loss if the coordinator hangs, one participant’s disk is deleted and another has another cluster’s disk', () => {
+test('repair loses no data silently with three faults at once: a hung coordinator, a deleted participant disk, and a disk of another cluster', () => {
   new Checker().check({
     'http-node1': { disk: 'sound', process: 'hangs' },
     'grpc-node1': { disk: 'foreign', process: 'runs' },
@@ -148,7 +148,7 @@ const FAULTS: Record<string, [Partial<typeof PRODUCT>, Situation, RegExp]> = {
 }
 
 for (const [fault, [product, situation, complaint]] of Object.entries(FAULTS)) {
-  test(`the exhaustive check of doctor’s advice catches this bug: ${fault}`, () => {
+  test(`model checking the repair advice of the doctor command catches this injected bug: ${fault}`, () => {
     assert.throws(() => new Checker(product).check(situation), complaint)
   })
 }

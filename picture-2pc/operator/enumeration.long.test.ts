@@ -6,7 +6,7 @@ import { Checker, isFirstOfItsKind } from './test/follow.ts'
 
 const SAMPLES = isThorough ? 10_000 : 500
 
-test('in sampled cases with two faulty nodes, repair causes no silent data loss, whichever participant is chosen as the source of the data', () => {
+test('in sampled scenarios with two faulty nodes, rebuilding them never loses data without warning, whichever participant is copied from', () => {
   const checker = new Checker()
   for (const situation of sampleOf(situations(PICTURE_NODES, 2), 7)) checker.check(situation)
 })

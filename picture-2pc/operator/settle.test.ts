@@ -38,7 +38,7 @@ function participantsWith(
   return { participants, known }
 }
 
-test('“abort all” aborts in-doubt transactions, but commits any that a participant has committed, and skips any the coordinator can still decide', async () => {
+test('an operator’s “abort all” aborts in-doubt transactions, except those committed on some participant or still decidable by the coordinator', async () => {
   const { participants, known } = participantsWith(
     {
       open: ['prepared', 'prepared'],

@@ -192,7 +192,7 @@ test('participant’s gRPC stream: a batch with too many requests ends the strea
   await eventually('it is forgotten', async () => serving() === 0)
 })
 
-test('participant’s gRPC stream: the participant stops tracking a stream that the coordinator cancels', async (t) => {
+test('participant’s gRPC stream: a stream that the coordinator cancels is released, even with a request still unanswered', async (t) => {
   const { open, serving } = await start(t, { vote: () => new Promise(() => undefined) })
   const { stream } = open()
   stream.write({ messages: [vote(1)] })

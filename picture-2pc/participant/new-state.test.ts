@@ -12,7 +12,7 @@ import {
 } from '../shell/storage/replacement.ts'
 import { replaceContent } from './new-state.ts'
 
-test('replacing a participant’s data moves the old files to a subfolder, but ignores lost+found and leaves it in place', async () => {
+test('when a participant’s data directory is rebuilt, its old files are kept in a subfolder, and lost+found stays where it is', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'new-state-'))
   try {
     for (const folder of ['lost+found', 'pictures']) await mkdir(join(directory, folder))
@@ -28,7 +28,7 @@ test('replacing a participant’s data moves the old files to a subfolder, but i
   }
 })
 
-test('replaceContent keeps a participant’s old data if the new data cannot be read back', async () => {
+test('replacing a participant’s data directory fails and keeps the old files if the newly written checkpoint is corrupt', async () => {
   const directory = temporaryFolder('new-state-')
   await mkdir(join(directory, 'pictures'))
   const folder = await beginReplacement(directory)

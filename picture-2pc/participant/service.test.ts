@@ -7,7 +7,7 @@ import { CodedError } from '../../common/errors.ts'
 import { BlobStore } from './pictures/blob-store.ts'
 import { participantServices, type ServiceDependencies } from './service.ts'
 
-test('a picture that a busy node refuses leaves no file', async (t) => {
+test('an upload that an overloaded participant rejects leaves no file on its disk', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'service-'))
   t.after(() => rm(folder, { recursive: true }))
   const blobs = await BlobStore.open(folder)

@@ -99,7 +99,7 @@ describe('coordinator: the Hello handshake', () => {
     return output?.kind === 'answer' && output.answer === 'abort'
   }
 
-  test('a restarted coordinator asks participants to accept its new incarnation only after all have said how much of its log they have seen', () => {
+  test('a restarted coordinator first checks with every participant that its own log is not stale, and only then asks them to accept it', () => {
     const node = coordinator([start], {}, [])
     assert.deepEqual(hellos(helloReply(node, 'n1', logPosition(1))), [])
     assert.deepEqual(hellos(helloReply(node, 'n2', null)), [])
@@ -130,7 +130,7 @@ describe('coordinator: the Hello handshake', () => {
     }
   })
 
-  test('coordinator: a DecisionRequest from a restarted participant triggers one new Hello handshake', () => {
+  test('coordinator: when a request for a decision reveals that a participant has restarted, the handshake with it is redone, only once', () => {
     const node = coordinator()
     const from = { name: 'n2', incarnation: 'n2.2' }
     const ask = () =>
@@ -155,7 +155,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.equal(presumes(node), false)
   })
 
-  test('a coordinator that took over and has committed fences itself if a participant then reports following the previous coordinator', () => {
+  test('a replacement coordinator stops serving if, after its first commit, a participant reports that it still obeys the old coordinator', () => {
     const lost = { log: 'lost', incarnation: 'lost.9', position: 900 }
     const node = coordinator([], {}, [])
     for (const from of ['n1', 'n2']) helloReply(node, from, lost)
@@ -202,7 +202,7 @@ describe('coordinator: the Hello handshake', () => {
     assert.equal(node.outcome('T1')?.decision, 'abort')
   })
 
-  test('until all participants finish the handshake, the coordinator presumes abort only for transactions begun since it started', () => {
+  test('a coordinator does not presume abort for transactions from before its start until every participant has completed the handshake', () => {
     const node = coordinator([], {}, ['n1', 'n2'])
     assert.equal(presumes(node), true)
     const earlier = decisionRequest({ origin: origin(1, 'c.0') })

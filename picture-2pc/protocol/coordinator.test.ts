@@ -326,7 +326,7 @@ describe('coordinator: DecisionRequest', () => {
     assert.equal(asked(node, { origin: null, from: { name: 'n2', incarnation: '' } }), 'abort')
   })
 
-  test('the coordinator does not trust the log length in a participant’s Ack that arrives between a reconnect and the new handshake', () => {
+  test('after a reconnect, the coordinator does not update its record of a participant’s log length from an Ack that precedes the handshake', () => {
     const node = coordinator()
     begin(node)
     allYes(node)
@@ -337,7 +337,7 @@ describe('coordinator: DecisionRequest', () => {
     assert.ok((sentHello.message.known?.position ?? 99) < 99)
   })
 
-  test('coordinator: a DecisionRequest from a restarted participant that has not redone the handshake is answered "unknown"', () => {
+  test('coordinator: a restarted participant that asks for a transaction’s outcome is told "unknown", and is sent a new handshake', () => {
     const node = coordinator()
     const [sentHello, answer] = node.step(
       {

@@ -60,7 +60,7 @@ describe('a coordinator on an empty, cloned or outdated disk', () => {
     assert.deepEqual([left.core.fenced, left.told], [true, ['commit', 'COORDINATOR_FENCED']])
   })
 
-  test('coordinator: a commit that no participant has acknowledged is not told to the client', () => {
+  test('coordinator: if no participant acknowledges a commit in time, the client is told that the outcome is unknown', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.late = []
@@ -116,7 +116,7 @@ describe('a participant on a replaced, restored or outdated disk', () => {
     assert.deepEqual(marked(participants), ['n2', 'n3'])
   })
 
-  test('a participant’s old disk is rejected once its replacement has committed a transaction, and not before', () => {
+  test('after a participant’s disk is replaced, the old disk may be put back only until a transaction commits on the new one', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.begin('T1')
@@ -143,7 +143,7 @@ describe('a participant on a replaced, restored or outdated disk', () => {
     assert.equal(put(new TestParticipant('n1', back.disk)).isOutdated, true)
   })
 
-  test('a participant’s replacement disk is rejected as outdated if the old disk came back and committed in the meantime', () => {
+  test('a participant that alternates between two disks is rejected as outdated when it starts on the one that missed a commit', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.begin('T1')
@@ -176,7 +176,7 @@ describe('a participant on a replaced, restored or outdated disk', () => {
     )
   })
 
-  test('a participant’s replacement disk is still accepted after a coordinator crash loses the Ack of the first commit on that disk', () => {
+  test('a participant on a replacement disk is not mistaken for outdated after the coordinator crashes and forgets its latest Ack', () => {
     const participants = stores()
     const office = new TestCoordinator(participants)
     office.late = []
@@ -195,7 +195,7 @@ describe('a participant on a replaced, restored or outdated disk', () => {
   })
 
   for (const disk of ['an older copy', 'its own disk']) {
-    test(`a participant that votes yes and restarts on ${disk} while the commit is decided is rejected only if it has lost its prepare record`, () => {
+    test(`a participant that restarts on ${disk} after voting yes is treated as outdated only if that disk lacks its prepare record`, () => {
       const participants = stores()
       const office = new TestCoordinator(participants)
       office.begin('T1')

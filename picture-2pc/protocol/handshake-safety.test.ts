@@ -33,7 +33,7 @@ test('once a coordinator on a stale disk clone has presumed abort, the original 
   world.assertAgreement()
 })
 
-test('a coordinator superseded by one on a clone of its disk is fenced on restart, even if a third coordinator has started on an empty disk', () => {
+test('a coordinator replaced by its clone is fenced when it restarts, even if yet another coordinator has since started on an empty disk', () => {
   const { world, original, copy } = undelivered()
   world.ask('n1', world.start(copy))
   assert.equal(world.decisionOf('n1', 'T0'), 'abort')
@@ -44,7 +44,7 @@ test('a coordinator superseded by one on a clone of its disk is fenced on restar
   assert(back.core.fenced)
 })
 
-test('if a coordinator commits while two others, on a cloned and an empty disk, try to take over, it is fenced and participants still agree', () => {
+test('participants agree on every outcome even if three instances of the coordinator compete, on the original, a cloned and an empty disk', () => {
   const world = new CoordinatorDisks()
   const original = world.start([])
   world.decide(original)

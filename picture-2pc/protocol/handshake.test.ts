@@ -39,7 +39,7 @@ function firstOf(rows: Record<string, readonly [boolean, string]>, used: Set<str
   return verdict
 }
 
-test('the coordinator’s reaction to each handshake reply (proceed, take over, fence itself, reject the sender) matches the decision table', () => {
+test('for every handshake reply from a participant, the coordinator proceeds, takes over, fences itself or rejects it as specified', () => {
   const used = new Set<string>()
   for (const given of combinations({
     accepted: [null, NOW, HAS, ...LACKS, OTHER],
@@ -69,7 +69,7 @@ test('the coordinator’s reaction to each handshake reply (proceed, take over, 
   assert.equal(used.size, 9)
 })
 
-test('for every combination of three participants’ handshake replies, whether the coordinator fences itself matches the decision table', () => {
+test('a coordinator stops serving as outdated exactly when specified, for every combination of three participants’ handshake replies', () => {
   const used = new Set<string>()
   const judged = combinations({
     verdict: ['accepted', 'supersede', 'fenced', 'foreign'] as const,
@@ -91,7 +91,7 @@ test('for every combination of three participants’ handshake replies, whether 
   assert.equal(used.size, 5)
 })
 
-test('the participant’s reaction to each handshake request (accept the coordinator, only report its state, stop) matches the decision table', () => {
+test('a participant accepts a coordinator’s handshake, only reports its own state, or shuts down, as specified for every combination of inputs', () => {
   const used = new Set<string>()
   const [sender, before, stranger] = [at('c', 'c.2', 7), at('c', 'c.1', 4), at('d', 'd', 1)]
   const [latest, overtaken, ofEarlierProcess] = [NOW, at('own', 'now', 8), at('own', 'own', 9)]

@@ -11,7 +11,7 @@ function written(...incarnations: readonly (readonly [string, number])[]): Linea
   return lineage
 }
 
-test('rollback detection: a claim that incarnation X wrote a log up to record N is accepted only if the log’s own history confirms it', () => {
+test('a log confirms that a given run of a node wrote it up to record N only if it holds that run’s records up to N, which exposes rollbacks', () => {
   const lineage = written(['A', 50], ['B', 10])
   assert.deepEqual(lineage.end, { log: 'A', incarnation: 'B', position: 60 })
   for (const [incarnation, position, covered] of [
@@ -32,7 +32,7 @@ test('a log restored from an older copy is told apart from the original, even af
   assert.equal(log.covers(copy.end), false)
 })
 
-test('a log’s restart history (how far each incarnation wrote) round-trips through a checkpoint', () => {
+test('the record of how far a node’s log had grown before each restart survives being saved as JSON and loaded again', () => {
   const lineage = written(['A', 3], ['B', 4])
   const again = new Lineage(JSON.parse(JSON.stringify(lineage.snapshot())))
   assert.deepEqual(again.snapshot(), lineage.snapshot())

@@ -43,7 +43,7 @@ describe('participant state', () => {
     ['like', [], picture({ likes: 5 })],
     ['upload', ['old'], { size: 3, sha256: 'ab', blob: 'new', likes: 0, uploadTime: 77 }],
   ] as const) {
-    test(`participant: a ${kind} takes its lock on prepare, is applied on commit, and is remembered as committed`, () => {
+    test(`participant: a ${kind} locks its picture on prepare, and takes effect and releases the lock on commit`, () => {
       const operation = kind === 'upload' ? upload : { kind }
       const blob = kind === 'upload' ? 'new' : null
       const state = fold(hasPicture)
@@ -108,7 +108,7 @@ describe('participant state', () => {
     }
   })
 
-  test('a participant remembers the greatest length of the coordinator’s log reported in any GlobalCommit, whatever their order of arrival', () => {
+  test('a participant tracks the highest coordinator log position seen in commit decisions, even if they arrive out of order', () => {
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(1) },
       hasPicture,
@@ -135,7 +135,7 @@ describe('participant state', () => {
     )
   })
 
-  test('participant: the coordinator’s log position is read correctly from a commit record written by an older release', () => {
+  test('a participant can still tell how far the coordinator’s log had advanced from a commit record in an older release’s format', () => {
     const by = logPosition(9, 'c.2')
     const state = fold(
       { type: 'accept', coordinatorId: 'c', logPosition: logPosition(5) },
@@ -146,7 +146,7 @@ describe('participant state', () => {
     assert.deepEqual(state.coordinators.get('c'), { ...logPosition(5), committed: by })
   })
 
-  test('a participant remembers only the last 10,000 commits of a legacy coordinator, which never says when to forget them', () => {
+  test('a participant remembers at most 10,000 commits of a coordinator whose release is too old to say when they may be forgotten', () => {
     const state = fold(hasPicture)
     for (let number = 0; number <= 10_000; number += 1) {
       const transactionId = `T${number}`

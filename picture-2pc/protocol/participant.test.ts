@@ -52,7 +52,7 @@ describe('participant: VoteRequest', () => {
     ])
   })
 
-  test('participant: a yes vote on an upload keeps its staged bytes', () => {
+  test('participant: voting yes on an upload forces a prepare record, and keeps the file that was received for it', () => {
     const transaction = prepared({ operation: upload, blob: 'new' })
     assert.deepEqual(effects(vote(participant([]), voteRequest({ operation: upload }), staged)), [
       { kind: 'force', record: { type: 'prepare', transaction } },
@@ -113,7 +113,7 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(vote(participant(), message), vote(participant(), voteRequest()))
   })
 
-  test('participant: a delete gets a yes vote when the disk has space only for deletes', () => {
+  test('a participant whose disk is too full for other changes still votes yes on deleting a picture', () => {
     const node = participant()
     node.step({ kind: 'space', space: 'deletesOnly' }, 0)
     assert.deepEqual(effects(vote(node, voteRequest())).at(-1), granted(4))
@@ -150,7 +150,7 @@ describe('participant: VoteRequest', () => {
     assert.equal(node.state.locks.size, 0)
   })
 
-  test('participant: a VoteRequest for a finished and forgotten commit gets a no', () => {
+  test('a participant votes no on a late duplicate VoteRequest for a transaction that it has committed and since forgotten', () => {
     const node = participant()
     vote(node, voteRequest())
     decide(node, decision('GlobalCommit'))
@@ -179,7 +179,7 @@ describe('participant: VoteRequest', () => {
     assert.deepEqual(ask(node, decisionRequest({ coordinatorId: 'x' })), [answer])
   })
 
-  test('participant: a VoteRequest from a coordinator that skipped the handshake is refused, without marking the transaction aborted', () => {
+  test('participant: a VoteRequest from an unrecognized coordinator process is refused, but a valid one for that transaction can still get a yes', () => {
     const node = participant()
     const copy = voteRequest({ origin: origin(1, 'copy') })
     assert.deepEqual(vote(node, copy), [refused('COORDINATOR_FENCED')])
@@ -286,7 +286,7 @@ describe('participant: the handshake', () => {
     assert.deepEqual(late, [{ kind: 'refuse', callId: 2, reason: 'COORDINATOR_FENCED' }])
   })
 
-  test('a participant does not switch to a new coordinator whose Hello fails to name the current one as its predecessor', () => {
+  test('a participant accepts a new coordinator process only if its handshake correctly names the process that it replaces', () => {
     const node = participant([hasPicture, prepare, commit])
     for (const supersedes of [null, '', 'copy']) {
       assert.deepEqual(handshake(node, hello({ supersedes })), [
@@ -296,7 +296,7 @@ describe('participant: the handshake', () => {
     assert.equal(vote(node, voteRequest({ ...second, filename: 'b.png' })).length, 2)
   })
 
-  test('a participant attributes a commit to the coordinator that began the transaction, even if that coordinator has been replaced', () => {
+  test('a participant records a commit under the coordinator that began the transaction, even if a replacement coordinator announced it', () => {
     const by = { log: 'empty', incarnation: 'empty', position: 1 }
     const told = { type: 'commit', transactionId: 'T1', position: 0, by } as const
     const { state } = participant([hasPicture, prepare, told])
@@ -326,7 +326,7 @@ describe('participant: the handshake', () => {
     )
   })
 
-  test('a participant forgets the commits that are finished everywhere, and no other', () => {
+  test('a participant forgets a committed transaction only once its coordinator no longer lists it as awaiting acknowledgements', () => {
     const commits = [1, 2, 3].flatMap((number): ParticipantRecord[] => {
       const rest = { transactionId: `T${number}`, origin: origin(number) }
       const transaction = prepared({ ...rest, operation: { kind: 'like' } })
@@ -390,7 +390,7 @@ describe('participant: an operator’s status queries and heuristic decisions', 
     return node
   }
 
-  test('a participant refuses an operator’s heuristic decision unless the coordinator’s log of the transaction is lost', () => {
+  test('a participant lets an operator abort an in-doubt transaction by hand only if the coordinator has lost its log', () => {
     const node = participant([hasPicture, prepare])
     const order = { kind: 'settle', callId: 5, transactionId: 'T1', decision: 'abort' } as const
     const [refused, ...more] = node.step(order, 0)
@@ -436,7 +436,7 @@ describe('participant: non-transactional operations', () => {
   const next = picture({ blob: 'next', likes: 0 })
   const other = picture({ blob: 'other', likes: 0 })
 
-  test('participant: an operation is forced to the log before it is acknowledged', () => {
+  test('participant: a like, upload or delete that bypasses 2PC is forced to the log before it is acknowledged', () => {
     const node = participant()
     assert.deepEqual(node.step({ kind: 'like', ...plain }, 0), [
       { kind: 'force', record: { type: 'like', filename: 'a.png' } },
@@ -462,7 +462,7 @@ describe('participant: non-transactional operations', () => {
     }
   })
 
-  test('participant: an operation is rejected while the picture is locked', () => {
+  test('participant: a like, upload or delete that bypasses 2PC is rejected while a prepared transaction locks the picture', () => {
     const node = participant([hasPicture, prepare])
     const refuse = { kind: 'refuse', callId: 9, reason: 'PICTURE_LOCKED' }
     assert.deepEqual(node.step({ kind: 'delete', ...plain }, 0), [refuse])

@@ -61,7 +61,7 @@ describe('an in-doubt participant’s requests for the decision', () => {
     ['commit', { kind: 'force', record: { ...commit, position: 0 } }],
     ['abort', { kind: 'write', record: abort }],
   ] as const) {
-    test(`an in-doubt participant follows the answer ${answer}, and ignores a later answer`, () => {
+    test(`an in-doubt participant that learns the decision ${answer} applies it once, even if the reply arrives twice`, () => {
       const node = participant([hasPicture, prepare])
       node.step({ kind: 'tick' }, 0)
       const rest = { transactionId: 'T1', filename: 'a.png', by: 'c', asked: true } as const
@@ -91,7 +91,7 @@ describe('an in-doubt participant’s requests for the decision', () => {
     assert.equal(effects(node.step({ kind: 'tick' }, 0)).length, 1)
   })
 
-  test('participant: a repeated handshake from a coordinator that has not restarted triggers no early DecisionRequest', () => {
+  test('an in-doubt participant does not ask for the decision any sooner when the coordinator reconnects without having restarted', () => {
     const node = participant()
     vote(node, voteRequest())
     handshake(node, hello({ log: logPosition(6), supersedes: 'c.1' }))
@@ -206,7 +206,7 @@ describe('a participant’s answers to an in-doubt peer', () => {
     }
   })
 
-  test('a restarted participant with no record of an earlier transaction answers a peer "unknown", since it may have lost a yes vote', () => {
+  test('a restarted participant with no record of a transaction tells a peer "unknown", not "abort", since its disk may have lost a yes vote', () => {
     // 1. n1 votes yes. 2. Its disk is replaced by a copy of the day before, or by a new one. 3. The
     // coordinator is down, and n2, in doubt, asks n1.
     assert.deepEqual(ask(restarted(), decisionRequest()), [answer('unknown')])

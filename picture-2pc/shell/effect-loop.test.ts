@@ -75,7 +75,7 @@ test('EffectLoop: a message queued after a forced log record is not sent until t
   assert.deepEqual(events, ['saved a', 'voted'])
 })
 
-test('EffectLoop: a response waits for an earlier forced log write, even if that write came from a re-entrant submit() call', async () => {
+test('EffectLoop: no response is sent before an earlier forced log write is on disk, even a write requested while handling another input', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ submit: [{ force: 'a' }, { say: 'voted' }] }])
   await settle()
@@ -86,7 +86,7 @@ test('EffectLoop: a response waits for an earlier forced log write, even if that
   assert.deepEqual(events, ['saved a', 'voted', 'voted again'])
 })
 
-test('EffectLoop: a checkpoint waits for earlier log records to reach the disk, even if submit() is called re-entrantly', async () => {
+test('EffectLoop: a checkpoint waits for earlier log records to reach the disk, even if handling one input triggers another', async () => {
   const { loop, events, save } = looped({ checkpointDue: true })
   loop.submit([{ write: 'a' }, { submit: [] }])
   await save()
@@ -117,7 +117,7 @@ test('EffectLoop: an unforced log record delays no message, and reaches the disk
   assert.deepEqual(events, ['1', 'saved a b', '2'])
 })
 
-test('EffectLoop: a read sees no change that a crash could undo', async () => {
+test('a read of a 2PC node’s state waits until pending forced log writes are on disk', async () => {
   const { loop, events, save, settle } = looped()
   loop.submit([{ force: 'a' }])
   void loop.read(() => 'seen').then((value) => events.push(value))
@@ -152,7 +152,7 @@ test('EffectLoop: unforced log records are flushed to disk before a checkpoint i
   assert.deepEqual(events, ['1', 'saved a', 'checkpoint state'])
 })
 
-test('EffectLoop: stopping finishes all pending inputs and log writes, and accepts no new input', async () => {
+test('a stopping 2PC node finishes its queued work and log writes, and accepts no new work', async () => {
   const { loop, events, save } = looped()
   loop.submit([{ write: 'a' }, { say: '1' }])
   const stopped = loop.stop()

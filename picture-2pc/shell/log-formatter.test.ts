@@ -60,7 +60,7 @@ test('the log lines of DecisionRequests and their replies are labelled "Phase De
   )
 })
 
-test('RPCs outside two-phase commit are logged without a phase', () => {
+test('the log line for an RPC that is not part of two-phase commit, such as Search, has no 2PC phase label', () => {
   const { text } = participantLogFormatter.receives(atNode('Search', 'unknown'))
   assert.equal(text, 'Node grpc-node1 runs RPC Search called by Node unknown')
   assert.equal(participantLogFormatter.replies(atNode('Search'), {}), null)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PendingCalls } from './pending-calls.ts'
 
-test('PendingCalls: each call gets the answer to its own id, once', async () => {
+test('PendingCalls: responses are matched to requests by id, and duplicate or unknown responses are ignored', async () => {
   const calls = new PendingCalls<string>()
   const ids: number[] = []
   const [first, second] = [calls.open((id) => ids.push(id)), calls.open((id) => ids.push(id))]
@@ -16,7 +16,7 @@ test('PendingCalls: each call gets the answer to its own id, once', async () => 
   assert.deepEqual(await Promise.all([first, second]), ['first', 'second'])
 })
 
-test('PendingCalls: a call that is answered synchronously, before open() returns, still gets its answer', async () => {
+test('PendingCalls: a reply that arrives synchronously, while its request is still being registered, reaches the caller', async () => {
   const calls = new PendingCalls<string>()
   assert.equal(await calls.open((id) => calls.settle(id, 'at once')), 'at once')
 })

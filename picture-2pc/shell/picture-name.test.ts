@@ -32,7 +32,7 @@ test('pictureName: a name has 1 to 255 bytes of UTF-8 in the form NFC', () => {
   assert.throws(() => pictureName('\u00e9'.repeat(128)), refused)
 })
 
-test('pictureName: every accepted name is NFC, short enough, no path, and is accepted again unchanged', () => {
+test('any picture name that passes validation is Unicode-normalized, at most 255 bytes long, and free of slashes and control characters', () => {
   fc.assert(
     fc.property(fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: 'grapheme' })), (raw) => {
       let name: string

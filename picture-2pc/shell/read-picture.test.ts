@@ -124,7 +124,7 @@ function fed() {
   return { call, stop, send, pieces: readPicture([{ name: 'node1', client }], 'a', stop.signal) }
 }
 
-test('readPicture: the gRPC call is not cancelled if the reader stops after the last chunk', async () => {
+test('a picture download’s gRPC call is not needlessly cancelled if the consumer stops after receiving the whole picture', async () => {
   const { call, stop, send, pieces } = fed()
   send(PICTURE)
   setImmediate(() => call.push(null))
@@ -134,7 +134,7 @@ test('readPicture: the gRPC call is not cancelled if the reader stops after the 
   assert.equal(call.cancels, 0)
 })
 
-test('readPicture: if the reader gives up before the first chunk, the gRPC call is cancelled only once that chunk arrives', async () => {
+test('readPicture: a download that is aborted before any data has arrived cancels its gRPC call only when the first chunk arrives', async () => {
   const { call, stop, send, pieces } = fed()
   const first = pieces.next()
   await new Promise(setImmediate)

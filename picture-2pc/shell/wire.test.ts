@@ -90,7 +90,7 @@ test('a request with If-Match is encoded so that a participant of an older relea
   )
 })
 
-test('a VoteRequest with a missing, malformed or misplaced If-Match condition is rejected', () => {
+test('a VoteRequest is rejected if a conditional delete lacks a valid If-Match, or an unconditional delete has one', () => {
   const hash = Buffer.alloc(32)
   for (const change of [
     { operation: 'DELETE_IF_MATCH' },

@@ -71,7 +71,7 @@ test('a backup is not blocked by earlier abandoned backup requests, and complete
   assert.ok(cluster.coordinator.running)
 })
 
-test('a backup is refused if the only reachable participant once lost its disk, unless the request explicitly selects that participant', async () => {
+test('a backup is refused as possibly incomplete if the only reachable participant once lost its disk, unless that one is asked for by name', async () => {
   await using cluster = await PictureCluster.start()
   await cluster.upload('old.png', 'bytes')
   const replaced = cluster.participant('grpc-node3')

@@ -50,7 +50,7 @@ function start(ofCoordinator: Disk, ofParticipant: Disk): string {
   return results.join(', ')
 }
 
-test('the documented table of startup outcomes is right for every pair of coordinator and participant disks (stale, empty, foreign, …)', () => {
+test('the docs correctly state what happens when a coordinator and a participant start on any mix of stale, empty or wrong disks', () => {
   const page = readFileSync(PAGE, 'utf8')
   const rows = DISKS.map(
     (own) => `| **${own}** | ${DISKS.map((its) => start(own, its)).join(' | ')} |`,

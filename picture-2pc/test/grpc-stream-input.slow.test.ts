@@ -88,7 +88,7 @@ test('gRPC upload: a stream that ends without its completion message leaves no f
   await assertUntouched(cluster, ['kept.png'])
 })
 
-test('gRPC upload: a stream that is cancelled half-way leaves nothing', async () => {
+test('gRPC upload: an upload that is cancelled halfway leaves no data on the participant', async () => {
   const cut = Array.from({ length: 10 }, () => upload([name, data(70_000)], 'cancel'))
   cut.push(...Array.from({ length: 10 }, () => stage([id(), data(70_000)], 'cancel')))
   assert.deepEqual(new Set(await Promise.all(cut)), new Set(['CANCELLED']))
@@ -154,7 +154,7 @@ async function staged(transactionId: string, filename: string) {
   return { call, about, vote }
 }
 
-test('upload staging: the bytes for a transaction are accepted once, and removed when it aborts', async () => {
+test('a participant refuses a second file upload for the same transaction, and deletes the first file when the transaction aborts', async () => {
   const { call, about, vote } = await staged(randomUUID(), 'staged.png')
   assert.equal(await stage([header(about.transactionId), data(10), LAST]), INVALID)
   assert.equal(await blobs(cluster), 2)

@@ -48,7 +48,7 @@ async function ask(port: number | undefined, query: DecisionQuery): Promise<stri
   return answer.then(({ decision }) => decision).finally(() => client.close())
 }
 
-test('a DecisionRequest is answered with UNKNOWN unless the node knows or may presume the outcome', async () => {
+test('a node asked for a transaction’s outcome answers UNKNOWN if it has no record of it, but its own coordinator presumes abort', async () => {
   const query = { transactionId: randomUUID(), nodeId: 'test', coordinatorId: 'http-node1' }
   const coordinator = cluster.coordinatorGrpcPort
   assert.equal(await ask(coordinator, query), 'ABORT', 'presumed')

@@ -24,7 +24,7 @@ async function ask(method: string, path: string, headers = ''): Promise<RawAnswe
 async function sendFile(
   filename: string | Buffer,
   bytes = 'bytes',
-  decisionRequest = '',
+  query = '',
 ): Promise<RawAnswer> {
   const disposition = Buffer.concat([
     Buffer.from('name="file"; filename="'),
@@ -32,7 +32,7 @@ async function sendFile(
     Buffer.from('"'),
   ])
   const body = multipart([{ disposition, bytes }])
-  const head = `POST /upload${decisionRequest} HTTP/1.1\r\n${MULTIPART}\r\ncontent-length: ${body.length}`
+  const head = `POST /upload${query} HTTP/1.1\r\n${MULTIPART}\r\ncontent-length: ${body.length}`
   const answer = await rawRequest(cluster.url, head, body)
   assert.ok(answer !== null, `an upload of ${String(filename)} is answered`)
   return answer
@@ -69,8 +69,8 @@ const FORBIDDEN_IN_PATHS = [
 
 test('picture API: filenames that allow path traversal, contain line breaks or are too long are rejected', async () => {
   for (const name of FORBIDDEN_IN_PATHS) {
-    for (const [method, path, decisionRequest = ''] of NAMED_ROUTES) {
-      const { status, json } = await ask(method, `${path}${name}${decisionRequest}`)
+    for (const [method, path, query = ''] of NAMED_ROUTES) {
+      const { status, json } = await ask(method, `${path}${name}${query}`)
       assert.deepEqual([status, json['code']], [400, 'INVALID_NAME'], `${method} ${path}${name}`)
     }
   }
@@ -80,8 +80,8 @@ test('picture API: filenames that allow path traversal, contain line breaks or a
 test('picture API: paths that are not UTF-8 in percent-encoding are refused', async () => {
   const bad = ['%ff', '%c3%28', '%ed%a0%80', '%c0%af', '%e0%80%af', '%', '%zz', 'a%2']
   for (const name of bad) {
-    for (const [method, path, decisionRequest = ''] of NAMED_ROUTES) {
-      const { status, json } = await ask(method, `${path}${name}${decisionRequest}`)
+    for (const [method, path, query = ''] of NAMED_ROUTES) {
+      const { status, json } = await ask(method, `${path}${name}${query}`)
       assert.deepEqual(
         [status, json['code']],
         [400, 'INVALID_ARGUMENT'],
@@ -92,9 +92,9 @@ test('picture API: paths that are not UTF-8 in percent-encoding are refused', as
 })
 
 test('picture API: a path with a plain slash in the name, or without a name, is not found', async () => {
-  for (const [method, path, decisionRequest = ''] of NAMED_ROUTES) {
+  for (const [method, path, query = ''] of NAMED_ROUTES) {
     for (const name of ['', `../${ESCAPE}`, `../../${ESCAPE}`, `a/../${ESCAPE}`, '/', './']) {
-      const { status, json } = await ask(method, `${path}${name}${decisionRequest}`)
+      const { status, json } = await ask(method, `${path}${name}${query}`)
       const refused = [404, 400, 405].includes(status) && typeof json['error'] === 'string'
       assert.ok(refused, `${method} ${path}${name}: ${status}`)
     }
@@ -110,8 +110,8 @@ test('picture API: invalid filenames are rejected in both 2PC uploads and single
     Buffer.from([0xc0, 0xae, 0xc0, 0xae, 0xc0, 0xaf, 0x61]),
   ]
   for (const name of names) {
-    for (const decisionRequest of ['', '?node=grpc-node2']) {
-      const { status, json } = await sendFile(name, 'bytes', decisionRequest)
+    for (const query of ['', '?node=grpc-node2']) {
+      const { status, json } = await sendFile(name, 'bytes', query)
       // A NUL ends the part's header for the parser: the body is refused before there is a name.
       const code = name === 'a\0b' ? 'MALFORMED_BODY' : 'INVALID_NAME'
       assert.deepEqual([status, json['code']], [400, code], JSON.stringify(String(name)))
@@ -290,10 +290,10 @@ test('picture API: a write gets 400 and changes nothing if ?node=, which selects
       { disposition: 'name="file"; filename="kept.png"', bytes: 'other' },
       { disposition: `name="${field}"`, bytes: 'grpc-node2' },
     ])
-  const upload = (decisionRequest: string, sent = body) =>
+  const upload = (query: string, sent = body) =>
     rawRequest(
       cluster.url,
-      `POST /upload${decisionRequest} HTTP/1.1\r\n${MULTIPART}\r\ncontent-length: ${sent.length}`,
+      `POST /upload${query} HTTP/1.1\r\n${MULTIPART}\r\ncontent-length: ${sent.length}`,
       sent,
     )
   const answers = [

@@ -24,12 +24,9 @@ const file = (name: string, bytes: string | Uint8Array = 'bytes', field = 'file'
 })
 
 /** Sends a whole body, with its length or in chunks. Returns the answer. */
-async function post(
-  body: string | Uint8Array,
-  { decisionRequest = '', type = MULTIPART, chunked = false },
-) {
+async function post(body: string | Uint8Array, { query = '', type = MULTIPART, chunked = false }) {
   const length = chunked ? 'transfer-encoding: chunked' : `content-length: ${body.length}`
-  const head = `POST /upload${decisionRequest} HTTP/1.1\r\n${type}\r\n${length}`
+  const head = `POST /upload${query} HTTP/1.1\r\n${type}\r\n${length}`
   const framed = chunked ? inChunks(Buffer.from(body)) : body
   const answer = await rawRequest(cluster.url, head, framed)
   return { status: answer?.status, code: answer?.json['code'], error: answer?.json['error'] }
@@ -136,9 +133,9 @@ const REFUSED: readonly (readonly [string, string | Uint8Array, number, string])
 
 for (const [what, body, status, code] of REFUSED) {
   test(`an invalid upload is rejected and leaves nothing: ${what}`, async () => {
-    for (const decisionRequest of QUERIES) {
+    for (const query of QUERIES) {
       for (const chunked of [false, true]) {
-        const answer = await post(body, { decisionRequest, chunked })
+        const answer = await post(body, { query, chunked })
         assert.deepEqual([answer.status, answer.code], [status, code], JSON.stringify(answer))
       }
     }
@@ -176,9 +173,9 @@ test('HTTP upload: a body that is not multipart gets 415; a missing or absurd bo
 
 test('HTTP upload: a picture of exactly MAX_PICTURE_BYTES is stored, with Content-Length or chunked encoding', async () => {
   for (const chunked of [false, true]) {
-    for (const decisionRequest of QUERIES) {
+    for (const query of QUERIES) {
       const body = multipart([named('name="note"'), file('full.png', 'x'.repeat(MAX_BYTES))])
-      assert.equal((await post(body, { chunked, decisionRequest })).status, 200)
+      assert.equal((await post(body, { chunked, query })).status, 200)
     }
   }
   const download = await fetch(`${cluster.url}/download/full.png`)
@@ -200,10 +197,10 @@ const whole = multipart([file('half.png', 'x'.repeat(60_000))])
 const STOPS = [0, 20, 1000, 50_000, whole.length - 4]
 
 test('HTTP upload: a connection lost in mid-body leaves no data behind', async () => {
-  for (const decisionRequest of QUERIES) {
+  for (const query of QUERIES) {
     for (const stop of STOPS) {
       const http = await RawHttp.open(cluster.url)
-      http.write(`POST /upload${decisionRequest} HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)
+      http.write(`POST /upload${query} HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)
       http.write(`content-length: ${whole.length}\r\n\r\n`)
       http.write(whole.subarray(0, stop))
       await new Promise((resolve) => setTimeout(resolve, 30))
@@ -215,12 +212,12 @@ test('HTTP upload: a connection lost in mid-body leaves no data behind', async (
 
 test('HTTP upload: a client that stalls in mid-body gets 408, and its connection is closed', async () => {
   const starts = STOPS.flatMap((stop) =>
-    QUERIES.map((decisionRequest) => [decisionRequest, whole.subarray(0, stop)] as const),
+    QUERIES.map((query) => [query, whole.subarray(0, stop)] as const),
   )
   await Promise.all(
-    starts.map(async ([decisionRequest, start]) => {
+    starts.map(async ([query, start]) => {
       const http = await RawHttp.open(cluster.url)
-      http.write(`POST /upload${decisionRequest} HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)
+      http.write(`POST /upload${query} HTTP/1.1\r\nhost: x\r\n${MULTIPART}\r\n`)
       http.write(`content-length: ${whole.length}\r\n\r\n`)
       http.write(start)
       const answer = await http.answer()

@@ -109,7 +109,7 @@ test('an Idempotency-Key is visible ASCII of bounded length', async () => {
   await assertUntouched(cluster, [])
 })
 
-test('Idempotency-Key: commits are remembered across a restart of the coordinator, kill -9 included', async () => {
+test('Idempotency-Key: retrying a committed request returns the original result, even after the coordinator is killed and restarted', async () => {
   await cluster.upload('i', 'bytes')
   const keys = [randomUUID(), randomUUID(), randomUUID()] as const
   const before = [await like('i', keys[0]), await upload('j', 'bytes', keys[1])]

@@ -14,10 +14,10 @@ const NODES = ['grpc-node1', 'grpc-node2', 'grpc-node3']
 const GIF = 'GIF89a\x01\0\x01\0\0\0\0;'
 const WRONG = `"${Buffer.alloc(32).toString('base64url')}"`
 
-function upload(name: string, text: string, headers: Headers = {}, decisionRequest = '') {
+function upload(name: string, text: string, headers: Headers = {}, query = '') {
   const body = new FormData()
   body.set('file', new Blob([GIF, text]), name)
-  return cluster.request('POST', `/upload${decisionRequest}`, { body, headers })
+  return cluster.request('POST', `/upload${query}`, { body, headers })
 }
 
 /** Stores a picture on all nodes, and returns its ETag. */
@@ -41,8 +41,7 @@ function copies(name: string): Promise<(string | null)[]> {
 
 const send = (method: string, path: string) => (headers: Headers) =>
   cluster.request(method, path, { headers })
-const replace = (decisionRequest: string) => (headers: Headers) =>
-  upload('a.gif', 'new', headers, decisionRequest)
+const replace = (query: string) => (headers: Headers) => upload('a.gif', 'new', headers, query)
 
 const ROUTES = [
   ['upload', replace(''), ['new', 'new', 'new']],
@@ -74,9 +73,9 @@ for (const [route, change, changed] of ROUTES) {
 
 test('for a missing picture, an upload with If-Match gets 412, and a delete the same response as without it', async () => {
   const any = { 'if-match': '*' }
-  for (const decisionRequest of ['', '?node=grpc-node1']) {
-    assert.equal((await upload('none.gif', 'new', any, decisionRequest)).status, 412)
-    const remove = send('DELETE', `/delete/none.gif${decisionRequest}`)
+  for (const query of ['', '?node=grpc-node1']) {
+    assert.equal((await upload('none.gif', 'new', any, query)).status, 412)
+    const remove = send('DELETE', `/delete/none.gif${query}`)
     assert.equal((await remove(any)).status, (await remove({})).status)
   }
   assert.deepEqual(await copies('none.gif'), [null, null, null])
@@ -84,9 +83,9 @@ test('for a missing picture, an upload with If-Match gets 412, and a delete the 
 
 test('an upload with both If-Match and If-None-Match: * always fails its precondition', async () => {
   const both = { 'if-match': await stored('both.gif', 'old'), 'if-none-match': '*' }
-  for (const decisionRequest of ['', '?node=grpc-node1']) {
-    assert.equal((await upload('both.gif', 'new', both, decisionRequest)).status, 412)
-    assert.equal((await upload('neither.gif', 'new', both, decisionRequest)).status, 412)
+  for (const query of ['', '?node=grpc-node1']) {
+    assert.equal((await upload('both.gif', 'new', both, query)).status, 412)
+    assert.equal((await upload('neither.gif', 'new', both, query)).status, 412)
   }
 })
 
@@ -98,7 +97,7 @@ test('If-Match: a delete gets 412 and changes no node if the picture’s content
   assert.deepEqual(await copies('liked.gif'), ['old', 'old', 'own'])
 })
 
-test('If-Match: of many clients that replace the same version, at most one succeeds', async () => {
+test('If-Match: of many clients that concurrently overwrite a picture, all giving the same ETag, at most one succeeds', async () => {
   const headers = { 'if-match': await stored('race.gif', 'old') }
   const texts = Array.from({ length: 8 }, (_, index) => `text ${index}`)
   const answers = await Promise.all(texts.map((text) => upload('race.gif', text, headers)))

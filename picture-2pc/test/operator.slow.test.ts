@@ -148,7 +148,7 @@ describe('commands of the operator', { concurrency: 2 }, () => {
     assert.equal((await cluster.deleteEverywhere('a.png')).status, 200)
   })
 
-  test('with two participants’ disks lost and the coordinator down, a rebuild picks the intact participant as its source', async () => {
+  test('with two participants’ disks wiped and the coordinator down, the rebuild tool chooses to copy pictures from the intact participant', async () => {
     await using cluster = await startCrashCluster()
     assert.equal((await cluster.upload('a.png', 'bytes')).status, 200)
     await settled(cluster)

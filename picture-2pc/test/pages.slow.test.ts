@@ -152,8 +152,8 @@ test('GET /picture serves a PNG inline with script-blocking headers and an ETag,
 })
 
 test('picture API: an upload to selected nodes bypasses 2PC, and the response names the nodes that stored it', async () => {
-  const upload = (decisionRequest: string) =>
-    cluster.request('POST', `/upload?${decisionRequest}`, { body: form('some.png', PNG) })
+  const upload = (query: string) =>
+    cluster.request('POST', `/upload?${query}`, { body: form('some.png', PNG) })
   const two = await upload('node=grpc-node1&node=grpc-node3')
   assert.deepEqual(
     [two.status, two.body],

@@ -130,7 +130,7 @@ describe('crash recovery of real processes', { concurrency: 3 }, () => {
     assert.equal((await cluster.deleteEverywhere('freed.png')).status, 200)
   })
 
-  test('a participant on a rolled-back disk stops at the coordinator’s handshake', async () => {
+  test('a participant restarted from an outdated copy of its disk exits with an error when the coordinator connects', async () => {
     await using cluster = await startCrashCluster()
     const [first] = cluster.participants
     assert.ok(first !== undefined)

@@ -33,7 +33,7 @@ async function faults(cluster: OperatedCluster, verify: boolean, only?: string) 
 
 // They wait more than they work.
 describe('edge cases of the repair command', { concurrency: 3 }, () => {
-  test('repair warns that rebuilding a participant drops pictures uploaded only to that node, but does not classify this as data loss', async () => {
+  test('rebuilding a participant from its peers drops its unreplicated pictures, with a notice in the repair plan but no data-loss warning', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.upload('alone', `?node=${ONE}`)
@@ -68,7 +68,7 @@ describe('edge cases of the repair command', { concurrency: 3 }, () => {
     assert.deepEqual(await cluster.holders(), { a: 3 })
   })
 
-  test('repair refuses to rebuild a participant from itself; a participant rebuilt from an empty peer is diagnosed as lacking pictures', async () => {
+  test('repair refuses to copy a participant’s pictures from itself, and warns of data loss if told to copy them from an empty peer', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await cluster.stop(ONE)
@@ -105,7 +105,7 @@ describe('edge cases of the repair command', { concurrency: 3 }, () => {
     assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
   })
 
-  test('if a running coordinator’s disk is deleted, repair preserves even a commit made while the repair is under way', async () => {
+  test('repairing a running coordinator whose disk was deleted loses no transaction, not even one that commits during the repair', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')
     await rm(cluster.diskOf(COORDINATOR), { recursive: true })
@@ -135,7 +135,7 @@ describe('edge cases of the repair command', { concurrency: 3 }, () => {
     assert.equal((await cluster.request('/download/a')).text, 'bytes of a')
   })
 
-  test('repairing a participant needs less free space than its pictures take, and says how much to free if space is short', {
+  test('rebuilding a participant with a corrupt log needs no room for a second copy of all pictures; if space is short, it says how much to free', {
     skip: noDisks,
   }, async () => {
     await using disk = await mountDisk(20)

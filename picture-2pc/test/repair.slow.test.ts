@@ -21,7 +21,7 @@ async function backupOf(cluster: OperatedCluster): Promise<Buffer> {
 }
 
 // They wait more than they work.
-describe('repair of a cluster by following the advice of the diagnostic command, doctor', {
+describe('repair of a cluster by following the advice of the doctor command', {
   concurrency: 3,
 }, () => {
   test('doctor’s advice repairs the cluster after the coordinator and a participant are lost and both start empty', async () => {

@@ -9,15 +9,10 @@ before(async () => {
 after(() => cluster.stop())
 
 /** Uploads a picture; with `headers`, for example only if there is none of this name. */
-function upload(
-  name: string,
-  text: string,
-  headers: Record<string, string> = {},
-  decisionRequest = '',
-) {
+function upload(name: string, text: string, headers: Record<string, string> = {}, query = '') {
   const body = new FormData()
   body.set('file', new Blob([text]), name)
-  return cluster.request('POST', `/upload${decisionRequest}`, { body, headers })
+  return cluster.request('POST', `/upload${query}`, { body, headers })
 }
 
 const NEW = { 'if-none-match': '*' }
@@ -34,12 +29,9 @@ test('an upload’s response says whether it overwrote an existing picture, and 
   cluster.coordinator.start()
   await cluster.ready()
   assert.equal((await upload('image.jpg', 'two', key)).body['replaced'], true)
-  for (const decisionRequest of ['?node=grpc-node1', '?node=grpc-node1&node=grpc-node2']) {
-    assert.equal((await upload('image.jpg', 'three', {}, decisionRequest)).body['replaced'], true)
-    assert.equal(
-      (await upload(`${decisionRequest.length}.jpg`, 'x', {}, decisionRequest)).body['replaced'],
-      false,
-    )
+  for (const query of ['?node=grpc-node1', '?node=grpc-node1&node=grpc-node2']) {
+    assert.equal((await upload('image.jpg', 'three', {}, query)).body['replaced'], true)
+    assert.equal((await upload(`${query.length}.jpg`, 'x', {}, query)).body['replaced'], false)
   }
 })
 

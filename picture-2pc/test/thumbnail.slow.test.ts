@@ -49,7 +49,7 @@ test(
 )
 
 test(
-  'every image type that /picture shows has a thumbnail, and a small picture is not enlarged',
+  'every image type that GET /picture serves inline has a thumbnail, and a small picture is not enlarged',
   NEEDS_SHARP,
   async () => {
     for (const format of ['png', 'gif', 'webp', 'avif'] as const) {
@@ -99,7 +99,7 @@ test(
 )
 
 test(
-  'a thumbnail request never falls back to the full picture if that has more than 50 million pixels',
+  'if no thumbnail can be made, the request is redirected to the original picture, unless that exceeds 50 million pixels',
   NEEDS_SHARP,
   async () => {
     assert.equal(await answerTo('most.png', pngOfSize(10_000, 5000)), '../picture/most.png')

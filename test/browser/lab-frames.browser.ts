@@ -18,7 +18,7 @@ const watched = (frames: number) => `new Promise((resolve) => {
 })`
 
 /** The time is only printed, because it depends on the machine. It should be below 8 ms, which is half of a frame. */
-test('lab: the JavaScript time per animation frame is measured while at least 50 Raft messages are in flight', async (t) => {
+test('lab: the page animates at least 50 Raft messages at once (JavaScript time per frame is reported, not asserted)', async (t) => {
   await using browser = await openBrowser()
   await using tab = await openLab(browser)
   const { page } = tab

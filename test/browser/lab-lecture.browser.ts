@@ -95,7 +95,7 @@ test('lab: when a lesson’s goal can no longer be reached, the page says why an
   await tab.page.locator(byId('learned')).waitFor()
 })
 
-test('lab: after a rewind, the simulation keeps running, and the time controls still fit a projector', async () => {
+test('lab: at projector resolution, the play button stays visible after the user rewinds the simulation, and the lesson can continue', async () => {
   await using tab = await projector()
   const { page } = tab
   await page.locator(byId('lecture')).click()
@@ -137,7 +137,7 @@ test('lab: the lecture view shows votes in large type, slows elections down, and
     .waitFor()
 })
 
-test('lab: with a Raft safety rule disabled, playback of the counterexample starts less than 4 s before the invariant is violated', async () => {
+test('lab: the demo of what goes wrong without a Raft safety rule skips ahead to less than 4 s before the violation', async () => {
   await using tab = await projector()
   await openLesson(tab.page, 'free-raft', 'mouse')
   await tab.page.locator(byId('rule')).selectOption('O4-minority-elects')
@@ -164,7 +164,7 @@ test('lab: node 1 is reachable within 15 Tab presses, and the space bar starts t
   assert.equal(await page.getByRole('dialog').count(), 0)
 })
 
-test('lab: with reduced motion nothing pulses', async () => {
+test('lab: no animation runs if the browser is set to prefer reduced motion', async () => {
   await using tab = await openLab(browser, { reducedMotion: true })
   await tab.page.locator('.halo').waitFor()
   const running = await tab.page.evaluate('document.getAnimations().length')

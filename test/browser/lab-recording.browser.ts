@@ -142,7 +142,7 @@ test('lab: seeking to the end of a recording scrolls its chapter list to the end
   )
 })
 
-test('lab: when a recording is replayed, the drawing of the nodes’ disks shows a prepare record and the untruncated picture name', async () => {
+test('lab: the replay of an in-doubt transaction shows the prepare record on a participant’s disk, and the picture’s full filename', async () => {
   await using tab = await openLab(browser, { size: 'laptop' })
   const text = gunzipSync(sample('in-doubt')).toString()
   await give(tab.page, Buffer.from(text.replaceAll('boat.png', 'Holiday_IMG_2041.png')))

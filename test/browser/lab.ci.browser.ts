@@ -35,7 +35,7 @@ test('lab: a lesson of each protocol can be played with the keyboard alone, in t
 
 for (const size of ['desktop', 'phone'] as const) {
   for (const colors of ['light', 'dark'] as const) {
-    test(`lab: no serious axe violation and no overflow: ${colors}, ${size}`, async () => {
+    test(`lab: lessons have no serious accessibility violation and no horizontal scrolling: ${colors}, ${size}`, async () => {
       await using tab = await opened({ size, colors, reducedMotion: true })
       for (const { lesson } of PLAYS) {
         await choose(tab.page, lesson)
@@ -86,7 +86,7 @@ test('lab: a shared link reproduces the same run wherever it is opened, also out
   assert.deepEqual(shown, expected)
 })
 
-test('lab: the page refuses a link of another build and a damaged link, and says so', async () => {
+test('lab: opening a shared link that is malformed or was made by another version of the lab shows a notice', async () => {
   for (const end of ['00000000/-/9000/5000.crash.n1', 'nonsense/-/x']) {
     await using tab = await Tab.open(browser, `${LAB}#lose-no-song/${end}`)
     await tab.page.getByText('This link is of another version of the lab').waitFor()

@@ -85,7 +85,7 @@ export function testLooks(name: string, looked: () => Looked): void {
     }
   })
 
-  test(`${name}: the Tab key reaches everything, the focus is always visible, and it can leave the page`, async (t) => {
+  test(`${name}: the Tab key moves through the page’s controls with a visible focus indicator, and is never trapped`, async (t) => {
     await using tab = await opened(looked(), {})
     await goesThrough(t, tab)
   })

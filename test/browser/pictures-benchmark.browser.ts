@@ -31,7 +31,7 @@ async function measuring(pictures: PicturesPage) {
   return dialog
 }
 
-test('the page’s benchmark reports rate and latency per operation, names the machine, and cleans up', async () => {
+test('the in-browser benchmark shows throughput, latency and the server’s processor count, and deletes the pictures that it uploaded', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url, { size: 'phone' })
   pictures.tab.expect(/status of 415/) // kept.png does not contain a picture
   const dialog = await measuring(pictures)
@@ -53,7 +53,7 @@ test('the page’s benchmark reports rate and latency per operation, names the m
   await pictures.tab.assertSound()
 })
 
-test('the page’s benchmark cleans up even if it is stopped early', async () => {
+test('the in-browser benchmark deletes the pictures that it uploaded, even if the user stops it early', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   pictures.tab.expect(/status of 415/) // kept.png does not contain a picture
   const dialog = await measuring(pictures)

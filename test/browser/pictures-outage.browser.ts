@@ -85,7 +85,7 @@ for (const victim of ['grpc-node2', 'http-node1']) {
   })
 }
 
-test('gallery: uploads that wait can be cancelled, and are not sent when the node is back', async () => {
+test('gallery: uploads that are waiting for a dead participant can be cancelled, and are not sent when it is back', async () => {
   await using pictures = await open('phone', '#gallery')
   const { page } = pictures
   const node = cluster.participant('grpc-node3')
@@ -120,7 +120,7 @@ test('gallery: a like whose response is lost shows as "outcome unknown" even if 
   assert.equal((await cluster.get('/search/a liked.png')).body['likes'], 1)
 })
 
-test('gallery: on a phone, the grid starts near the top of the screen, and a new upload is in view wherever its name sorts', async () => {
+test('gallery: on a phone, pictures begin near the top of the screen, and a newly uploaded picture is scrolled into view', async () => {
   // More than one page of the list.
   for (let index = 0; index < 220; index += 1)
     await cluster.upload(`m${index}.png`, plain(1), 'grpc-node1')

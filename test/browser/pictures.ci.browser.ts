@@ -105,7 +105,7 @@ test('the page asks for confirmation before replacing a picture, and says so if 
   await pictures.tab.assertSound()
 })
 
-test('gallery: an abort shows who refused and why, and the pictures do not change', async () => {
+test('gallery: an aborted delete shows which participants voted no and why, and the picture remains', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   pictures.tab.expect(/status of 409/)
   await pictures.upload('alone.png', ['grpc-node2'])

@@ -105,7 +105,7 @@ for (const [fault, { says, begin, end }] of Object.entries(FAULTS)) {
   })
 }
 
-test('on a slow link, the page does not mistake live nodes for dead', async (t) => {
+test('queue page: when its node dies, the page fails over to another node, even if that one takes 3 s to respond', async (t) => {
   const own = await cluster.leader()
   await own.add('slow')
   await using raft = await RaftPage.open(browser, own)
@@ -121,7 +121,7 @@ test('on a slow link, the page does not mistake live nodes for dead', async (t) 
   assert.equal(await said.getAttribute('data-testid'), 'detour')
 })
 
-test('if the node that serves the page dies, and the URL’s host name is not in the cluster’s config, the page shows links to the other nodes', async (t) => {
+test('a page opened by a host alias (localhost) offers links to the other nodes when the node that served it dies', async (t) => {
   const own = await cluster.leader()
   await using tab = await Tab.open(browser, `http://localhost:${own.httpPort}/#queue`)
   tab.expect(/ERR_\w+ http:\/\/localhost/)

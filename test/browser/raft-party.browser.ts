@@ -27,7 +27,7 @@ after(async () => {
   await cluster?.stop()
 })
 
-test('queue page: on a phone, the song list starts high on the screen, shows full titles, and is not moved or covered after an upvote', async (t) => {
+test('queue page: on a phone, the first song is visible without scrolling, titles are not cut off, and an upvote does not shift the list', async (t) => {
   await using raft = await RaftPage.open(browser, leader, { size: 'phone' })
   const { page } = raft
   const recording = page.getByRole('button', { name: 'Save what happened' })

@@ -58,7 +58,7 @@ test('a backup can be restored with Docker alone, and both clusters then start n
   assert.match(await shell('docker compose exec -T raft-node5 music-queue queue'), /kept/)
 })
 
-test('the commands that doctor prints repair a participant whose volume was emptied', async () => {
+test('a participant whose Docker volume was wiped gets its pictures back by the steps that the doctor command prints', async () => {
   await shell('docker compose stop grpc-node2')
   await shell("docker compose run --rm -T grpc-node2 sh -c 'rm -r /data/*'")
   await compose.run(['up', '-d', 'grpc-node2'])

@@ -111,7 +111,7 @@ test('of two concurrent backups to one file only one succeeds, and leftovers of 
   assert.equal((await partials()).length, 1)
 })
 
-test('a backup names the participant that it could not read', async () => {
+test('a backup taken while a participant is down succeeds, and warns that pictures stored only on that participant are missing', async () => {
   await upload('alone', Buffer.from('only here'), '?node=grpc-node3')
   await at.order('kill', ['grpc-node3'])
   const said = await at.succeed('backup', 'without-3.tar')
@@ -145,7 +145,7 @@ test('backup reports a picture that has no intact copy, and prints a command tha
   assert.match(said, /holds 2 pictures.*Not in the backup: "large"/s)
 })
 
-test('the "nodes" command still lists running nodes after the file with the token for controlling them is deleted', async () => {
+test('the command that lists nodes still shows them as running after the process supervisor’s access token file is deleted', async () => {
   await rm(join(at.data, 'control-raft'))
   assert.match(await at.succeed('nodes'), /raft-node1 +running/)
 })

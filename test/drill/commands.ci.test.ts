@@ -34,7 +34,7 @@ before(async () => {
 })
 after(() => at[Symbol.asyncDispose]())
 
-test('backup saves both clusters or one, lists the contents, and overwrites no file', async () => {
+test('the backup command saves one or both clusters, prints what it saved, and refuses to overwrite an existing file', async () => {
   assert.match(await at.succeed('backup', 'both.tar'), /is verified\. It holds 1 picture.*; 1 /)
   await refused(['backup', 'both.tar'], /exists/)
   const { code, stdout } = await at.run(['backup', '-', '--cluster', 'raft'])
@@ -93,7 +93,7 @@ test('restore refuses to run if nodes are running, their disks hold data, or the
   assert.deepEqual(await readdir(at.data), ['ports.json'])
 })
 
-test('no node starts after an interrupted restore, and running it again restores both clusters completely', async () => {
+test('nodes refuse to start after a restore from backup is interrupted, and repeating the restore recovers all data', async () => {
   const both = await readFile(file('both.tar'))
   const { child, done } = at.spawn(['restore', '-'])
   child.stdin.write(both.subarray(0, both.lastIndexOf('music.gz') + 512))
@@ -117,7 +117,7 @@ test('no node starts after an interrupted restore, and running it again restores
     assert.deepEqual(await missing(at, cluster, ['one']), [])
 })
 
-test('a repair that may lose data is refused with --yes alone, and asks for --i-understand', async () => {
+test('repairing a Raft cluster that lost most of its disks may lose writes, so --yes is not enough and --i-understand is demanded', async () => {
   const lost = ['raft-node3', 'raft-node4', 'raft-node5']
   await at.order('kill', lost)
   for (const node of lost) await rm(join(at.data, node), { recursive: true })
@@ -127,7 +127,7 @@ test('a repair that may lose data is refused with --yes alone, and asks for --i-
   await at.stop()
 })
 
-test('in a container, an uncompressed backup is read from standard input, and suggested commands use Docker', async () => {
+test('in a container, the restore command reads a backup from standard input, and prints the Docker command that starts the node', async () => {
   const env = {
     STARTED_BY: 'compose',
     DATA_DIR: file('volume'),

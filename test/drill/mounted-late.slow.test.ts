@@ -74,7 +74,7 @@ test('if nodes start on empty folders and their disks are mounted later, doctor 
   await assertWhole(at)
 })
 
-test('Raft nodes whose disks are mounted over their data folders after startup exit at their next snapshot, leaving the disks’ data intact', {
+test('if a Raft node’s real disk is mounted only after the node has started, the node exits without damaging the data on that disk', {
   skip: needsThorough,
 }, async () => {
   await using at = await Installation.create()
@@ -89,7 +89,7 @@ test('Raft nodes whose disks are mounted over their data folders after startup e
 })
 
 // The enumerations check the same over their models.
-test('repair warns of data loss before overwriting a disk mounted after the node started, even if its earlier diagnosis overlooked that disk', {
+test('if a node’s real disk is mounted only after the node started empty, the repair command warns that overwriting that disk loses data', {
   skip: needsThorough,
 }, async () => {
   await using at = await Installation.create()
@@ -154,7 +154,7 @@ test('a repair aborts if a disk is mounted on the node’s data folder after the
   await assertWhole(at)
 })
 
-test('if disks are mounted over folders in which nodes already stored writes, repair overwrites the disks only with consent, and can be undone', {
+test('if nodes took writes before their real disks were mounted, the repair command overwrites those disks only with consent, and reversibly', {
   skip: needsLinux,
 }, async () => {
   await using at = await Installation.create()

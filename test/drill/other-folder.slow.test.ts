@@ -113,7 +113,7 @@ describe('operator commands and the data folder that they act on', { skip: needs
     await assertWhole()
   })
 
-  test('doctor mentions the folder in which an earlier repair saved a node’s old files only if that folder contains data', async () => {
+  test('the doctor command reports a backup folder left over from an earlier repair only if it contains data', async () => {
     const kept = join(at.data, 'raft-node1/before-repair-1')
     await mkdir(join(kept, 'data-1'), { recursive: true })
     await writeFile(join(kept, 'current'), 'data-1')
@@ -122,7 +122,7 @@ describe('operator commands and the data folder that they act on', { skip: needs
     assert((await findingsIn(at.data)).includes('old-content'))
   })
 
-  test('a restore succeeds on the smallest disk that --dry-run approves', {
+  test('restoring a backup and its --dry-run agree, to the megabyte, on whether the target disk is large enough', {
     skip: noDisks,
   }, async () => {
     for (const [cluster, tooFew] of [
@@ -152,7 +152,7 @@ describe('operator commands and the data folder that they act on', { skip: needs
     }
   })
 
-  test('after running nodes lose their data folders, repair reports how many songs and pictures it recovers, not counting pictures without a file', async () => {
+  test('after data folders are deleted under running nodes, the repair command reports how many songs and pictures it can recover', async () => {
     await untilIdle(at)
     const lose = (node: string): Promise<void> => rm(join(at.data, node), { recursive: true })
     for (const node of MUSIC_NODES) await lose(node)

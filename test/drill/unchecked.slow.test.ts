@@ -46,7 +46,7 @@ before(async () => {
 })
 after(() => at[Symbol.asyncDispose]())
 
-test('restore --dry-run accepts a gzipped backup on stdin despite leading npm output, and detects a truncated one', async () => {
+test('restore --dry-run accepts a piped backup that begins with the banner lines of "npm run", and rejects a truncated backup', async () => {
   const data = await elsewhere(join(at.folder, 'practice'))
   const banner = Buffer.from('\n> votelab@1.0.0 backup\n> node cli/program.mjs backup -\n\n')
   for (const only of [[], ['--cluster', '2pc'], ['--cluster', 'raft']]) {
@@ -60,7 +60,7 @@ test('restore --dry-run accepts a gzipped backup on stdin despite leading npm ou
   }
 })
 
-test('a restore without enough space says how much it needs, and doctor says why a restore has failed', {
+test('restoring a backup onto too small a disk says how much space is needed, and the doctor command reports the same cause', {
   skip: (await whyNoDisks()) ?? false,
 }, async () => {
   await using disk = await mountDisk(12)
@@ -103,7 +103,7 @@ test('operator commands never echo control characters from a file or node name t
   }
 })
 
-test('doctor without --verify reports pictures whose files are missing, or that a download found damaged', async () => {
+test('even without a full checksum scan, doctor reports picture files that are missing, or that were corrupt when last downloaded', async () => {
   const filesOf = async (node: string) => {
     const folder = join(at.data, node, 'pictures')
     return (await readdir(folder)).map((name) => join(folder, name))

@@ -11,7 +11,7 @@ describe('the Raft cluster under a lasting fault', {
     ['leader', 'packets to its peer port are dropped'],
     ['follower', 'links of 128 kbit/s'],
   ] as const) {
-    test(`Raft nodes report readiness correctly under a lasting fault of the ${role}: ${fault}`, () =>
+    test(`healthy Raft nodes serve, no write is lost and readiness is truthful under a lasting fault of the ${role}: ${fault}`, () =>
       checkCell(fault, role, 3))
   }
 })

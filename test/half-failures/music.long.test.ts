@@ -8,6 +8,6 @@ describe('the Raft cluster under a lasting fault', { skip: needsSlowDisk, concur
   const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[]
   const cells = faults.flatMap((fault) => ROLES.map((role) => [fault, role] as const))
   for (const [fault, role] of sampleOf(cells, 3))
-    test(`Raft nodes report readiness correctly under a lasting fault of the ${role}: ${fault}`, () =>
+    test(`healthy Raft nodes serve, no write is lost and readiness is truthful under a lasting fault of the ${role}: ${fault}`, () =>
       checkCell(fault, role))
 })

@@ -48,7 +48,7 @@ describe('the bugs injected for mutation testing cannot be enabled in a producti
     }
   })
 
-  test('only entry points read the environment, and no code is evaluated from strings', () => {
+  test('in the production build, only an allowlist of startup files reads process.env, and no file uses eval or the like', () => {
     const reading = files.filter(
       ({ path, text }) => path.endsWith('.js') && /\bprocess\.env\b/.test(text),
     )

@@ -32,7 +32,7 @@ function ready(node: Node): Promise<void> {
 }
 
 for (const commit of RELEASES) {
-  test(`the music cluster survives a rolling upgrade from ${commit} under load, and a rollback before the last node is upgraded`, {
+  test(`under load, the music cluster survives a rolling upgrade from ${commit}, including a downgrade partway through`, {
     skip,
   }, async () => {
     await using cluster = await RaftCluster.create({

@@ -59,7 +59,7 @@ describe('concurrent load from a classroom of users', {
     assert.equal(Number(headers.get('content-length')), photo.length)
   })
 
-  test('with 100 phones subscribed, each gzipped event stream uses under 2 kB per song vote, and uncompressed streams work too', async (context) => {
+  test('when 100 phones watch live queue updates, each receives under 2 kB of gzipped data per upvote; a client without gzip is updated too', async (context) => {
     const watch = async ({ agent }: Room['teacher'], encoding: string) => {
       const options = { dispatcher: agent, headers: { 'accept-encoding': encoding } }
       const { body } = await request(`${GUESTS}/events?cluster=1`, options)

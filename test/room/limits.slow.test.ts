@@ -73,7 +73,7 @@ describe('the limits on guests in classroom mode', { skip: needsNamespaces }, ()
     ['each with its own address', (at: number) => PHONES[at]],
     ['behind one address', () => PHONES[0]],
   ] as const) {
-    test(`100 concurrent phones hit no guest limit, ${where}`, async (context) => {
+    test(`100 phones that browse and upload at the same time stay within the limits on guests, ${where}`, async (context) => {
       const end = new AbortController()
       context.after(() => end.abort())
       const photo = Buffer.concat([plain(1), randomBytes(MIB)])

@@ -65,7 +65,7 @@ test('with HOST set to a LAN address, the admin web gateway still listens only o
   await teacher.agent.destroy()
 })
 
-test('with certificates, the admin web gateway uses TLS and requires the API token, and passwordless guest mode refuses to start', {
+test('with TLS configured, the web gateway requires the API token, and the mode that admits guests without a password refuses to start', {
   skip,
 }, async (context) => {
   using machine = await Machine.start()

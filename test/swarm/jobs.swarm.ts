@@ -72,7 +72,7 @@ async function followDoctor(node: string): Promise<void> {
   assert.fail(`the advice has no end:\n${shell.transcript.slice(-5000)}`)
 }
 
-test('"swarm.sh run" returns the exit code of the command it runs, removes its temporary service, and leaves the Docker network non-attachable', async () => {
+test('"swarm.sh run" runs a one-off command on a node’s data, returns its exit code, and leaves no extra service or network access behind', async () => {
   const run = `operating/swarm.sh run music_raft-node3 sh -c 'test "$API_TOKEN" && ls /data && exit 7'`
   const { code, output } = await shell.run(run)
   assert.equal(code, 7, output)
@@ -83,7 +83,7 @@ test('"swarm.sh run" returns the exit code of the command it runs, removes its t
   assert.equal(await shell.succeed(services), SERVICES.replaceAll('music_', 'test-music_'))
 })
 
-test('in Docker Swarm, if an operator stops after any step of the repair procedure, following doctor’s advice completes the repair', async () => {
+test('in Docker Swarm, a corrupt Raft node’s repair, abandoned after any step, can be finished by following the doctor command’s advice', async () => {
   const commands = swarm.repair('raft-node2', 'repair raft-node2')
   for (let count = 1; count <= commands.length; count++) {
     await shell.succeed(swarm.stop(['raft-node2']))
@@ -99,7 +99,7 @@ test('in Docker Swarm, if an operator stops after any step of the repair procedu
   }
 })
 
-test('the one-off service left behind by a killed swarm.sh run is cleaned up by the next run', async () => {
+test('if swarm.sh is killed while running a command in a temporary Docker service, its next run removes that service', async () => {
   const kill = new AbortController()
   const killed = shell.run('operating/swarm.sh run music_raft-node3 sleep 600', kill.signal)
   const exists = async () =>
@@ -112,7 +112,7 @@ test('the one-off service left behind by a killed swarm.sh run is cleaned up by 
   assert(!(await exists()))
 })
 
-test('if a node’s Swarm service was changed to run another command and a rollback cannot undo that, doctor’s advice brings the node back', async () => {
+test('the doctor command’s advice restores a node whose Docker Swarm service was left with the wrong start command', async () => {
   for (const words of ['doctor', 'repair raft-node1 --yes']) {
     await shell.succeed(
       `docker service update --detach --replicas 1 --no-healthcheck --restart-condition none --env-add STARTED_BY=swarm-update --args 'votelab ${words}' music_raft-node1`,
@@ -132,7 +132,7 @@ test('the restore procedure in MACHINES.md restores a backup in Docker Swarm', a
   await followDoctor('raft-node1')
 })
 
-test('with a Swarm machine down, doctor flags only that machine’s nodes as faulty, and fails with an explanation if run on such a node', async () => {
+test('with a Docker Swarm host down, the doctor command blames only the nodes on that host, and explains why it cannot run there', async () => {
   await machine('crash', 2)
   try {
     const { code, output } = await shell.run(votelab('raft-node2', 'doctor'))

@@ -102,7 +102,7 @@ test('the clusters survive a machine being partitioned and reconnected', (contex
     () => machine('plug', 1),
   ))
 
-test('after the machine failures, no write is lost or duplicated, and all participants have the same pictures', async () => {
+test('a three-machine Swarm that went through machine failures has every acknowledged song once, and the same pictures on all participants', async () => {
   await songs.stop()
   await eventually('all music nodes are equal', async () => {
     const nodes = await fetchStatus(cluster.cluster, 2000)

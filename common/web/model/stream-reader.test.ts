@@ -35,7 +35,7 @@ test('StreamReader: a node’s state comes from its highest-numbered state event
   assert.deepEqual(stream.node('a')?.state, { value: 50 })
 })
 
-test('StreamReader: an ordinary event cannot overwrite a node’s last reported state, and an old sequence number marks a duplicate', () => {
+test('StreamReader: only status events update a node’s known state, and an event with an already passed sequence number is a duplicate', () => {
   const stream = reader()
   stream.take(snapshot(4, 40), 1)
   stream.take(event(5, 'plain', { state: { value: 51 } }), 1)
@@ -43,7 +43,7 @@ test('StreamReader: an ordinary event cannot overwrite a node’s last reported 
   assert.equal(stream.take(event(3, 'plain'), 1)?.repeated, true)
 })
 
-test('StreamReader: missing sequence numbers are counted as a gap', () => {
+test('StreamReader: a jump in the sequence numbers of a node’s events is counted as that many missed events', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -53,7 +53,7 @@ test('StreamReader: missing sequence numbers are counted as a gap', () => {
   assert.equal(stream.node('a')?.missed, 3)
 })
 
-test('StreamReader: skipped sequence numbers count as lost events, except in the partial history that the server sends on connect', () => {
+test('StreamReader: gaps in event sequence numbers count as lost events in the live stream, but not in the history replayed on connect', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)
@@ -65,7 +65,7 @@ test('StreamReader: skipped sequence numbers count as lost events, except in the
   assert.equal(stream.take(event(36, 'plain', {}, 'b'), 1)?.gap, 2)
 })
 
-test('StreamReader: a node’s second status event ends the initial catch-up, after which skipped sequence numbers count as lost events', () => {
+test('StreamReader: once a node has sent two status updates on a new connection, gaps in its event numbers count as lost events', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(10, 1, 's1', 'b'), 1)
@@ -74,7 +74,7 @@ test('StreamReader: a node’s second status event ends the initial catch-up, af
   assert.equal(stream.take(event(30, 'rare', {}, 'b'), 1)?.gap, 7)
 })
 
-test('StreamReader: a gap in sequence numbers counts as lost events even if a state snapshot arrived during the gap', () => {
+test('StreamReader: events skipped in a node’s numbered event stream count as lost, even if the node’s full state arrived meanwhile', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -83,7 +83,7 @@ test('StreamReader: a gap in sequence numbers counts as lost events even if a st
   assert.equal(stream.take(event(9, 'plain'), 1)?.gap, 6)
 })
 
-test('StreamReader: after a reconnect, missed events delivered after a newer state snapshot count as neither duplicates nor lost', () => {
+test('StreamReader: events missed while disconnected and resent on reconnect count as neither duplicates nor lost', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -99,7 +99,7 @@ test('StreamReader: after a reconnect, missed events delivered after a newer sta
   assert.equal(stream.node('a')?.missed, 0)
 })
 
-test('StreamReader: after a reconnect, a node’s latest status arriving ahead of its older events is not counted as a sequence gap', () => {
+test('StreamReader: after a reconnect, no events are counted as lost just because a node’s latest status update overtakes its older events', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(7, 0, 's1', 'b'), 1)
@@ -122,7 +122,7 @@ test('StreamReader: sequence numbers skipped across a reconnect are counted as l
   assert.equal(stream.take(event(9, 'plain'), 1)?.gap, 6)
 })
 
-test('StreamReader: events that the server reported as dropped are not counted again at the resulting gap in sequence numbers', () => {
+test('StreamReader: missed events are counted once, even if both a server notice and a gap in sequence numbers reveal them', () => {
   const stream = reader()
   stream.take(hello(1), 1)
   stream.take(snapshot(1, 0), 1)
@@ -133,7 +133,7 @@ test('StreamReader: events that the server reported as dropped are not counted a
   assert.equal(stream.take(event(11, 'plain'), 1)?.gap, 2)
 })
 
-test('StreamReader: a new incarnation of a process counts as a restart and resets its state', () => {
+test('StreamReader: an event from a new process of the same node counts as a restart, and replaces the node’s known state', () => {
   const stream = reader()
   stream.take(snapshot(900, 1), 1)
   const taken = stream.take(snapshot(2, 7, 's2'), 2)
@@ -163,7 +163,7 @@ test('StreamReader: the server’s counts of dropped events are added up, and a 
   assert.equal(stream.dropped, 42)
 })
 
-test('StreamReader: something that is not an event is ignored', () => {
+test('StreamReader: a malformed value in the server’s event stream, such as null or an object with missing fields, is ignored', () => {
   const stream = reader()
   for (const value of [null, 1, 'x', [], {}, { node: 'a' }, { ...event(1, 'x'), sequence: '1' }]) {
     assert.equal(stream.take(value, 1), null)
@@ -178,7 +178,7 @@ test('StreamReader: a status event with a null state leaves the node’s last kn
   assert.deepEqual(stream.node('a')?.state, { value: 5 })
 })
 
-test('StreamReader: the status with the highest sequence number sets the state, in whatever order events arrive', () => {
+test('StreamReader: the page keeps a node’s newest status update, even if updates arrive out of order', () => {
   const order = fc.shuffledSubarray([1, 2, 3, 4, 5, 6, 7, 8], { minLength: 1 })
   fc.assert(
     fc.property(order, (sequences) => {

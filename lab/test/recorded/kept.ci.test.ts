@@ -5,7 +5,7 @@ import type { Part } from '../../../common/recording/format.ts'
 import { RequestWords } from '../../raft/requests.ts'
 import { ALL, kept, openCommit, openRaft, repeated, SAMPLES } from './shown.ts'
 
-test('stored recordings replay identically on this build and violate no invariant', async () => {
+test('checked-in recordings of real cluster runs replay identically on the current code and violate no invariant', async () => {
   const names = (await readdir(SAMPLES)).filter((name) => name.endsWith('.recording'))
   assert.ok(names.length >= 2)
   for (const name of names) {
@@ -35,7 +35,7 @@ test('lab: a trace recorded by an older release, in which a Raft node loses its 
   assert.match(repeated(openRaft(file)).why, ALL)
 })
 
-test('lab: a replay counts a yes vote even if the participant died right after sending it', async () => {
+test('lab: a recorded 2PC run replays to its end even if one participant’s trace stops right after its yes vote', async () => {
   const recording = await ofRelease()
   const first = recording.parts.find(({ node }) => node === 'grpc-node1') ?? assert.fail()
   const vote = first.turns.findLastIndex(([, , , outputs]) => outputs.includes('vote commit'))
@@ -89,7 +89,7 @@ test('lab: if one node’s recorded trace was cut off by its size limit, the rep
   assert.deepEqual(seen.power, [])
 })
 
-test('lab: a replay gives a client request a readable caption even if the trace has only its command type and a song title or id', () => {
+test('lab: the replay of a recorded run describes client requests in plain words, such as "a vote for the song with the id 7"', () => {
   const words = new RequestWords()
   const told = (command: string, text = '') => words.of({ command, text })?.what
   assert.equal(told('ADD', 'Hey, Jude'), 'song Hey, Jude')

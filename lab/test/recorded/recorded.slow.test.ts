@@ -84,7 +84,7 @@ function forkRaft(
   for (const log of logs) assert.deepEqual(log, logs[0])
 }
 
-test('lab: a recording of a 2PC delete that was left in doubt replays identically', async () => {
+test('lab: a recording of a real 2PC delete, in which the coordinator crashed after deciding, replays with the same outcome', async () => {
   await using cluster = await startCrashCluster({ env })
   assert.equal((await cluster.upload('kept.png', 'bytes')).status, 200)
   await arm(cluster, cluster.coordinator, 'after commit')

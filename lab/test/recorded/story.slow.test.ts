@@ -58,7 +58,7 @@ test('lab: the table of contents of a 2PC replay lists transactions and in-doubt
   )
 })
 
-test('lab: a replay labels node stops and restarts with their recorded wall-clock times, even if its simulated clock has drifted from those', () => {
+test('lab: the replay of a real cluster’s run shows the true wall-clock times of a node’s stop and restart, even if playback is stretched', () => {
   const { seen } = told(music)
   const [first, second] = music.parts.filter(({ node }) => node === KILLED)
   const [stop, start] = seen.power
@@ -121,13 +121,13 @@ test('lab: if a recording lacks the leader’s trace, the replay infers its term
   assert.equal(lookAt(silent?.at ?? assert.fail()), 'Unknown, Not heard')
 })
 
-test('lab: if a recording lacks the followers’ traces, a committed entry is described as "on most disks" instead of with an exact count', () => {
+test('lab: a replay made from the leader’s trace alone says that a committed song is "on most disks", since the exact number is unknown', () => {
   const parts = music.parts.filter(({ node }) => node === KILLED)
   const { story } = told({ ...music, parts, missing: ['1', '2', '4', '5'] })
   assert.match(story, /Song Heartbeat is on most disks/)
 })
 
-test('lab: a replay shows a node as stopped if its trace was collected from its disk after it died', () => {
+test('lab: the replay of a real cluster’s run reports that a node stopped if that node was dead when the recording was collected', () => {
   const [first, second] = music.parts.filter(({ node }) => node === KILLED)
   assert(first !== undefined)
   const others = music.parts.filter((part) => part !== first && part !== second)
@@ -135,14 +135,14 @@ test('lab: a replay shows a node as stopped if its trace was collected from its 
   assert.match(story, /Node 3 took song Quorum.*Node 3 stopped/s)
 })
 
-test('lab: the vote of a participant missing from a recording is taken from the coordinator', () => {
+test('lab: if a recorded 2PC run lacks one participant’s trace, the replay gets that participant’s vote from the coordinator’s trace', () => {
   const parts = pictures.parts.filter(({ node }) => node !== 'grpc-node2')
   const run = openCommit({ ...pictures, parts, missing: ['grpc-node2'] })
   assert.equal(repeated(run).recording.moment('n2', run.now)?.health, 'unknown')
   assert.ok(new Lines(commit, run).all().some(({ text }) => text.endsWith('from node 2: yes.')))
 })
 
-test('lab: the 2PC view groups log records by transaction, and its shortened list of pictures still shows the one being deleted', () => {
+test('lab: during a 2PC delete, the affected picture stays on display, and a participant’s log is shown as one line per transaction', () => {
   const lesson = { ...freePlay.commit, pictures: ['a.jpg', 'b.jpg', 'c.jpg', 'd.jpg', 'e.jpg'] }
   const run = new Run({ lesson, bug: null, actions: [] }, commit.protocol(lesson, null))
   const { recording } = run.world

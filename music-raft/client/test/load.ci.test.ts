@@ -146,7 +146,7 @@ test('music-queue load: a row is skipped with a message if its id already belong
   assert.deepEqual(names, ['row 2 (line 3) left out: its id a1 is already queued as Blue / Me'])
 })
 
-test('music-queue load: if two CSVs both use ids 1, 2, 3…, clashing songs are refused, and the suggested rerun that ignores ids adds them', async () => {
+test('music-queue load refuses songs whose ids (1, 2, 3…) were taken by an earlier CSV, and suggests an option that then imports them', async () => {
   const numbered = (titles: readonly string[]) =>
     `id,title,artist\n${titles.map((title, at) => `${at + 1},${title},Me\n`).join('')}`
   await writeFile(file, numbered(names(0, 600)))
@@ -171,7 +171,7 @@ test('music-queue load: if two CSVs both use ids 1, 2, 3…, clashing songs are 
   assert.deepEqual(cluster.tracks.map(({ title }) => title).sort(), names(0, 1300).sort())
 })
 
-test('music-queue load: the summary counts a row refused for a duplicate id even if the import stops early on a full queue', async () => {
+test('music-queue load: if an import stops because the queue is full, its summary still counts the rows rejected before that', async () => {
   await writeFile(file, 'id,title\na,Blue\na,Red\nb,Grey\nc,Tin\n')
   cluster.maxTracks = 2
   assert.equal((await load()).stdout, '3 rows: 2 added, 0 already queued, 1 refused\n')
@@ -246,7 +246,7 @@ test('music-queue load: a duration so large that it may be milliseconds is read 
   assert.doesNotMatch((await load()).stderr, /--durations/)
 })
 
-test('music-queue load: a playlist rejected for ambiguous columns is accepted with the options that the error suggests', async () => {
+test('music-queue load: if a CSV’s columns are ambiguous, the error suggests command-line flags with which the file is accepted', async () => {
   await writeFile(file, '7,Me,Blue,225\n8,You,Red,183\n')
   const refused = await load()
   const [, options = ''] = /Say (.*?)(?: or |$)/m.exec(refused.stderr) ?? []

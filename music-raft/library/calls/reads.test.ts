@@ -14,10 +14,10 @@ function lateRead(loop: { isPaused: boolean }): Promise<void> {
   return reading
 }
 
-test('library: a read that timed out while the node was blocked by a snapshot is retried and succeeds', async () => {
+test('library: a read that timed out only because the node was busy taking a snapshot is retried and succeeds', async () => {
   await assert.doesNotReject(lateRead({ isPaused: true }))
 })
 
-test('library: a read that timed out fails if the delay was not caused by a snapshot', async () => {
+test('library: a timed-out read fails without a retry if the node was not busy taking a snapshot', async () => {
   await assert.rejects(lateRead({ isPaused: false }), Refused)
 })

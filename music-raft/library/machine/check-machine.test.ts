@@ -31,7 +31,7 @@ function check(value: (state: State) => unknown, changes: object = {}, times = 3
   )
 }
 
-test('checkMachine accepts the example state machine, even with a command that throws', async () => {
+test('the test helper that checks a state machine for determinism and complete snapshots passes a correct one, even if a command throws', async () => {
   checkMachine(await exampleMachine(), [
     ['put', { key: 'a', value: { b: [1, null] } }],
     ['add', { key: 'a', amount: 1 }],
@@ -40,7 +40,7 @@ test('checkMachine accepts the example state machine, even with a command that t
   ])
 })
 
-test('checkMachine accepts a deterministic state machine that uses undefined fields, prototype-less objects or a fixed date', () => {
+test('the determinism check for state machines raises no false alarm on undefined fields, prototype-less objects or a constant date', () => {
   check(() => ({ missing: undefined }))
   check(() => Object.assign(Object.create(null), { a: 1 }))
   check(() => new Date(5).toISOString())
@@ -64,7 +64,7 @@ for (const [what, value, report] of [
   ['NaN', () => Number.NaN, /save and load .* is null in place of NaN/],
   ['a BigInt', () => 1n, /save or load throws: .*BigInt/],
 ] as const) {
-  test(`checkMachine rejects a state machine whose state is computed from ${what}, and leaves no global patched`, () => {
+  test(`the determinism and snapshot check rejects a state machine that uses ${what}, and restores the globals it stubbed, such as Date`, () => {
     const globals = () => [Date, Date.now, Math.random, performance.now, process.hrtime.bigint]
     const before = globals()
     assert.throws(() => check(value), report)
@@ -73,12 +73,12 @@ for (const [what, value, report] of [
   })
 }
 
-test('checkMachine detects a state field that save() leaves out of the snapshot, even if no command’s result exposes it', () => {
+test('the test helper for users’ state machines detects a field left out of snapshots, even if no command’s result depends on it', () => {
   const save = ({ items }: State) => [{ items: [...items] }]
   assert.throws(() => check(() => 1, { save }), /state\.count is 0 in place of 1/)
 })
 
-test('checkMachine detects a private field that save() omits', () => {
+test('the test helper for users’ state machines detects a #private field that is lost when a snapshot is saved and restored', () => {
   class Tickets {
     #next = 0
     take = () => this.#next++
@@ -93,7 +93,7 @@ test('checkMachine detects a private field that save() omits', () => {
   assert.throws(() => checkMachine(machine, [['take'], ['take']]), /command 2.*save and load/)
 })
 
-test('checkMachine rejects a state machine whose initial() reuses one object, calls Math.random, or returns a non-object', () => {
+test('the determinism check rejects a state machine whose initial state is shared between instances, random, or not an object', () => {
   const shared = { items: new Map(), count: 0 }
   assert.throws(() => check(() => 1, { initial: () => shared }), /a new state each time/)
   const initial = () => ({ ...shared, count: Math.random() })
@@ -101,7 +101,7 @@ test('checkMachine rejects a state machine whose initial() reuses one object, ca
   assert.throws(() => check(() => 1, { initial: () => 0 }), /must return an object/)
 })
 
-test('checkMachine rejects a malformed state machine definition with an error that names the invalid property', () => {
+test('validating a malformed state machine definition, such as one with no commands, gives an error that names the invalid property', () => {
   for (const [changes, problem] of [
     [{ name: '' }, /name must be/],
     [{ name: 'n'.repeat(101) }, /name must be/],
@@ -116,7 +116,7 @@ test('checkMachine rejects a malformed state machine definition with an error th
   check(() => 1, { name: 'n'.repeat(100) })
 })
 
-test('checkMachine warns once about a command that mutates the state and then throws, but not about one that throws before mutating', (context) => {
+test('the check of a user’s state machine warns once if a command mutates the state and then throws, but not if it throws first', (context) => {
   const { mock } = context.mock.method(process, 'emitWarning', () => undefined)
   check(() => assert.fail('before any change'))
   assert.equal(mock.callCount(), 0)

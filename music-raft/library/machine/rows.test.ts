@@ -46,7 +46,7 @@ for (const [kind, derive] of Object.entries({
   Map: (text: string) => new Map([[1, { letters: asSet(text) }]]),
   Letters: (text: string) => new Letters(text),
 })) {
-  test(`library: if the state holds a ${kind} object, which JSON cannot store, a snapshot succeeds only if load() can rebuild that object`, () => {
+  test(`library: taking a snapshot of a state with a non-JSON ${kind} field fails unless the state machine can recompute the field on restore`, () => {
     const { machine, replica, seen } = opened(derive)
     for (const chunks of [replica.snapshot(), replica.backup()]) {
       assert.match(String(Buffer.concat([...chunks])), /\n\{"text":"cd","derived":\{\}\}\n$/)
@@ -63,7 +63,7 @@ for (const [kind, derive] of Object.entries({
   })
 }
 
-test('library: a snapshot’s save-and-load check tolerates reordered records and added fields, but not values swapped between records', () => {
+test('library: when a new snapshot is loaded back to verify it, reordered records or extra fields pass, but changed values fail', () => {
   const save = (after: (items: Item[]) => Item[]) => [...opened(asSet, after).replica.snapshot()]
   save((items) => items.map(({ text, derived }) => ({ derived, text })).reverse())
   save((items) => items.map((item) => ({ ...item, added: 1 })))
@@ -74,13 +74,13 @@ test('library: a snapshot’s save-and-load check tolerates reordered records an
   }
 })
 
-test('library snapshot: saving fails if the state holds a WeakMap or an iterator, whose round trip cannot be verified', () => {
+test('library: taking a snapshot fails if the state machine’s state holds a WeakMap or an iterator', () => {
   for (const derive of [() => new WeakMap(), (text: string) => asSet(text).values()]) {
     assert.throws(() => [...opened(derive).replica.snapshot()], { name: 'StateNotSaved' })
   }
 })
 
-test('library snapshot: a state of plain JSON values is saved without a round-trip check through load()', () => {
+test('library: a snapshot of a state that holds only plain JSON values is taken without loading it back to verify it', () => {
   const { replica, seen } = opened((text) => [...text])
   Array.from(replica.snapshot())
   assert.deepEqual(seen, { loads: 0, warnings: [] })

@@ -51,7 +51,7 @@ async function restored(chunks: Iterable<Uint8Array>): Promise<Replica> {
   return replica
 }
 
-test('library: random command inputs, results and states survive JSON serialization, or the loss causes a warning or an error', async () => {
+test('library: a value that JSON cannot preserve causes a warning or an error, whether it is a command’s input, its result or state', async () => {
   for (let seed = 1; seed <= 500; seed += 1) {
     const { value, json, dropped, isNulled } = sample(new Random(seed, 'value'), 0.2)
     const isLossy = dropped !== null || isNulled
@@ -93,13 +93,13 @@ test('library: a command argument nested to the maximum depth can be saved in a 
   }
 })
 
-test('library: a too deeply nested command argument that is already in the Raft log is applied, but makes snapshots fail', () => {
+test('library: a committed command that puts extremely deeply nested arrays into the state is applied, but taking a snapshot then fails', () => {
   const { replica, send } = opened()
   assert.deepEqual(send([`["push",${'['.repeat(100_000)}${']'.repeat(100_000)}]`]), ['[]'])
   assert.throws(() => [...replica.snapshot()], { name: 'StateNotSaved', message: /too deeply/ })
 })
 
-test('library: a command result over the size limit is not cached for client retries, but still enters the replica’s state hash', async () => {
+test('library: an oversized command result is not cached for deduplication, so a retry is told that the result was too large', async () => {
   const { replica, apply } = opened()
   const fits = MAX_KEPT_LENGTH - '[""]'.length
   const batch = (request: number, ...sizes: number[]) =>

@@ -41,7 +41,7 @@ function registered(of = machine): Replica {
   return replica
 }
 
-test('Replica: a retried batch of commands is applied only once, and each command’s result is unaffected by later commands in the batch', () => {
+test('Replica: a retried batch of commands is not applied again, and returns each command’s original result', () => {
   const replica = registered()
   const results = ['[["x"]]', '[["x","y"]]']
   assert.deepEqual(apply(replica, notes(2, 'x', 'y')), results)
@@ -71,7 +71,7 @@ test('Replica: after a client’s session is evicted, neither its new requests n
   assert.deepEqual(notesOf(replica), ['x'])
 })
 
-test('Replica: a snapshot restores the point-in-time state and the sessions, however it is chunked', async () => {
+test('Replica: restoring a snapshot, even byte by byte, gives the state and client sessions from when it was taken', async () => {
   const replica = registered()
   const texts = ['line\nbreak', '€😀\u2028', '\ud800']
   const results = apply(replica, notes(2, ...texts))
@@ -96,7 +96,7 @@ test('Replica: restoring a corrupt snapshot fails with the checksum error rather
   await assert.rejects(new Replica(machine).restore(damaged()), /checksum/)
 })
 
-test('Replica: the state hash depends on command results, but not on error messages', () => {
+test('the hash used to compare replicas differs if a command returns different results, but not if it throws different error messages', () => {
   const hashWith = (note: () => unknown) => {
     const replica = registered({ ...machine, commands: { note } })
     apply(replica, notes(2, 'x'))
@@ -136,7 +136,7 @@ test('Replica: the leader’s check before proposing rejects a malformed batch o
   }
 })
 
-test('Replica: restoring a snapshot or backup logs an error if its state was built with a command that the running code does not define', async () => {
+test('Replica: after a code downgrade, restoring a snapshot logs an error if its state was changed by a command that the old code lacks', async () => {
   const told: string[] = []
   const rolledBack = async (chunks: Iterable<Uint8Array>): Promise<Replica> => {
     const warnings = new Warnings((text, level) => told.push(`${level} ${text.slice(0, 18)}`))

@@ -211,7 +211,7 @@ test('playlist import: the user can specify the encoding and the unit of duratio
   )
 })
 
-test('playlist import: a long file gives the same songs however it is chunked', async () => {
+test('playlist import: every row of a long CSV with quotes, line breaks and non-ASCII letters is read correctly', async () => {
   const count = 20_000
   const row = (n: number) => `"Tïtle ""${n}""\n",Me,${n % 300}\r\n`
   const all = await read(
@@ -293,7 +293,7 @@ test('playlist import: footer rows such as totals, and rows with a malformed or 
   assert.match(String(await read('Title,Seconds\nSet,"3,723"\n')), /^line 2: .*thousands/)
 })
 
-test('playlist import: an ambiguous file is rejected with the option that resolves the ambiguity', async () => {
+test('playlist import: a file whose durations, columns or encoding are ambiguous is rejected with an explanation or the flag to use', async () => {
   for (const [content, message] of [
     [`${HEADING}One,Me,1:00:00\nTwo,Me,1:30:00\n`, /can be hours/],
     [`${HEADING}Blue,Me,4\nRed,Me,3\n`, /--durations minutes/],
@@ -326,7 +326,7 @@ async function secondsUnder(
   return songs.map((song) => Number(song.split(' / ').at(-1)))
 }
 
-test('playlist import: in a CSV with this project’s own columns (id, title, artist, duration), durations up to 86,400 are read as seconds', async () => {
+test('playlist import: in a CSV with the standard columns (id, title, artist, duration), durations up to 86,400 (a day) are read as seconds', async () => {
   for (const heading of ['id,title,artist,duration', 'id,duration', 'Title, ID ,Duration']) {
     for (const values of [[50400, 61200], [7200, 14400], [86400], [0, 3, 225, 43201]]) {
       assert.deepEqual(await secondsUnder(heading, values), values, heading)
@@ -337,7 +337,7 @@ test('playlist import: in a CSV with this project’s own columns (id, title, ar
   assert.deepEqual(await secondsUnder('id,duration', [50400, '', 'soon']), [50400, 0, Number.NaN])
 })
 
-test('playlist import: a duration of 50400 is read as milliseconds in another program’s CSV, next to a value above 86,400, or on request', async () => {
+test('playlist import: large CSV durations are read as milliseconds if the columns are non-standard, one exceeds 86,400, or the user says so', async () => {
   for (const heading of ['title,artist,duration', 'id;title;duration', 'id,title,album,duration']) {
     assert.deepEqual(await secondsUnder(heading, [50400, 61200]), [50, 61], heading)
   }

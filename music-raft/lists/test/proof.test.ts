@@ -13,7 +13,7 @@ const entry = (name: string, path: string) => `#EXTINF:200,${name}\n${path}.mp3\
 const turned = (title: string) => entry(`${title} - Me`, `/Me/First/01 ${title}`)
 const OPEN = entry('Left - Right', 'track')
 
-test('playlist import: an ambiguous M3U entry "A - B" is read title first only if most entries’ file paths show that order and none the opposite', async () => {
+test('playlist import: an M3U entry "A - B" is read as artist - title, unless the playlist’s file paths clearly show that titles come first', async () => {
   const [blue, red, grey] = [turned('Blue'), turned('Red'), turned('Grey')]
   for (const [list, last] of [
     [blue + red, 'Left / Right / 200'],
@@ -28,12 +28,12 @@ test('playlist import: an ambiguous M3U entry "A - B" is read title first only i
   }
 })
 
-test('playlist import: an M3U entry is read as "title - artist" if its file path proves that order, even after 3,000 ambiguous entries', async () => {
+test('playlist import: an M3U entry’s file path is used to tell its title from its artist, even 3,000 entries into the playlist', async () => {
   const read = await songs(OPEN.repeat(3000) + turned('Blue'))
   assert.deepEqual(read.slice(-2), ['Right / Left / 200', 'Blue / Me / 200'])
 })
 
-test('playlist import: if all "A - B" lines share the same B, they are still read as "artist - title", with a warning about the order', async () => {
+test('playlist import: if all "artist - title" lines have the same title, a warning says that artist and title may be swapped', async () => {
   const names = ['Ann', 'Bob', 'Cid', 'Dee'].map((artist) => `${artist} - Bells`)
   for (const list of [names.join('\n'), names.map((name) => entry(name, 'track')).join('')]) {
     assert.match((await songs(list))[0] ?? '', /^Bells \/ Ann/)
@@ -82,7 +82,7 @@ for (const [forms, written, kept, isInDoubt] of [
   })
 }
 
-test('playlist import: a leading number is not stripped as a track number if the file path shows it is part of the title or artist', async () => {
+test('playlist import: a number that belongs to a title or artist, as in "2 Owls/2 Owls - Blue.mp3", is not stripped as a track number', async () => {
   const ofITunes = (title: string) => entry(`${title} - Me`, `/Me/First/06 ${title}`)
   for (const titles of [
     ['21', '22'],
@@ -95,7 +95,7 @@ test('playlist import: a leading number is not stripped as a track number if the
   assert.deepEqual(await songs(paths), ['Blue / 2 Owls / 0', 'Red / 3 Larks / 0', 'Grey /  / 0'])
 })
 
-test('playlist import: in "artist - 22 - title", the number is stripped as a track number only if it is zero-padded or sequential', async () => {
+test('playlist import: in "artist - N - title", N is dropped as a track number only if it is zero-padded or counts up from line to line', async () => {
   assert.deepEqual(await songs('Me - 22 - Live.mp3'), ['22 - Live / Me / 0'])
   assert.match(await warnings('Me - 22 - Live.mp3'), /the number in "Me - 22 - Live"/)
   for (const list of ['Me - 04 - Blue.mp3', 'Me - 11 - Blue.mp3\nMe - First - 12 - Blue.mp3']) {

@@ -18,7 +18,7 @@ test('playlist import: a CSV row quoted as a whole, so that it all lands in the 
   }
 })
 
-test('playlist import: a CSV row quoted as a whole, so that it all lands in the title column, is read as a title with a warning', async () => {
+test('playlist import: a CSV title cell that looks like a whole row, such as "Red,You,3:00", is kept as the title, with a warning', async () => {
   for (const row of ['Red,You,3:00', 'Red;You;3:00']) {
     const list = `title,artist,duration\nBlue,Me,2:00\n"${row}",,\n`
     assert.deepEqual(await songs(list), ['Blue / Me / 120', `${row} /  / 0`])
@@ -26,7 +26,7 @@ test('playlist import: a CSV row quoted as a whole, so that it all lands in the 
   }
 })
 
-test('playlist import: the warning about CSV rows quoted into a single cell lists five line numbers and counts the rest', async () => {
+test('playlist import: if many CSV rows are wrongly quoted as one cell, the warning lists five line numbers and says how many more there are', async () => {
   const list = (rows: number): string => `title,artist\n${'"Red,You",\n'.repeat(rows)}`
   assert.match(await warning(list(5)), /^in lines 2, 3, 4, 5, 6, it/)
   assert.match(await warning(list(6)), /^in lines 2, 3, 4, 5, 6 and 1 more, it/)

@@ -15,7 +15,7 @@ function expected(known: readonly Song[], isTimed: boolean): string[] {
 }
 
 for (const [name, { file, isTimed, write }] of Object.entries(FORMS)) {
-  test(`playlist import: random songs written as a ${name} playlist are read back unchanged, also after following a warning’s advice`, async () => {
+  test(`playlist import: random songs written as a ${name} playlist are read back unchanged, with default options or those a warning suggests`, async () => {
     const readsBack = async (known: Song[]) => {
       const list = write(known)
       const { warnings } = (await open(list, {}, file)).decision
@@ -52,7 +52,7 @@ const NO_DURATIONS: Readonly<Record<string, (at: number) => number | string>> = 
 }
 
 for (const [what, number] of Object.entries(NO_DURATIONS)) {
-  test(`playlist import: a column of ${what} is not mistaken for durations when the user follows the importer’s suggested options`, async () => {
+  test(`playlist import: a column of ${what} is not read as song lengths, even with the flags that the importer’s errors suggest`, async () => {
     const known = Array.from({ length: 70 }, (_, at) => ({
       title: `Song No. ${at}`,
       artist: `The ${at % 5} Larks`,

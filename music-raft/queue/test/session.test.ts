@@ -56,7 +56,7 @@ test('client sessions: votes, plays, removals and rejected requests are all dedu
   assert.deepEqual(replica.played(), ['b', 'c'])
 })
 
-test('client sessions: a retried play returns its track even after the track has left the history', () => {
+test('client sessions: a retried "play next" request returns the original track, even if the play history no longer lists it', () => {
   const replica = new Replica()
   for (const id of ['a', 'b']) replica.do(ADD(id))
   const first = replica.do(PLAY(1), by(1, 1))
@@ -66,7 +66,7 @@ test('client sessions: a retried play returns its track even after the track has
   assert.equal(first.track?.id, 'a')
 })
 
-test('client sessions: a retry is deduplicated even if it comes through a node with different queue limits', () => {
+test('client sessions: a retry is recognized as a duplicate even if sent via a node configured with a different maximum queue length', () => {
   const replica = new Replica()
   replica.do(ADD('a', { maxTracks: 5 }), by(1, 1, 9))
   assert.equal(replica.do(ADD('a', { maxTracks: 7 }), by(1, 1, 8)).replayed, true)

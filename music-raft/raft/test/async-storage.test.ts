@@ -72,7 +72,7 @@ test('async_storage_writes_append_aba_race: an entry that is overwritten and the
   assert.deepEqual([a, b, again].map(savedAfter), [0, 0, 1])
 })
 
-test('SaveTracker: marking a storage write as durable also marks all earlier ones, and marking one that was never issued is an error', () => {
+test('SaveTracker: confirming a disk write as durable covers all earlier writes, and confirming a write that was never started throws', () => {
   const hardState = { currentTerm: 0, votedFor: null, recovering: 0 }
   const saves = new SaveTracker(0, hardState)
   for (const last of [1, 2, 3]) saves.take(hardState, last, false)
@@ -120,7 +120,7 @@ test('a candidate does not become leader before its term is persisted, even with
   assert.equal(server.status.role, 'leader')
 })
 
-test('a follower merges the unsaved changes of several AppendEntries into one storage write with only the final entries and term', () => {
+test('if a second leader overwrites entries that a follower has not yet persisted, only the newer entries and term are written to disk', () => {
   const server = new SingleNode({ ...start, entries: log(1, 1, 1), currentTerm: 1 })
   server.receive('AppendEntries', {
     from: 2,

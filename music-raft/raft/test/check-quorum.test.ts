@@ -53,7 +53,7 @@ test('TestLeaderElectionWithCheckQuorum: CheckQuorum does not delay the first el
   assert.equal(cluster.leader?.id, 1)
 })
 
-test('TestFreeStuckCandidateWithCheckQuorum: a higher term in an answer deposes the leader', () => {
+test('TestFreeStuckCandidateWithCheckQuorum: a leader steps down when a reconnected candidate replies with a higher term', () => {
   const cluster = new Cluster({ size: 3, preVote: false })
   cluster.isolate(1)
   cluster.elect(3)
@@ -126,7 +126,7 @@ test('a partial partition does not cause endless leader changes', () => {
   assert.deepEqual([cluster.leader?.id, cluster.leader?.status.currentTerm], [1, 1])
 })
 
-test('a leader with a stuck disk write keeps leading until it is told to transfer leadership', () => {
+test('a leader with a stuck disk write still commits through its followers, and gives up leadership only when asked to', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.tick(2)

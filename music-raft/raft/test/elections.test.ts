@@ -242,7 +242,7 @@ for (const name of ['TestCandidateResetTermMsgHeartbeat', 'TestCandidateResetTer
   })
 }
 
-test('TestCandidateDeliversPreCandidateSelfVoteAfterBecomingCandidate: persisting the self-vote of an earlier term does not win the election', () => {
+test('TestCandidateDeliversPreCandidateSelfVoteAfterBecomingCandidate: a lone candidate wins only once its current term’s vote is on disk', () => {
   const cluster = new Cluster({ size: 1, preVote: true })
   const server = cluster.server(1)
   server.slowDisk = true

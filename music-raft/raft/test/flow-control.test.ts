@@ -56,7 +56,7 @@ describe('a leader’s tracking of followers, and its probing for the point wher
     )
   })
 
-  test('log replication: the leader stops probing a follower and resumes pipelining even if a later heartbeat is acknowledged before the probe', () => {
+  test('the leader resumes pipelining entries once a follower accepts its probing AppendEntries, even if a heartbeat reply overtook that reply', () => {
     const server = replicating()
     server.step({ kind: 'unreachable', peer: 2 }).tick()
     const [probe] = toTwo(server)

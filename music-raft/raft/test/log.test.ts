@@ -144,7 +144,7 @@ test('TestOldMessages: a deposed leader’s entries are refused', () => {
   for (const id of ids(3)) assert.deepEqual(terms(id), [1, 2, 3, 3])
 })
 
-test('TestStepIgnoreOldTermMsg: answers of an old term change nothing', () => {
+test('TestStepIgnoreOldTermMsg: a leader ignores RPC responses and TimeoutNow from an earlier term', () => {
   const server = new SingleNode({ currentTerm: 4 }).lead()
   server.drainReady()
   const before = server.status

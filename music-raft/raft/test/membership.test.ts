@@ -200,7 +200,7 @@ describe('membership changes', () => {
     assert.equal(server.status.peers.find(({ id }) => id === 3)?.matchIndex, 0)
   })
 
-  test('a removed server that is down is forgotten after an election timeout', () => {
+  test('a leader stops tracking a crashed follower an election timeout after removing it from the cluster', () => {
     const cluster = new Cluster({ size: 3 })
     cluster.elect(1)
     cluster.crash(3)

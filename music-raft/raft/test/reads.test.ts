@@ -175,7 +175,7 @@ test('a follower retries a lost ReadIndex request, and eventually gives up', () 
   assert.equal(cluster.server(2).status.pendingReads, 0)
 })
 
-test('a follower accepts a late response to a ReadIndex request that it has since resent, but only for reads begun before the first send', () => {
+test('a delayed ReadIndex response lets a follower serve only the reads that began before it first sent the request', () => {
   const server = new SingleNode({})
   const heartbeat = () => server.receive('AppendEntries', { from: 2, term: 1 })
   heartbeat().drainReady()
@@ -230,7 +230,7 @@ test('a ReadIndex response does not make a follower commit entries that are not 
   assert.equal(server.receive('AppendEntries', given).drainReady().answers[0]?.kind, 'read')
 })
 
-test('with thriftyReads, a leader asks only a majority to confirm a read, and falls back to all followers after one tick', () => {
+test('with the message-saving option thriftyReads, a leader confirms a read with just a majority, and asks all followers if one is late', () => {
   const cluster = new Cluster({ size: 5, thriftyReads: true })
   cluster.elect(1)
   let silent = 0

@@ -82,7 +82,7 @@ test('a server whose disk was wiped is a full voter again once the others commit
   assert.equal(cluster.server(1).commands.at(-1), 'ADD x')
 })
 
-test('when a server wiped during an election regains the right to vote, it holds a committed entry that the election’s candidate lacks', () => {
+test('by the time a server wiped during an election may vote again, its log is ahead of that election’s candidate', () => {
   const cluster = new Cluster({ size: 5, preVote: false })
   cluster.elect(1)
   cluster.tick()
@@ -101,7 +101,7 @@ test('when a server wiped during an election regains the right to vote, it holds
   assert(cluster.server(2).status.lastIndex < barrier, 'n2’s log is behind that of four others')
 })
 
-test('a response from before a disk wipe is ignored, and does not end the recovery', () => {
+test('a leader ignores a delayed acknowledgement that a follower sent before its disk was wiped, and still treats it as catching up', () => {
   const server = new SingleNode().lead().acknowledge(2, 3)
   server.propose()
   const old = server.sent('AppendEntries').find(({ to }) => to === 3)
@@ -121,7 +121,7 @@ test('a response from before a disk wipe is ignored, and does not end the recove
   )
 })
 
-test('a server’s recovery from disk loss continues after a restart, and completes even after a second disk wipe', () => {
+test('a server that lost its disk stays in recovery mode across a restart, and catches up even if it loses its disk again', () => {
   const cluster = new Cluster({ size: 3 })
   cluster.elect(1)
   cluster.tick()
@@ -175,7 +175,7 @@ test('a wiped voter that starts without a member list learns it from the leader,
   assert.equal(cluster.waitForLeader().id, 3)
 })
 
-test('the leader appends the initial member list to the log only if a voter started without it', () => {
+test('the leader replicates the initial cluster configuration as a log entry only if some voter started without knowing it', () => {
   for (const isStuck of [false, true]) {
     const cluster = new Cluster({ size: 3 })
     if (isStuck) cluster.add(3, true)

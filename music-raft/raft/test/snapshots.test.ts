@@ -245,7 +245,7 @@ describe('sending a snapshot', () => {
     assert(logBytes <= 10 * length)
   })
 
-  test('compaction keeps the entries that follow a snapshot in transfer only while they fit in maxLogBytes', () => {
+  test('while a follower is being sent a snapshot, compaction keeps the entries it will need next, unless they exceed the log size limit', () => {
     const { length } = entry(1, 10, 'ADD', bytes('song 10')).encoded
     const keepsAll = (entries: number): boolean => {
       const cluster = behind({ maxLogBytes: 40 * length, limitsLog: false })

@@ -63,7 +63,7 @@ test('TestLeaderTransferToSlowFollower: a lagging target catches up before it ta
   assert.deepEqual(cluster.server(3).commands, ['ADD a'])
 })
 
-test('TestLeaderTransferAfterSnapshot: the target catches up by a snapshot first', () => {
+test('TestLeaderTransferAfterSnapshot: leadership can be transferred to a follower that first needs a snapshot to catch up', () => {
   const cluster = elected({ trailingEntries: 0 })
   cluster.isolate(3)
   cluster.propose(1, 'a')

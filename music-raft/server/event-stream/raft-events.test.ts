@@ -81,7 +81,7 @@ test('while nobody subscribes to the event stream, election events are buffered,
   )
 })
 
-test('above its rate limit, the event stream reports Raft messages as counts, but still reports each RequestVote', () => {
+test('under heavy traffic, a node’s monitoring stream summarizes AppendEntries as counts, but still lists every RequestVote', () => {
   const { events, clock, look } = watched()
   const { told } = look()
   for (let i = 1; i <= 50; i += 1) {
@@ -106,7 +106,7 @@ test('above its rate limit, the event stream reports Raft messages as counts, bu
   assert.equal(of('message').at(-1)?.number, 51, 'later there is room again')
 })
 
-test('the time at which a node learned of the current leader (leaderSince) is not reset when the node then becomes a follower', () => {
+test('a node’s status shows when it first learned of the current leader, not the time of its own later role change', () => {
   const { events, clock, look } = watched()
   clock.advance(1000)
   events.event({ kind: 'leaderChanged', leaderId: 2, term: 3 })

@@ -21,7 +21,7 @@ function queueOf(count: number, idLength: number, text: string): QueueMachine {
   return machine
 }
 
-test('encodeList stops at its byte limit, and reports whether more tracks follow', async () => {
+test('a response that lists the queue’s tracks is cut off at a size limit, and says whether more tracks follow', async () => {
   const machine = queueOf(1200, 4, 'é') // each track counts as 40 bytes
   const page = async (offset: number, limit: number, maxBytes?: number) => {
     const list = decode(await encodeList(machine.queuePage({ offset, limit }), offset, maxBytes))

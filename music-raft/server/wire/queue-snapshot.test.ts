@@ -32,7 +32,7 @@ test('a snapshot restores queue, history and sessions, however it is chunked', (
   )
 })
 
-test('a large queue snapshot is encoded in chunks, and commands are applied between them', () => {
+test('a large queue snapshot is unaffected by commands that are applied while it is being encoded', () => {
   const replica = new Replica()
   for (let i = 0; i < 3000; i++) replica.do(ADD(`${i}`), { clientId: client(i), requestId: 1 })
   for (let i = 0; i < 1200; i++) replica.do(PLAY())

@@ -44,7 +44,7 @@ test('until an empty node has decided whether to bootstrap or join, it adopts no
   await rm(directory, { recursive: true })
 })
 
-test('a cluster id that an empty node has learned survives a crash', async () => {
+test('a new node with an empty disk that learns the cluster id from a peer still has that id after a crash', async () => {
   const fileSystem = new MemoryDisk()
   const { node, wire } = await lonelyNode({ directory: '/data', fileSystem }, 3)
   const log = { lastIndex: 1, term: 1, hasNoWrites: false, absentAt: 0 }

@@ -45,12 +45,12 @@ async function concludes(
   return { ...begun, log }
 }
 
-test('an empty node joins an existing cluster as soon as one peer belongs to it', async () => {
+test('a node with an empty disk joins instead of creating a cluster if even one of its peers already belongs to one', async () => {
   const found = await concludes([empty, empty, empty, { ...inUse, clusterId: 'a' }])
   assert.equal(found.clusterId, 'a')
 })
 
-test('a majority of empty nodes bootstraps a cluster; a minority waits', async () => {
+test('a node with an empty disk creates a new cluster only once a majority of the nodes is known to be empty too', async () => {
   const found = await concludes([empty, null, null, null], [empty, null, empty, null])
   assert.equal(found.clusterId, '')
   assert.match(found.log, /2 of 5 heard/)
@@ -64,7 +64,7 @@ test('an empty node joins no cluster while its peers report two different ones',
   assert.match(found.log, /hears of several clusters, old and new: stop the nodes of all but one/)
 })
 
-test('a peer that has seen an election but holds no client writes does not stop an empty node from bootstrapping, once all peers answer', async () => {
+test('a node can still bootstrap a new cluster if a peer has been through an election, provided all peers confirm they hold no client data', async () => {
   const elected = { ...empty, lastIndex: 1, term: 2 }
   const found = await concludes([elected, empty, empty, null], [elected, empty, empty, empty])
   assert.deepEqual([found.clusterId, found.term], ['', 2])

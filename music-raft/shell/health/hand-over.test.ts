@@ -55,7 +55,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual([cutOff(), cluster.server(4).status.unansweredTicks], [[], 0])
   })
 
-  test('as targets of a leadership transfer, a leader prefers healthy followers, then those behind a one-way firewall, then dead ones', () => {
+  test('a leader ranks its possible successors: healthy followers first, then those that can answer but not send requests, then dead ones', () => {
     const cluster = led(3)
     firewall(cluster, [2], ids(3))
     cluster.tick(200)
@@ -65,7 +65,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual(cluster.server(1).status.successors, [2, 3])
   })
 
-  test('an unreachable leader keeps leading if the other nodes are too few to elect a successor', () => {
+  test('a leader whose firewall blocks incoming requests keeps leading if too few other nodes are alive to elect a successor', () => {
     const cluster = led(3)
     cluster.crash(3)
     firewall(cluster, [2], [1])
@@ -73,7 +73,7 @@ describe('a leader that cannot be reached', () => {
     assert.deepEqual(leaderAndTerm(cluster), [1, 1])
   })
 
-  test('a leader transfers leadership if neither follower can send it requests: one is partitioned from it, one blocked by a one-way firewall', () => {
+  test('a leader cut off from one follower transfers leadership to the other, if a firewall blocks that one’s requests to the leader', () => {
     const cluster = led(3)
     cluster.partition([1], [3])
     firewall(cluster, [2], [1])
@@ -96,7 +96,7 @@ describe('a leader whose entries reach nobody', () => {
     assert.deepEqual(leaderAndTerm(cluster), [2, 2])
   })
 
-  test('a leader whose entries are lost in transit keeps leading if its only live follower lacks those entries', () => {
+  test('a leader that cannot replicate its entries does not hand over leadership if the only live follower’s log is behind', () => {
     const cluster = led(3)
     cluster.crash(3)
     cluster.filter = withoutEntries
@@ -114,7 +114,7 @@ test('lost ReadIndex responses do not make a leader give up leadership', () => {
   assert.deepEqual(leaderAndTerm(cluster), [1, 1])
 })
 
-test('a leader transfers leadership when a write to its disk is overdue, and not before', () => {
+test('a leader transfers leadership once a disk write has been pending for 50 ticks, but tolerates a slightly shorter stall', () => {
   const cluster = led(3)
   cluster.savingTicks.set(1, 47)
   cluster.tick(100)
@@ -141,7 +141,7 @@ test('a leader that gives up leadership because its state machine is blocked or 
   }
 })
 
-test('the backoff between automatic leadership transfers resets when the leader serves a voter’s ReadIndex request, but not a learner’s', () => {
+test('serving a voter’s read, unlike a learner’s, shows that the leader works, and resets the backoff for replacing stuck leaders', () => {
   const { raft } = led(4).facts(1)
   const { voters } = raft.configuration
   const configuration = { voters: voters.slice(0, 3), learners: voters.slice(3) }
@@ -168,7 +168,7 @@ describe('backoff between automatic leadership transfers', () => {
     })
   }
 
-  test('while no leader can commit, the wait before each leadership transfer doubles, up to a minute; a successful request resets it', () => {
+  test('if leader after leader cannot commit, each waits longer (up to a minute) before handing over leadership, until a request succeeds', () => {
     const cluster = led(9)
     assert.deepEqual(termSeconds(cluster, 7), [5, 5, 10, 19, 39, 60, 60])
     cluster.heal()
@@ -177,7 +177,7 @@ describe('backoff between automatic leadership transfers', () => {
     assert.deepEqual(termSeconds(cluster, 1), [5])
   })
 
-  test('the leadership transfer backoff does not delay a transfer caused by a hung disk', () => {
+  test('a leader whose disk hangs steps down at once, even during the cooldown that follows earlier leadership transfers', () => {
     const cluster = led(9)
     termSeconds(cluster, 4)
     const leader = cluster.waitForLeader()

@@ -35,7 +35,7 @@ function compare(leader: Replica, follower: Replica, prevLogIndex = leader.log.l
   return verdict
 }
 
-test('comparing the leader’s and a follower’s log hashes detects a differing entry, whatever the prevLogIndex', () => {
+test('log hashes reveal that a follower’s entry differs from the leader’s, wherever in the log the AppendEntries starts', () => {
   for (let prev = 0; prev <= 4; prev += 1) {
     assert.equal(compare(replica('abcd'), replica('abcd'), prev), 'same')
     for (const other of ['Xbcd', 'aXcd', 'abcX', 'bacd']) {
@@ -44,7 +44,7 @@ test('comparing the leader’s and a follower’s log hashes detects a differing
   }
 })
 
-test('log hashes still detect a differing entry after it was compacted, also after a restart', () => {
+test('comparing log hashes reveals that a follower’s entry differs from the leader’s, even after log compaction and a restart', () => {
   for (const [texts, verdict] of [
     ['abcd', 'same'],
     ['Xbcd', 'different'],

@@ -92,14 +92,14 @@ test('a node reports data loss, once, if a later leader’s log conflicts with a
   }
 })
 
-test('a node does not report committed entries as lost if the conflicting AppendEntries is malformed or from a non-member', () => {
+test('a malformed or non-member AppendEntries that contradicts a node’s committed entries raises no false data-loss alarm', () => {
   const { detector, errors } = restarted(5)
   assert(detector.admits({ ...append(5, 5, 5), from: 9 }))
   assert(detector.admits(append(2 ** 53, 5, 5)))
   assert.deepEqual(errors, [])
 })
 
-test('a node reports no data loss when a new leader overwrites uncommitted entries, or a stale leader sends conflicting ones', () => {
+test('a follower raises no data-loss alarm over normal log conflicts: overwritten uncommitted entries, or a stale leader’s entries', () => {
   const { detector, member, errors } = restarted()
   for (const message of [append(5, 5, 2, 5), append(5, 3, 1, 2, 2, 5), append(3, 4, 2, 3)]) {
     assert(detector.admits(message))
@@ -114,7 +114,7 @@ test('a node stops if it has applied an entry that the cluster has since lost', 
   assert(fatals[0] instanceof CorruptLog)
 })
 
-test('if the cluster lost a committed entry that a node has not applied, the node applies its replacement and keeps running', () => {
+test('if the cluster lost and overwrote a committed entry, a node that never applied the lost entry applies the new one and keeps running', () => {
   const { detector, member, fatals } = restarted(4)
   assert(detector.admits(append(5, 4, 2, 5)))
   detector.applied(entry(5, 5))
@@ -135,7 +135,7 @@ test('a node stops permanently if the leader’s log has a different entry with 
   }
 })
 
-test('a follower treats a log hash that differs from its own as data loss only if the current leader sent it', () => {
+test('a follower concludes from a log hash mismatch that committed entries were lost only if the other hash is the current leader’s', () => {
   const message = from('abcXe', append(2, 5, 2))
   assert(restarted(5, 3).detector.admits(message), 'a leader of an earlier term')
   assert(restarted(5, 2, 3).detector.admits(message), 'a second leader of this term')
@@ -143,7 +143,7 @@ test('a follower treats a log hash that differs from its own as data loss only i
   assert(!restarted(5, 2, 2).detector.admits(message))
 })
 
-test('a follower reports data loss if a ReadIndex response is below an index that the follower had applied before sending the request', () => {
+test('a follower detects that committed entries were lost if the leader’s read index is below what the follower had applied before asking', () => {
   const { detector, member } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })
@@ -156,7 +156,7 @@ test('a follower reports data loss if a ReadIndex response is below an index tha
   assert.equal(member.identity.forked, true)
 })
 
-test('a follower reports no data loss if a ReadIndex response misses only entries applied between the request and its retry', () => {
+test('a late reply to a retried ReadIndex request is not taken as a sign of lost commits, although the follower has since applied more', () => {
   const { detector } = restarted(5, 2)
   const ask = (sequence: number) =>
     detector.outgoing({ type: 'ReadIndex', from: 1, to: 2, term: 2, sequence })

@@ -84,14 +84,14 @@ test('a peer that has rejoined with a new disk is rejected if it later comes bac
   assert.equal(await (await again()).accepts({ disk: 'a', term: 9, index: 9 }), false)
 })
 
-test('an unverified caller that claims to be a member with a new disk does not get the real member locked out', async () => {
+test('an impostor that uses a member’s id with another disk does not cause the real member’s disk to be rejected as outdated', async () => {
   const { accepts } = await node1()
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
   assert.equal(await accepts({ disk: 'stranger', term: 1, index: 1 }, false), true)
   assert.equal(await accepts({ disk: 'a', term: 2, index: 9 }), true)
 })
 
-test('a node saves each peer’s last reported disk id, term and log index in its identity file, and keeps the file’s other fields', async () => {
+test('a node persists each peer’s last reported disk id, term and log index, to recognize later that the peer’s disk was rolled back', async () => {
   const { accepts, fileSystem } = await node1()
   const before = (await readIdentity('/node1', fileSystem)) as Identity
   await accepts({ disk: 'a', term: 2, index: 9 })
@@ -99,7 +99,7 @@ test('a node saves each peer’s last reported disk id, term and log index in it
   assert.deepEqual(await readIdentity('/node1', fileSystem), { ...before, cluster: 'c', heard })
 })
 
-test('a peer that briefly runs on an unknown disk with a shorter log is accepted again when it returns with its usual disk', async () => {
+test('a peer that was briefly started on a wrong, outdated disk is accepted again when it returns with its correct disk', async () => {
   const { accepts } = await node1()
   await accepts({ disk: 'right', term: 2, index: 9 })
   await accepts({ disk: 'old', term: 2, index: 3 })
@@ -123,14 +123,14 @@ test('a running node stops if a peer that was unreachable at startup later revea
   }
 })
 
-test('a peer that reports a shorter log than it has acknowledged is rejected as rolled back, even with no earlier report to compare', async () => {
+test('a peer’s disk is detected as rolled back if its log lacks entries that it has already acknowledged', async () => {
   const { accepts, confirms } = await node1()
   confirms(1, 4)
   assert.equal(await accepts({ disk: 'a', term: 1, index: 3 }), false)
   assert.equal(await accepts({ disk: 'a', term: 1, index: 4 }), true)
 })
 
-test('a node forcibly recovered as a one-node cluster refuses to start if a former member reveals that the node’s disk was rolled back', async () => {
+test('a node refuses to start if a former peer reveals that its disk is an old copy, even after it was forced to become a one-node cluster', async () => {
   const log = { clusterId: 'c', lastIndex: 5, term: 2, hasNoWrites: false, absentAt: 0 }
   const known = { ...log, ...NOTHING_KNOWN, knownTerm: 2, knownIndex: 5 }
   const peers = { position: async (id: number) => (id === 4 ? known : null) }
@@ -140,7 +140,7 @@ test('a node forcibly recovered as a one-node cluster refuses to start if a form
   await assert.rejects(node.start(), OlderCopy)
 })
 
-test('a node whose disk is in term 0 refuses to start if a peer remembers it in a later term', async () => {
+test('a node refuses to start, as its disk must be stale, if the disk says term 0 but a peer has seen that node in a later term', async () => {
   const log = { clusterId: 'c', lastIndex: 7, term: 1, hasNoWrites: false, absentAt: 0 }
   for (const knownTerm of [0, 1]) {
     const peers = { position: async () => ({ ...log, ...NOTHING_KNOWN, knownTerm }) }

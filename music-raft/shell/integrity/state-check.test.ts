@@ -30,17 +30,17 @@ test('a node whose state hash differs from the leader’s counts as diverged unt
   assert.equal(compare(2048, 'bb', 3), null)
 })
 
-test('a node’s saved verdict on whether its state matches the leader’s is not overwritten by a comparison at an earlier log index', () => {
+test('replica divergence check: a saved result is not overwritten by a comparison of state hashes at an older log index', () => {
   const stored = { index: 2048, own: 'bb', leader: 'aa' }
   assert.deepEqual(replica('bb', 1, stored).compare(1024, 'bb'), stored)
   assert.equal(replica('bb', 1, { ...stored, leader: 'bb' }).compare(1024, 'aa'), null)
 })
 
-test('a stored mismatch with the leader’s state machine hash is cleared if replaying the log now gives the leader’s hash', () => {
+test('a node that was marked as diverged loses that mark if, after a restart, its state machine hash matches the leader’s', () => {
   assert.equal(replica('aa', 1, { index: 2048, own: 'bb', leader: 'aa' }).compare(2048, 'aa'), null)
 })
 
-test('a node hashes its state for comparison with other replicas when it applies a no-op, except in the log’s first 1,024 entries', () => {
+test('replica divergence check: applying a no-op entry makes a node hash its state, but not before log index 1,024', () => {
   const check = new StateCheck(1, { stateHash: () => 'aa' })
   const latest = [1023, 1025].map((index) => {
     check.applied({ ...add(index, 1, ''), command: NOOP })

@@ -40,7 +40,7 @@ test('rolling upgrade: a member’s own report of the log entry types it support
   assert.equal(second.allSupport('NEW'), false)
 })
 
-test('rolling upgrade: the leader’s report that all members support a log entry type does not cover a member added later', () => {
+test('rolling upgrade: a follower does not assume that a newly added member supports a new log entry type because all earlier members do', () => {
   const second = follower(node(3))
   second.configuration = { ...second.configuration, learners: [member(4)] }
   assert.equal(second.allSupport('NEW'), false)

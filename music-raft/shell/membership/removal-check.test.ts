@@ -34,7 +34,7 @@ function learner(told: { clusterId: string; absentAt: number }) {
   return { check, world, isRemovedAt }
 }
 
-test('a node that hears from no leader asks its peers whether it was removed, but considers itself a member again on any AppendEntries', async () => {
+test('a node that hears from no leader learns from its peers that it was removed, but takes a later AppendEntries as proof of membership', async () => {
   const { check, world, isRemovedAt } = learner({ clusterId: 'a', absentAt: 8 })
   check.received({ type: 'AppendEntries' })
   assert.deepEqual([await isRemovedAt(999), world.asked], [false, 0])
@@ -46,7 +46,7 @@ test('a node that hears from no leader asks its peers whether it was removed, bu
   assert.deepEqual([await asking, world.asked], [false, 2])
 })
 
-test('a node ignores a notice of its removal from an older configuration or another cluster', async () => {
+test('a node does not believe a peer that says it was removed if that peer has an older membership list or belongs to another cluster', async () => {
   assert.equal(await learner({ clusterId: 'a', absentAt: 4 }).isRemovedAt(0), false)
   assert.equal(await learner({ clusterId: 'b', absentAt: 8 }).isRemovedAt(0), false)
 })

@@ -31,7 +31,7 @@ test('when the leader’s gRPC stream ends, a follower reports the leader as dow
   assert.deepEqual(inputs, [{ kind: 'peerDown', peer: 1, staggerTicks: 3 }])
 })
 
-test('a follower does not report the leader as down after a failed probe if the leader has reconnected meanwhile', async () => {
+test('a follower does not declare the leader dead after a failed liveness check if the leader has reconnected in the meantime', async () => {
   const { detector, inputs, probes, streams } = follower()
   const ended = detector.streamEnded(1)
   streams.add(1)

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { listNode } from '../test/sender.ts'
 import { checkMembership } from './membership-check.ts'
 
-test('a message from another cluster or state machine type is rejected, and the log format version that it announces is ignored', () => {
+test('a message from another cluster or application is rejected, and does not change the log format version recorded for that peer', () => {
   const versions = new Map<number, number>()
   const membership = {
     id: 1,

@@ -153,7 +153,7 @@ function granted(message: Request): Response {
   }
 }
 
-test('Peer: Raft requests sent back to back are each logged, and each get a response with their own sequence number', async (t) => {
+test('Peer: several Raft requests in flight to one peer each get their matching response, and each print a log line', async (t) => {
   const { peer, heard, lines } = await start(t, { core: granted })
   peer.send(heartbeat(1))
   peer.send({ type: 'ReadIndex', from: 1, to: 2, term: 3, sequence: 2 })
@@ -295,7 +295,7 @@ test('a leader that shuts down answers the forwarded writes in progress before i
   assert.equal((await answer).response.toString(), 'a')
 })
 
-test('Peer: an open stream does not keep a node from stopping', async (t) => {
+test('a node can shut down while another node still has a gRPC stream open to it', async (t) => {
   const { peer, heard, server, stop } = await start(t, { core: granted })
   peer.send(heartbeat(1))
   await eventually('an answer', () => heard.length === 1)
@@ -326,7 +326,7 @@ test('a node without a cluster id adopts that of a leader, not that of a candida
   assert.deepEqual(adopted, ['c1'])
 })
 
-test('a peer that is down is asked for its term and last index at most every 5 s, but liveness probes are not throttled', async (t) => {
+test('polling an unreachable peer for its term and last log index is limited to once per 5 s; checking whether it is alive is not', async (t) => {
   let now = 0
   t.mock.method(performance, 'now', () => now)
   const port = await freePort()

@@ -85,7 +85,7 @@ test('a Raft message without a cluster id is accepted only from a member', async
   assert.deepEqual([...outsider.received, ...member.received], [])
 })
 
-test('readPosition treats a peer’s reported term and last index as absent if the disk id is empty, but accepts term 0 and index 0', () => {
+test('a peer’s report of its term and last log index is ignored if it names no disk id, but is valid if term and index are 0', () => {
   const asked = { envelope: null, term: 0, lastIndex: 0 }
   assert.equal(readPosition({ ...asked, disk: '' }), null)
   assert.deepEqual(readPosition({ ...asked, disk: 'a' }), { disk: 'a', term: 0, index: 0 })

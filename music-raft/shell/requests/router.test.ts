@@ -90,7 +90,7 @@ test('Router: a write rejected while there is no leader waits for the next leade
   assert.equal(await steppingDown.route(write, FOREVER), ANSWER)
 })
 
-test('Router: a write whose time is up before it was sent is refused, and not sent any more', async () => {
+test('Router: a write that times out while waiting for a new leader is rejected, and is not forwarded again', async () => {
   let sent = 0
   const unreached = router({
     leader: () => 2,
@@ -119,7 +119,7 @@ test('Router: a write stops waiting for a leader early enough for the rejection 
   for (const ms of patience) assert(ms <= 900, `${ms} of 1000 ms`)
 })
 
-test('Router: only idempotent writes are retried after an unknown outcome, which stays unknown if the retry is rejected', async () => {
+test('a forwarded write whose reply is lost is retried only if idempotent; if the retry is rejected, the client gets "outcome unknown"', async () => {
   let leader = 2
   const lost = new CodedError('OUTCOME_UNKNOWN')
   const after = (second: () => Promise<ForwardResult>) =>
@@ -174,7 +174,7 @@ test('Router: a write can opt to wait for a leader and be retried on transient e
   await assert.rejects(leaderless.route(patient, 150), Refused)
 })
 
-test('rolling upgrade: a retried write is appended as an ordinary entry until all members support the entry type for retries', async () => {
+test('rolling upgrade: the leader does not use the newer log entry type for retried writes until every member supports it', async () => {
   const proposed: string[] = []
   const known = ['ADD']
   const proposer = new Proposer<number>({

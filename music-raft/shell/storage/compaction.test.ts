@@ -127,7 +127,7 @@ describe('the log is compacted by entry count, by bytes, or by time', () => {
     assert.equal(taken.length, 3)
   })
 
-  test('with the growsWithState option, a large state lets the log grow beyond maxLogBytes before the next snapshot is taken', async () => {
+  test('the log size that triggers a snapshot can be configured to grow with the state, so that a large state is snapshotted less often', async () => {
     const { length } = entry(1, 200).encoded
     const policy = { maxLogBytes: 20 * length, growsWithState: true, growth: 2 }
     const { taken, apply } = compactor(policy, 400 * length)

@@ -32,7 +32,7 @@ test('a node can start after a kill or power loss at any step of initializing it
   assert(steps > 15, `only ${steps} steps`)
 })
 
-test('a node starts as new if its first start was interrupted after recording its data subfolder’s name but before creating the subfolder', async () => {
+test('a node whose first start was interrupted halfway through creating its data directory starts again as a new node', async () => {
   const disk = new MemoryDisk()
   disk.put('/node1/current', Buffer.from('data-1\n'))
   assert.equal((await open(disk)).identity.hasBegun, false)
@@ -45,7 +45,7 @@ test('a Raft node refuses a data directory that belongs to a picture store node,
   assert.deepEqual(disk.paths, ['/node1/identity.json'])
 })
 
-test('corrupting any byte of the file that names a node’s active data subfolder gives an error or the right subfolder, never another', async () => {
+test('a corrupt byte in the file that points to a node’s current data folder never makes the node pick a wrong folder', async () => {
   const disk = new MemoryDisk()
   await (await open(disk)).storage.close()
   const sound = Buffer.from(disk.bytes('/node1/current'))
@@ -58,14 +58,14 @@ test('corrupting any byte of the file that names a node’s active data subfolde
   }
 })
 
-test('a data directory with data in a second subfolder is reported as corrupt, not empty, if the file naming the active subfolder is missing', async () => {
+test('a node reports corruption instead of starting empty if it has used its data directory but lost the pointer to the active subfolder', async () => {
   const disk = new MemoryDisk()
   await disk.makeDirectory('/node1/data-2')
   disk.put('/node1/data-2/identity.json', Buffer.from('{}'))
   await assert.rejects(open(disk), { name: 'CorruptLog', message: /is missing.*data-2/ })
 })
 
-test('after switchDataFolder, a node’s active data folder is the new, empty one, although the old one still exists', async () => {
+test('a node that is switched to a new, empty data folder treats it as the active one, although its old folder still exists', async () => {
   const disk = new MemoryDisk()
   await (await open(disk)).storage.close()
   const folder = await nextDataFolder('/node1', disk)

@@ -27,7 +27,7 @@ test('a node’s first start on a full disk waits for space, and continues witho
   }
 })
 
-test('a node that is stopped while a full disk blocks the write of identity.json gives up and leaves no partial file', {
+test('stopping a node while it waits for disk space to write its identity file cancels the write and leaves no partial file', {
   skip,
 }, async () => {
   const directory = await mkdtemp(join(tmpdir(), 'identity-'))

@@ -251,7 +251,7 @@ describe('storage on files', () => {
     await storage.close()
   })
 
-  test('RaftStorage: a save larger than a segment is written in parts', async () => {
+  test('RaftStorage: a batch of entries too large for one log segment file is still stored completely', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     await storage.save([save({ entries: run(1, 500, 1) })])
@@ -281,7 +281,7 @@ describe('storage on files', () => {
     await again.close()
   })
 
-  test('RaftStorage: closing does not wait for a full disk', async () => {
+  test('RaftStorage: close() fails a write that is waiting for free disk space, instead of hanging', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     disk.limit = SEGMENT_BYTES * 2
@@ -292,7 +292,7 @@ describe('storage on files', () => {
     await assert.rejects(saving, DiskFull)
   })
 
-  test('RaftStorage: the cluster id is persisted before the next save, and survives log compaction', async () => {
+  test('RaftStorage: a newly learned cluster id is stored with the next log write, and survives log compaction and a crash', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     storage.adoptCluster('one')
@@ -390,7 +390,7 @@ describe('storage on files', () => {
     await storage.close()
   })
 
-  test('RaftStorage: entries that leave a gap are never written', async () => {
+  test('RaftStorage: an append that skips a log index is rejected, and none of its entries is written', async () => {
     const disk = new MemoryDisk()
     const { storage } = await open(disk)
     await storage.save([save({ entries: run(1, 3, 1) })])

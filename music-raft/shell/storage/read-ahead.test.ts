@@ -25,7 +25,7 @@ async function all(chunks: AsyncIterable<Uint8Array>): Promise<number[]> {
   return bytes
 }
 
-test('snapshot serialization yields to the event loop, and finishes in memory, in at most twice the time, if the disk hangs', async () => {
+test('while the disk hangs, a snapshot is still serialized to the end, into memory, without blocking the event loop', async () => {
   const { seen, chunks, options } = source()
   let turns = 0
   const hung = async (made: AsyncIterable<Uint8Array>) => {
@@ -37,7 +37,7 @@ test('snapshot serialization yields to the event loop, and finishes in memory, i
   assert(seen.sleptMs > 90 && seen.sleptMs <= 100, `${seen.sleptMs} ms`)
 })
 
-test('the snapshot write buffer (readAhead) calls its onEnd callback exactly once on a serialization error, a write error or an abort', async () => {
+test('writing a snapshot signals the end of serialization exactly once, even if serializing fails, the disk write fails, or it is aborted', async () => {
   const failing = source(true)
   await assert.rejects(readAhead(failing.chunks, all, failing.options), /no more/)
   const full = source()

@@ -147,7 +147,7 @@ test('library: while the leader is busy serializing a snapshot or backup, anothe
   for (const node of cluster.nodes) assert.equal(await node.read((items) => items.length), length)
 })
 
-test('library: reads and writes on a single node succeed even if serializing a backup blocks them beyond their timeout', async (context) => {
+test('library: in a one-node cluster, reads and writes wait for a slow backup to finish instead of timing out', async (context) => {
   let until = 0
   function* save() {
     while (performance.now() < until) {

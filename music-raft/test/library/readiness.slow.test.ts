@@ -63,7 +63,7 @@ test('library: a follower reports not ready while the leader leaves its forwarde
   assert(isReady(first))
 })
 
-test('library: nodes stay ready when the leader takes 2.5 s to handle each forwarded write', async () => {
+test('library: nodes keep reporting ready while writes forwarded to the leader are slow but succeed', async () => {
   const { leader, first, write } = await cluster()
   const endpoint = leader.running?.network.transport?.endpoint ?? assert.fail()
   const { forwarded } = endpoint
@@ -107,7 +107,7 @@ test('library: a leader that is busy taking a snapshot stays leader and serves r
   assert(leads(leader) && isReady(leader))
 })
 
-test('library: a read on a follower that lags while taking a snapshot waits, even past its deadline, and sees the latest write', async () => {
+test('library: a read on a follower that is paused for a snapshot waits instead of timing out, then returns the latest write', async () => {
   const { world, workload, leader, first, write } = await cluster()
   const resume = first.server?.loop?.pause() ?? assert.fail()
   await write(leader, 100)

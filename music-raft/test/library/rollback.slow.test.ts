@@ -7,7 +7,7 @@ import { restoreBackup } from '../../library/index.ts'
 import { Cluster } from './cluster.ts'
 import { bankOf } from './operator/bank.ts'
 
-test('a downgraded node logs an error if a newer command has changed its state, and fails to start, disk intact, if it cannot load the snapshot', async (context) => {
+test('a downgraded node logs an error if a newer command changed its state; if its snapshot is unreadable, it fails to start and alters no file', async (context) => {
   const first = await Cluster.start(context, bankOf(3), 1)
   await first.node(1).write('fee', 7 as never)
   const file = join(first.folder, 'backup')

@@ -27,7 +27,7 @@ async function grown(context: TestContext, founders: number, size: number) {
 }
 
 describe('a wiped node with an outdated peer list', { concurrency: true }, () => {
-  test('a wiped node rejoins the cluster that it once bootstrapped alone, and warns that its peer list is outdated', async (context) => {
+  test('a wiped node whose configured peer list names only itself rejoins its three-node cluster instead of starting a new one', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.logs(/^1 warn Node 1 has the members 1, 2, 3, but its peers are 1\./)
     await cluster.node(1).close()
@@ -52,7 +52,7 @@ describe('a wiped node with an outdated peer list', { concurrency: true }, () =>
     assert.equal(await cluster.node(1).write('add', ONE), 2)
   })
 
-  test('a wiped node starts no new cluster while a member of its old cluster contacts it, even if that cluster has no majority', async (context) => {
+  test('a wiped node whose peer list names only itself starts no new cluster while its old cluster contacts it, even without a majority', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.wipe(1)
     await cluster.node(3).close()
@@ -103,7 +103,7 @@ describe('a call from another cluster', { concurrency: true }, () => {
     await called.node(1).write('add', ONE)
   }
 
-  test('a call from another cluster does not stop a node that was restored from a backup', async (context) => {
+  test('a node restored from a backup keeps running when it receives an RPC from a different cluster', async (context) => {
     const old = await Cluster.start(context, machine, 1)
     const file = join(old.folder, 'backup')
     await old.node(1).backup(file)
@@ -113,7 +113,7 @@ describe('a call from another cluster', { concurrency: true }, () => {
     await callFromOutside(context, restored)
   })
 
-  test('a node that founded a cluster alone and has since added a member keeps serving when another cluster contacts it', async (context) => {
+  test('a cluster that grew from one node to two keeps serving when a node of another cluster contacts it', async (context) => {
     await callFromOutside(context, (await grown(context, 1, 2)).cluster)
   })
 

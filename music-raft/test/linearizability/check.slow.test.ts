@@ -66,7 +66,7 @@ test('linearizability checker: an operation that definitely failed must never ta
   assert.equal(verdict(refused, operation(2, [10, 11], queue, list('a'))), 'violation')
 })
 
-test('linearizability checker: an acknowledged operation whose result is not known must have taken effect', () => {
+test('linearizability checker: a write that was acknowledged must be visible to later reads, even if its return value was not recorded', () => {
   const answered = operation(1, [0, 5], add('a'), null)
   assert.equal(verdict(answered, operation(2, [10, 11], queue, list())), 'violation')
   assert.equal(verdict(answered, operation(2, [10, 11], queue, list('a'))), 'ok')
@@ -92,7 +92,7 @@ test('linearizability checker: a track that is voted up and then down must retur
   assert.equal(verdict(...history, operation(1, [8, 9], queue, list('b', 'a'))), 'violation')
 })
 
-test('linearizability checker: a violation names the operation that fits no order, those concurrent with it, and the possible states', () => {
+test('linearizability checker: a violation report shows the offending operation, those concurrent with it, and the queue’s possible states', () => {
   const history = [
     operation(1, [0, 1], add('a'), applied(1, 1)),
     operation(2, [2, 9], add('b'), applied(2, 2)),
@@ -108,7 +108,7 @@ test('linearizability checker: a violation names the operation that fits no orde
   assert.deepEqual(ends.sort(), ['a', 'a b'])
 })
 
-test('linearizability checker: a history that is too hard for its budget is undecided, never guessed', () => {
+test('linearizability checker: the result is "undecided" if checking a history exceeds the search limit', () => {
   const adds = Array.from({ length: 12 }, (_, client) =>
     operation(client, [1, 9], add(`${client}`), null),
   )

@@ -54,10 +54,10 @@ test('a follower is not ready while its forwarded writes are stuck in the leader
   assert.equal((await runHalfFailures(2005054649)).failure, null)
 })
 
-test('under lasting partial failures, Raft library nodes that report ready serve requests, and a healthy majority reports ready', async () => {
+test('under lasting partial failures, Raft library nodes serve requests if their readiness check passes, and it passes on a healthy majority', async () => {
   await run(60, () => keyValueWorkload(machine, 0))
 })
 
-test('with partial failures and pauses for snapshots, library nodes that report ready serve requests, and a healthy majority reports ready', async () => {
+test('Raft library: under partial failures, nodes that report ready do serve requests, and a healthy majority reports ready', async () => {
   await run(60, () => keyValueWorkload(machine))
 })

@@ -47,6 +47,6 @@ test('an idle leader keeps leading although its timers come late', async () => {
   assert.equal(leader()?.id, LATE)
 })
 
-test('after its faults are healed, a cluster converges although every commit needs a node whose timers fire late', async () => {
+test('a simulated cluster recovers from its faults even if its majority depends on a node whose timers fire late', async () => {
   assert.equal((await runSeed(1801143955)).failure, null)
 })

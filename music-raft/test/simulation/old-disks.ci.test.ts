@@ -51,7 +51,7 @@ async function elect(leader: NodeProcess, nodes: readonly NodeProcess[]): Promis
   return leader.server.leadership.term
 }
 
-test('a node whose disk is rolled back to before the first election refuses to start', async () => {
+test('a node that has acknowledged entries refuses to start on a copy of its disk from before the first election', async () => {
   const world = quietWorld({ voters: 3 })
   const [leader, , third] = world.nodes
   assert(leader !== undefined && third !== undefined)
@@ -148,7 +148,7 @@ const LEADERS = [
   [3, 3],
 ] as const
 
-test('if a disk reverted to an old copy lets the cluster overwrite committed entries, returning nodes that hold the original ones stop', async () => {
+test('if a disk rollback made the cluster overwrite committed entries, nodes that still hold the originals shut down when they rejoin', async () => {
   const songs = [
     ['a', 'x'],
     ['a', 'xyz'],
@@ -164,7 +164,7 @@ test('if a disk reverted to an old copy lets the cluster overwrite committed ent
   }
 })
 
-test('nodes whose entries differ from the leader’s at the same term and index stop, even if those entries were compacted', async () => {
+test('nodes shut down if they hold a different entry from the leader’s at the same term and index, even after log compaction', async () => {
   for (const leaders of LEADERS) {
     const found = await fork({
       leaders,
@@ -176,7 +176,7 @@ test('nodes whose entries differ from the leader’s at the same term and index 
   }
 })
 
-test('if a disk rollback allows a second leader in one term, nodes with the first leader’s committed entries stop, even if their log is longer', async () => {
+test('if a disk rollback leads to two leaders in one term, nodes that committed the first one’s entries halt rather than diverge', async () => {
   for (const other of ['x', '']) {
     for (const snapshotEntries of [1, 1000]) {
       const songs = ['abcdefgh', other] as const
@@ -186,7 +186,7 @@ test('if a disk rollback allows a second leader in one term, nodes with the firs
   }
 })
 
-test('if a disk rollback splits the committed history and a node of the minority’s branch is elected, the majority stops and no read is served', async () => {
+test('if a disk rollback leaves two nodes with other committed entries than the other three, and one of the two is elected, the three shut down', async () => {
   const found = await fork({
     leaders: [1, 4],
     songs: ['a', 'x'],
@@ -197,7 +197,7 @@ test('if a disk rollback splits the committed history and a node of the minority
   assert.deepEqual(found, { queues: [], ended: [3, 4, 5] })
 })
 
-test('if a leader reverted to an old disk copy wins the same term again and writes other entries, nodes with its original entries stop', async () => {
+test('if a leader with a rolled-back disk is re-elected in the same term, nodes that hold the entries it lost halt rather than diverge', async () => {
   const { ended } = await fork({
     leaders: [3, 3],
     songs: ['abc', 'x'],

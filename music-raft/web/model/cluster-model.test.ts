@@ -46,7 +46,7 @@ test('cluster page: a leader of an old term is not called the leader', () => {
   assert.deepEqual([leadership.kind, 'id' in leadership && leadership.id], ['leader', 2])
 })
 
-test('cluster page: a leader that its followers name, but from which the page has received no event, is marked as not heard from', () => {
+test('cluster page: if followers report a leader that itself sends the page no updates, that leader is shown as not heard from', () => {
   const { model, tellers, take, now } = cluster()
   const asked = new EventFactory(2)
   asked.sequence = tellers[1].sequence
@@ -139,7 +139,7 @@ test('cluster page: without a majority, the page shows how many nodes respond, h
   assert.equal(remedyOf(clusterView(model, now())), '', 'the server of the page itself is silent')
 })
 
-test('cluster page: a node’s state becomes stale when no events arrive from it', () => {
+test('cluster page: a node that has sent no events for ten seconds is shown as stale', () => {
   const { model, tellers, take, now, pass } = cluster()
   pass(10_000)
   take(tellers[0].status(leader()))
@@ -159,7 +159,7 @@ test('cluster page: while the event stream is disconnected, the leader and the c
   assert.deepEqual([...model.blind], [{ from: BEGIN, until: BEGIN + 700 }])
 })
 
-test('cluster page: when the event stream switches to another node, the previous node’s view of who is reachable is discarded', () => {
+test('cluster page: after the page reconnects through another node, it discards the previous node’s reports of unreachable peers', () => {
   const { model, tellers, take, now } = cluster()
   take(peer(tellers[0], 3, false, null))
   const { sequence } = tellers[1]
@@ -173,7 +173,7 @@ test('cluster page: when the event stream switches to another node, the previous
   assert.equal(clusterView(model, now()).nodes.find(({ id }) => id === 3)?.freshness, 'live')
 })
 
-test('cluster page: if the browser reconnects to another node that cannot reach the leader, the timeline shows the leader as silent', () => {
+test('cluster page: if the browser switches to a node that cannot reach the leader, the timeline shows the leader as not heard from', () => {
   const model = new ClusterModel({ kind: 'live', since: BEGIN })
   const [first, asked, next] = [new EventFactory(1), new EventFactory(2), new EventFactory(3)]
   model.take([hello(asked), asked.snapshot(state(2)), first.snapshot(leader())], BEGIN)
@@ -190,7 +190,7 @@ test('cluster page: a node’s period as leader ends in the timeline when it res
   assert.equal(led?.until, BEGIN)
 })
 
-test('cluster page: a restart is shown, and discards the state of the previous incarnation', () => {
+test('cluster page: when a node restarts, the restart is listed in the history and the node’s new state replaces the old', () => {
   const { model, take, now } = cluster()
   const again = new EventFactory(2, 'another', BEGIN + 2000)
   take(again.snapshot(state(2, { lastIndex: 3, commitIndex: 0, lastApplied: 0, term: 3 })))
@@ -241,7 +241,7 @@ test('cluster page: a node that was removed from the cluster stays visible for a
   assert.deepEqual(ids(), [1, 2])
 })
 
-test('cluster page: a commit is counted once, whichever node reports it first', () => {
+test('cluster page: the commit rate counts each committed entry once, although several nodes report it', () => {
   const { model, tellers, take, pass } = cluster()
   pass(2500)
   take(tellers[0].status(leader({ commitIndex: 25 })))
@@ -264,7 +264,7 @@ test('cluster page: commits during a gap in the event stream are left out of the
   )
 })
 
-test('cluster page: the model’s memory is bounded for any stream of events', () => {
+test('cluster page: the stored history of messages and role changes stays bounded after tens of thousands of events', () => {
   const { model, tellers, take, pass } = cluster()
   for (let round = 0; round < 15_000; round += 1) {
     pass(10)
@@ -292,7 +292,7 @@ test('cluster page: the model’s memory is bounded for any stream of events', (
   assert.ok([...model.blind].length <= 200)
 })
 
-test('cluster page: every kind of history event has its own description', () => {
+test('cluster page: every kind of Raft event in the history list is shown as readable text', () => {
   const told = { term: 1, index: 1, candidateId: 2, from: 3, peer: 4, id: 5, target: 6 }
   const configuration = { voters: [{ id: 1, address: '' }], learners: [] }
   for (const kind of RAFT_RETAINED_KINDS) {

@@ -20,19 +20,19 @@ test('queue page: a non-linearizable read is shown only if its log index is at l
   assert.ok(stale('a', 22, 0), 'the last song was played')
 })
 
-test('queue page: on first load, an empty queue is believed only from a linearizable read, not from a possibly stale one', () => {
+test('queue page: on first load, the queue is shown as empty only if a linearizable read says so, not if a possibly stale read does', () => {
   assert.equal(page().stale('a', 0, 0), false)
   assert.equal(page().stale('a', 5, 1), true)
   assert.equal(page().confirmed('a', 1, 0), true)
 })
 
-test('queue page: when the cluster id changes, a read is not discarded for having a lower log index than the old cluster’s reads', () => {
+test('queue page: after the cluster is replaced by a new one, its queue is not ignored as stale for having a lower log index', () => {
   const { confirmed, stale } = page()
   confirmed('a', 20)
   assert.deepEqual([stale('b', 0, 0), stale('b', 3), stale('b', 2)], [false, true, false])
 })
 
-test('queue page: a queue listing without cluster id and log index, as older releases send, is shown only if read linearizably', () => {
+test('queue page: a queue listing with no log index to prove its freshness is shown only if it came from a linearizable read', () => {
   const { confirmed, stale } = page()
   confirmed('a', 20)
   assert.deepEqual([stale('', 0), confirmed('', 0), stale('a', 20)], [false, true, false])

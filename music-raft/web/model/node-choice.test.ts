@@ -14,14 +14,14 @@ function choose(said: readonly (number | null | 'silent' | 'locked')[], present:
   return chooseRoute(new Map(probes), 2, present)
 }
 
-test('queue page: the browser prefers the node that served the page, even during an election, and switches back when that node recovers', () => {
+test('queue page: the browser sends its requests to the node it was loaded from whenever that node is up, even during an election', () => {
   assert.deepEqual(choose([1, 1, 1]), OWN)
   assert.deepEqual(choose(['silent', null, 1]), OWN, 'node 3 still believes in the dead leader')
   assert.deepEqual(choose([null, null, null]), OWN)
   assert.deepEqual(choose([1, 1, 1], other(3)), OWN)
 })
 
-test('queue page: the page fails over from a dead node to one with a leader, and then stays there', () => {
+test('queue page: when its server dies, the page switches to a node that knows the leader, and keeps using it while it answers', () => {
   assert.deepEqual(choose([null, 'silent', 4, 4, 4]), other(3))
   assert.deepEqual(choose([4, 'silent', 4, 4, 4], other(5)), other(5))
   assert.deepEqual(choose([4, 'silent', 4, 4, 'silent'], other(5)), other(1))
@@ -33,7 +33,7 @@ test('queue page: the browser switches to another node if its current one is par
   assert.deepEqual(choose([3, 4, 3, 'silent', 3]), other(1, true))
 })
 
-test('queue page: if no node is usable, nodes that merely demand the API token are reported as alive, unlike silent ones', () => {
+test('queue page: when the page finds no node to fail over to, it still lists a node that demands an API token as alive', () => {
   assert.deepEqual(choose(['silent', 'silent', 'locked']), { kind: 'none', alive: [3] })
   assert.deepEqual(choose(['silent', 'silent', 'silent']), { kind: 'none', alive: [] })
 })

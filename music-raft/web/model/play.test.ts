@@ -34,7 +34,7 @@ test('queue page: clicking play on a song that has already left the queue has no
   assert.equal(await play(null, UNFINISHED), 'PlayTrack, later')
 })
 
-test('queue page: if the servers’ release cannot play a track by id, the page falls back to PlayNext and says if another song played', async () => {
+test('queue page: if the servers are too old to play a chosen song, the page plays the head of the queue and says if that was another song', async () => {
   for (const refusal of [UNFINISHED, OLD_NODE]) {
     assert.equal(await play('a', refusal, [200, { id: 'a' }]), 'PlayTrack, PlayNext, done')
   }
@@ -42,7 +42,7 @@ test('queue page: if the servers’ release cannot play a track by id, the page 
   assert.equal(other, 'PlayTrack, PlayNext, done with another song')
 })
 
-test('queue page: a PlayNext with an unknown outcome is retried unchanged', async () => {
+test('queue page: if the outcome of a request to play the next song is unknown, the same request is sent again', async () => {
   const steps = await play('a', UNFINISHED, UNKNOWN, [200, { id: 'a' }])
   assert.equal(steps, 'PlayTrack, PlayNext, unknown, PlayNext, done')
 })

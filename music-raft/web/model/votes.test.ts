@@ -19,7 +19,7 @@ test('queue page: clicking a track’s vote button casts, withdraws or reverses 
   assert.deepEqual([stepsOf(0, -1), stepsOf(-1, -1), stepsOf(1, -1)], [[-1], [1], [-1, -1]])
 })
 
-test('queue page: withdrawn votes are not stored, and the oldest are evicted at the limit', () => {
+test('queue page: the browser remembers a limited number of the user’s song votes, dropping the oldest and any withdrawn ones', () => {
   assert.equal(counted(counted(NONE, 'a', 1, 0), 'a', -1, 0).size, 0)
   const full = new Map(
     Array.from({ length: MAX_REMEMBERED }, (_, at) => [`t${at}`, { count: 1, played: 0 }]),
@@ -28,14 +28,14 @@ test('queue page: withdrawn votes are not stored, and the oldest are evicted at 
   assert.deepEqual([votes.size, votes.has('t0'), votes.has('new')], [MAX_REMEMBERED, false, true])
 })
 
-test('queue page: a track that the user voted for is taken to have left the queue if a full listing lacks it, but not if a partial one does', () => {
+test('queue page: a track that the user voted for is not assumed to be gone merely because a partial listing of the queue omits it', () => {
   const votes = counted(NONE, 'a', 1, 0)
   assert.deepEqual(notQueued(votes, part(1, 'b')), ['a'])
   assert.deepEqual(notQueued(votes, part(2, 'b')), [])
   assert.deepEqual(notQueued(votes, part(1, 'a')), [])
 })
 
-test('queue page: the browser forgets a user’s vote if the track was played after the vote, but not if it was played before', () => {
+test('queue page: the browser forgets the user’s vote for a song once it is played, but plays from before the vote do not count', () => {
   const votes = counted(NONE, 'a', 1, 7)
   assert.deepEqual(playedSince(votes, part(8, 'a', 'b')), [])
   assert.deepEqual(playedSince(votes, part(8, 'b', 'a')), ['a'])

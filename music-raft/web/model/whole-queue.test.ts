@@ -48,7 +48,7 @@ test('queue page: a paginated read misses no queued track, even if tracks are pl
   }
 })
 
-test('queue page: reading the queue stops once enough tracks are found', async () => {
+test('queue page: a paginated read of the queue stops fetching once it has the requested number of tracks', async () => {
   assert.equal((await idsOf(queueOf(5000), undefined, 1000)).length, 1000)
   assert.equal((await idsOf(queueOf(5000), undefined, 1001)).length, 1950)
 })

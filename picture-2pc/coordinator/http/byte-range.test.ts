@@ -42,7 +42,7 @@ async function slice(start: number, end: number, failure?: Error) {
   }
 }
 
-test('sliceOf withholds the end of a byte range until the whole source stream is read, so that a later stream error still fails the range', async () => {
+test('a byte range is never delivered in full if reading the file fails, even if the failure comes after the end of the range', async () => {
   const damage = new Error('damaged')
   for (let start = 0; start < 10; start += 1) {
     for (let end = start + 1; end <= 10; end += 1) {

@@ -70,7 +70,7 @@ async function* body(...parts: readonly Buffer[]) {
 
 const large = Buffer.from(Array.from({ length: 600_000 }, (_, index) => index % 251))
 
-test('upload fan-out: every receiver gets the header, the whole body in bounded chunks, and an end marker only on finish()', async () => {
+test('an upload relayed to participants reaches each in full, in bounded chunks, and is marked complete only when the coordinator says so', async () => {
   const receivers = [receiver(), receiver()]
   const fan = fanOut(receivers.map(({ sink }) => sink))
   const { size, sha256 } = await fan.send(body(large, Buffer.from('end')))
@@ -128,7 +128,7 @@ test('upload fan-out: a stalled receiver is reported as the bottleneck, and the 
   await eventually('it has waited only for a small part', () => fan.bottlenecks.length === 0)
 })
 
-test('upload fan-out: the body is read at the pace of the slowest receiver', async () => {
+test('the coordinator reads an upload from the client only as fast as the slowest participant accepts it', async () => {
   const slow = receiver({ highWaterMark: 1 })
   slow.stall()
   let asked = 0
@@ -159,7 +159,7 @@ test('upload fan-out: small chunks of the body are coalesced, and flushed when t
   )
 })
 
-test('upload fan-out: a body that breaks off is an error, and no receiver takes it for complete', async () => {
+test('if a client’s upload breaks off while it is relayed to participants, their streams are cancelled instead of completed', async () => {
   const broken = async function* () {
     yield Buffer.from('x')
     throw new Error('reset')
@@ -178,7 +178,7 @@ test('upload fan-out: a body that breaks off is an error, and no receiver takes 
   assert.deepEqual([whole.isEnded(), whole.isCancelled()], [true, false])
 })
 
-test('upload fan-out: without receivers, the body is still read and its size is returned', async () => {
+test('upload fan-out: an upload with no participant to forward it to is still read to the end, and its size is returned', async () => {
   const fan = fanOut([])
   assert.equal((await fan.send(body(large))).size, large.length)
   assert.deepEqual(await fan.finish(60_000), { results: [], tooSlow: [] })

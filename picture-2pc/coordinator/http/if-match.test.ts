@@ -7,7 +7,7 @@ import { parseIfMatch, refusalOf } from './if-match.ts'
 const hash = (byte: number) => Buffer.alloc(32, byte).toString('hex')
 const tag = (byte: number) => `"${Buffer.alloc(32, byte).toString('base64url')}"`
 
-test('parseIfMatch accepts * or a list, and keeps only strong picture ETags', () => {
+test('parsing If-Match accepts * or a list of ETags, and drops those that are weak, repeated, or not a picture’s hash', () => {
   assert.equal(parseIfMatch(undefined), undefined)
   assert.equal(parseIfMatch('*'), '*')
   const list = `, ${tag(2)} ,,"a,b",\tW/${tag(3)},${tag(1)}, ${tag(2)},`

@@ -12,7 +12,7 @@ test('the least recently used thumbnail is evicted when the cache is full', () =
   assert.deepEqual(kept, ['a', 'c', 'd'])
 })
 
-test('thumbnails: cached failures count towards the cache size, and expire', () => {
+test('thumbnails: a failure to make a thumbnail is cached for a limited time, and counts towards the cache’s size limit', () => {
   const cache = new ThumbnailCache(ENTRY_BYTES, 10)
   const failure = new CodedError('NO_THUMBNAIL')
   for (const hash of ['a', 'b']) cache.set(hash, failure, 0)

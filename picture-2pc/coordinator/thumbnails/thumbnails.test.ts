@@ -67,7 +67,7 @@ test('thumbnails: a decoder process is reused, and replaced when its memory has 
   pidIn(await make(gif('c')))
 })
 
-test('thumbnails: if decoding fails or crashes, a small picture is served as its own thumbnail, while any other gives an error', async (t) => {
+test('thumbnails: if a picture cannot be decoded, the original is served instead if it is small, and otherwise the request fails', async (t) => {
   const { thumbnails, make } = setUp(t)
   const first = pidIn(await make(gif('a')))
   assert.equal(await make(gif('small odd')), 'original')
@@ -114,7 +114,7 @@ test('thumbnails: the job queue is bounded, drops abandoned jobs, and ends all j
   await ended(pid)
 })
 
-test('thumbnails: if a picture is replaced or times out while being fetched, nothing is cached and the next request succeeds', async (t) => {
+test('thumbnails: if fetching the original picture times out or returns changed content, no thumbnail is cached, and a retry succeeds', async (t) => {
   const { thumbnails, make, reader } = setUp(t, { decoders: 1, readMs: 10 })
   assert.equal(await make(gif('a'), undefined, reader(gif('b'))), 'changed')
   const silent: PictureReader = () => ({ next: () => new Promise(() => undefined) })

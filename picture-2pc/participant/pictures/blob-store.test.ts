@@ -69,7 +69,7 @@ test('BlobStore: an oversized, empty or interrupted upload leaves no file', asyn
   assert.deepEqual(await files(), [])
 })
 
-test('BlobStore: a sweep removes orphaned files, and reports missing ones', async () => {
+test('BlobStore: garbage collection deletes files that no picture refers to, and reports referenced files that are missing', async () => {
   const kept = await store.receive(chunks('kept'), 9)
   await store.receive(chunks('stray'), 9)
   await writeFile(join(folder, 'pictures', 'half'), 'x')

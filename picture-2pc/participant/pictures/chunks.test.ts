@@ -29,7 +29,7 @@ async function sizeOf(stream: ReturnType<typeof requests>): Promise<number> {
   return size
 }
 
-test('an upload stream yields the bytes between its header and its completion message, without waiting for the stream to end', async () => {
+test('a participant finishes reading a streamed upload at the message marked as last, without waiting for the stream to close', async () => {
   assert.equal(await sizeOf(requests([name, data(3), data(0), data(4), last])), 7)
   assert.equal(await sizeOf(requests([name, last])), 0)
   assert.equal(
@@ -40,7 +40,7 @@ test('an upload stream yields the bytes between its header and its completion me
   assert.equal(await sizeOf(requests([name, data(1024 * 1024), last])), 1024 * 1024)
 })
 
-test('a stream that ends, fails or is cancelled before its completion message is rejected', async () => {
+test('an upload stream that ends, fails or is cancelled before its end-of-file marker is rejected', async () => {
   const early = { code: 'INVALID_ARGUMENT', message: /ended before its bytes were complete/ }
   for (const messages of [[], [name], [name, data(3)]]) {
     await assert.rejects(sizeOf(requests(messages)), early)

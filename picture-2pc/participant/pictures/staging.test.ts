@@ -57,7 +57,7 @@ test('upload staging: the bytes for a transaction are accepted only once', async
   assert.equal(await files(), 1)
 })
 
-test('upload staging: bytes that could not be stored can be sent again', async () => {
+test('after a picture upload is rejected as too large, another upload for the same transaction is accepted', async () => {
   await assert.rejects(staging.receive('t', chunks('abc'), 2), { code: 'PICTURE_TOO_LARGE' })
   assert.equal((await staging.receive('t', chunks('ab'), 2)).size, 2)
 })
@@ -92,7 +92,7 @@ test('upload staging: when the upload RPC ends, its file is deleted unless a pre
   await staging.withdraw('never heard of', () => Promise.resolve())
 })
 
-test('upload staging: the file is kept if the upload RPC ends while its transaction is being prepared', async () => {
+test('a participant keeps an uploaded temporary file if the upload RPC ends while the transaction that needs the file is being prepared', async () => {
   const staged = await staging.receive('t', chunks('ab'), 10)
   assert.deepEqual(staging.find('t'), staged)
   await staging.withdraw('t', async () => {

@@ -22,7 +22,7 @@ function checked(body: string): Buffer {
 
 const many = Array.from({ length: 3500 }, (_, index) => [`p-${index}\n\u2028é`, { size: index }])
 
-test('a checkpoint with long lists is read back as it was written', async () => {
+test('a checkpoint of a node’s state with many pictures is read back unchanged', async () => {
   const state = { pictures: many, prepared: [1, 2], epochs: [], name: 'x', none: null }
   const bytes = await writeCheckpoint(path, { sequence: 7, state })
   assert.deepEqual(await readCheckpoint(path), { sequence: 7, state, bytes })

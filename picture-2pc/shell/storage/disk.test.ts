@@ -36,7 +36,7 @@ test('openDisk: a first start that is killed at any step can be repeated', async
   }
 })
 
-test('openDisk: a first start succeeds even if creating the log uses the last free space', async () => {
+test('a 2PC node’s first start succeeds even if the disk fills up right after its write-ahead log is created', async () => {
   const disk = new MemoryDisk()
   const { wal, markBootstrapped: begun } = await open(disk)
   await wal.append([{ type: 'start' }])

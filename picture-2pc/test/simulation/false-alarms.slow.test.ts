@@ -9,7 +9,7 @@ const SEEDS = {
 }
 
 for (const [seed, rule] of Object.entries(SEEDS)) {
-  test(`the 2PC checkers raise no false alarm with seed ${seed}: ${rule}`, async () => {
+  test(`seed ${seed}, on which the 2PC simulator once raised a false alarm, finds no violation: ${rule}`, async () => {
     assert.deepEqual((await runSeed(Number(seed))).found, [])
   })
 }

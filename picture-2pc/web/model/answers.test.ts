@@ -66,7 +66,7 @@ test('gallery: an error code that is unrecognized, or does not rule out a commit
   }
 })
 
-test('gallery: an unknown outcome stays unknown if the retry is refused, and is resolved if it returns commit or abort', () => {
+test('gallery: a request shown as "outcome unknown" stays so if its retry is refused, until a retry reports commit or abort', () => {
   const kind = (body: object) => afterUnknown(stateOfAnswer(409, body)).kind
   for (const code of ['STOPPING', 'OVERLOADED', 'DISK_FULL', 'FILE_NOT_FOUND', 'PICTURE_EXISTS']) {
     assert.equal(kind({ code }), 'unknown', code)

@@ -210,7 +210,7 @@ test('transaction board: when opened in mid-transaction, it learns of open trans
   assert.equal(phaseOf(transaction), 'unknown', 'it is over, and nobody told how')
 })
 
-test('transaction board: loading the same transaction twice from the coordinator’s history shows each of its steps once', () => {
+test('transaction board: fetching a past transaction from the coordinator twice does not duplicate the steps shown for it', () => {
   const told = new FakeCluster()
   const at = (ms: number) => new Date(ms).toISOString()
   const body = {
@@ -259,7 +259,7 @@ test('transaction board: a step reported by both the HTTP response and the event
   assert.equal(kinds.filter((each) => each === 'voted').length, 3)
 })
 
-test('transaction board: an unreachable participant is marked, and keeps its last known locks', () => {
+test('transaction board: a disconnected participant is shown as unreachable, with the locks that it last reported', () => {
   const told = new FakeCluster()
   const lock = { transactionId: 't1', filename: 'a.png', coordinator: COORDINATOR }
   told.status(ONE, { locks: [{ ...lock, operation: 'delete', preparedAt: 500 }], locksTotal: 1 })

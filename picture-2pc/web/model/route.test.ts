@@ -9,7 +9,7 @@ test('every picture name round-trips through its link', () => {
   }
 })
 
-test('URL routing: an empty fragment opens the home view, an unknown one matches nothing, and a bare % in a picture name is kept', () => {
+test('URL routing: no #fragment opens the home view, an unknown fragment opens no view, and #gallery/5% opens the picture "5%"', () => {
   assert.deepEqual(
     ['', '#main', '#gallery/5%'].map((hash) => routeOf(hash)),
     [HOME, null, { view: 'gallery', picture: '5%' }],

@@ -53,7 +53,7 @@ test('2PC diagram: a long gap between events is compressed into a marked break i
 
 const order = { transactionId: 't1', type: 'GlobalCommit', from: COORDINATOR, to: ONE }
 
-test('2PC diagram: a message to a dead process is drawn without an arrival, and its retransmission with one', () => {
+test('2PC diagram: a lost message is drawn as never arriving, and its retransmission as a separate arrow that arrives', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.message('sent', { ...order, number: 1 })
@@ -88,7 +88,7 @@ test('2PC diagram: a DecisionRequest between two participants does not change wh
   assert.deepEqual([...parts.keys()], [ONE])
 })
 
-test('2PC diagram: a lock whose release was not observed is drawn up to the last known event', () => {
+test('2PC diagram: if the event for a lock’s release was lost, the lock is drawn with its end marked as unknown', () => {
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)

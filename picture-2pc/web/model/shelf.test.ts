@@ -13,7 +13,7 @@ function names(shelf: Shelf): string[] {
   return shelf.pictures.map(({ name }) => name)
 }
 
-test('gallery: pages of the picture list are appended in order, and a reloaded page replaces the old one', () => {
+test('gallery: results of the paginated picture listing are merged in order, and refetching one part updates only that part', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a', 'b'], 'b'))
   shelf.take('b', page(['c', 'd'], null))
@@ -24,7 +24,7 @@ test('gallery: pages of the picture list are appended in order, and a reloaded p
   assert.deepEqual(names(shelf), ['b', 'c'])
 })
 
-test('gallery: live updates add, change and remove pictures in name order, but add none past the part of the list loaded so far', () => {
+test('gallery: live updates keep the paginated picture list sorted, and skip a new picture that belongs on a page not yet loaded', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a', 'm'], 'm'))
   const [found] = page(['f'], null).pictures
@@ -41,7 +41,7 @@ test('gallery: live updates add, change and remove pictures in name order, but a
   assert.deepEqual(names(shelf), ['a', 'm'])
 })
 
-test('gallery: the count of how often a picture was replaced rises on a replacement, and survives a reload of the picture list', () => {
+test('gallery: replacing a picture increments its cache-busting counter, and refreshing the picture list does not reset that counter', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a'], null))
   assert.equal(shelf.pictures[0]?.generation, 0)
@@ -50,7 +50,7 @@ test('gallery: the count of how often a picture was replaced rises on a replacem
   assert.equal(shelf.pictures[0]?.generation, 1)
 })
 
-test('gallery: a picture counts as replaced when its upload time changes, but not when that time first becomes known', () => {
+test('gallery: the page treats a picture as overwritten when its upload time changes, but not when a missing upload time is filled in', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a'], null))
   const [found] = page(['a'], null).pictures
@@ -112,7 +112,7 @@ test('gallery: pictures pinned to the top appear first and only once, even if pa
   assert.deepEqual([shown(), shelf.unlisted.length], ['abc', 24])
 })
 
-test('gallery: pictures and likes already shown are kept if the participant that has them is unreachable and only a lagging one answers', () => {
+test('gallery: pictures and likes do not vanish from the page while only an out-of-date participant is reachable', () => {
   const shelf = new Shelf()
   const after = (body: object, silent: readonly string[]) => {
     shelf.take('', pageOf(body, null, silent))

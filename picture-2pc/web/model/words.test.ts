@@ -29,12 +29,12 @@ test('gallery: each sent or received 2PC message is described in a sentence that
   )
 })
 
-test('gallery: a reason that is not a known code is shown as it is', () => {
+test('gallery: when an operation fails, a known error code is put into plain words, and a free-text reason is shown unchanged', () => {
   assert.equal(reasonWords('no answer within 2000 ms'), 'no answer within 2000 ms')
   assert.notEqual(reasonWords('PICTURE_LOCKED'), 'PICTURE_LOCKED')
 })
 
-test('gallery: raw network errors are never shown as a reason', () => {
+test('gallery: a low-level network error such as ECONNREFUSED is shown to the user as "it cannot be reached"', () => {
   for (const reason of [
     'connect ECONNREFUSED 127.0.0.1:50062',
     'connect EHOSTUNREACH ::1:50062',

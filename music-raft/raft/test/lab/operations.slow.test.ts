@@ -36,7 +36,7 @@ describe('one of five nodes is degraded', () => {
       })
     })
 
-    test(`a leader whose disk stalls for ${stall} ms stays if that is below the election timeout, and is replaced if it is 5 s or more`, () => {
+    test(`a ${stall} ms stall of the leader’s disk: stalls below the election timeout cause no election, and stalls of 5 s or more do`, () => {
       lab((world) => {
         const leader = world.leader()
         const term = world.term()

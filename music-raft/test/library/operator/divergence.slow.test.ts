@@ -49,7 +49,7 @@ test('leadership is never transferred to a follower whose state differs from the
   await site.settle()
 })
 
-test('a node whose state has diverged from the other replicas stays unready after a restart, unless that was recorded in an older format', async () => {
+test('a node whose state differs from the leader’s stays unready after a restart, unless an older release detected the mismatch', async () => {
   const { site, wrong } = await diverged('follower')
   await site.snapshot(wrong)
   await restart(site, wrong)
@@ -70,7 +70,7 @@ test('a node whose state is known to have diverged gives up leadership if electe
 })
 
 for (const hasSnapshots of [false, true]) {
-  test(`followers marked as diverged because the leader’s state is corrupt turn ready once that leader stops (${hasSnapshots ? 'after' : 'before'} a snapshot)`, async () => {
+  test(`followers that went unready for disagreeing with a corrupt leader’s state recover once it stops (${hasSnapshots ? 'after' : 'before'} a snapshot)`, async () => {
     const { site, wrong, sound } = await diverged('leader')
     for (const member of hasSnapshots ? sound : []) {
       await site.snapshot(member)
@@ -87,7 +87,7 @@ for (const hasSnapshots of [false, true]) {
   })
 }
 
-test('a node that is unready because its state has diverged from the other replicas is ready again once it is the only member', async () => {
+test('a node whose state has diverged from the other replicas fails its readiness check until all other members are removed', async () => {
   const { site, wrong, sound } = await diverged('follower')
   await site.snapshot(wrong)
   const { leader } = site

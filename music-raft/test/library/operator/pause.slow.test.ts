@@ -27,7 +27,7 @@ for (const size of [1, 3]) {
   })
 }
 
-test('library: a write without a majority still times out promptly on a node that pauses briefly every second, as for a snapshot', async () => {
+test('library: without a majority, a write times out promptly even if its node pauses for 100 ms every second', async () => {
   const site = new Site(1)
   await site.found(3)
   for (const member of site.members) await site.stop(member)

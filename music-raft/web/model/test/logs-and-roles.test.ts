@@ -103,7 +103,7 @@ test('cluster page: a follower is shown as in sync only if it has matched and ap
   assert.deepEqual(compareWithLeader(stale, first), { kind: 'unknown' })
 })
 
-test('cluster page: a node’s role timeline is in order, and its last segment is open-ended', () => {
+test('cluster page: a node’s role changes are shown in time order even if they arrive out of order, and its current role has no end time', () => {
   const roles = new RoleHistory()
   roles.mark(1, { time: 300, state: 'leader', term: 2 })
   roles.mark(1, { time: 100, state: 'follower', term: 1 })

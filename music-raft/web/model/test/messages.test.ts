@@ -42,7 +42,7 @@ test('message diagram: a request and its response are drawn as separate messages
   assert.deepEqual([...log.arrows].map(styleOf), ['election', 'refusal'])
 })
 
-test('message diagram: a message that only its sender has reported has no arrival time', () => {
+test('message diagram: a Raft message with a send event but no receive event yet has no arrival time', () => {
   const log = new MessageLog()
   log.takeMessage(append(1), 100)
   assert.equal(log.arrows.at(0)?.receivedAt, null)
@@ -62,7 +62,7 @@ test('message diagram: a message that nobody received is lost, once it has had t
   assert.deepEqual(lost(), [], 'it may be one of the nine')
 })
 
-test('message diagram: a group of messages that its sender reported is drawn as lost if the receiver does not report it in time', () => {
+test('message diagram: messages that one node counts as sent are drawn as lost if the other has not counted them as received seconds later', () => {
   const log = new MessageLog()
   const counts = [2, 3].map((peer) => ({
     direction: 'sent' as const,
@@ -104,7 +104,7 @@ test('message diagram: under heavy traffic, AppendEntries are drawn as groups wi
   )
 })
 
-test('message diagram: scrolling does not change which messages are drawn together as a group', () => {
+test('message diagram: when heavy traffic is drawn as bundles of messages, scrolling does not change which messages share a bundle', () => {
   const log = new MessageLog()
   for (let number = 0; number < 5000; number += 1) log.takeMessage(append(number), 1000 + number)
   const middle = (begin: number) =>
@@ -112,7 +112,7 @@ test('message diagram: scrolling does not change which messages are drawn togeth
   assert.deepEqual(middle(1000), middle(1077))
 })
 
-test('message diagram: aggregated messages are counted once, although sender and receiver both report them', () => {
+test('message diagram: Raft messages that appear in both the sender’s and the receiver’s traffic statistics are counted once', () => {
   const log = new MessageLog()
   const counts = (direction: 'sent' | 'received', peer: number) => ({
     kind: 'messages' as const,
@@ -130,7 +130,7 @@ test('message diagram: aggregated messages are counted once, although sender and
   ])
 })
 
-test('message diagram: heartbeats and answers can be left out', () => {
+test('message diagram: display filters can hide heartbeats and RPC responses', () => {
   const log = new MessageLog()
   log.takeMessage(append(1, { entries: 0 }), 10)
   log.takeMessage(append(1, { type: 'AppendEntriesResponse', from: 2, to: 1, success: true }), 11)
@@ -166,7 +166,7 @@ test('message diagram: pausing freezes the diagram, and resuming returns to the 
   assert.equal(clock.end(15_000, 0), 15_000 - DELAY_MS)
 })
 
-test('message diagram: at a tenth of the speed, the diagram advances ten times slower and shows a tenth of the time span', () => {
+test('message diagram: slow motion at 0.1× scrolls ten times slower, and zooms the time axis in tenfold', () => {
   const clock = new ViewClock()
   clock.setSpeed(0.1)
   assert.equal(clock.span, SPAN_MS / 10)
@@ -176,7 +176,7 @@ test('message diagram: at a tenth of the speed, the diagram advances ten times s
   assert.equal(clock.end(12_000, 0), 12_000 - DELAY_MS)
 })
 
-test('message diagram: the playback time never falls behind the oldest retained event or runs ahead of the live view', () => {
+test('message diagram: slowed or paused playback always stays between the oldest stored event and the present', () => {
   const clock = new ViewClock()
   clock.setSpeed(0.01)
   clock.end(10_000, 0)

@@ -19,7 +19,7 @@ test('playlist import: a batch of tracks stays within the 64 KiB request limit, 
   }
 })
 
-test('playlist import: an interrupted load resumes at the first track not known to be queued', () => {
+test('playlist import: an interrupted import resumes at the first track that the server has not confirmed as queued', () => {
   const codes = ['APPLIED', 'ALREADY_QUEUED', 'QUEUE_FULL', 'ALREADY_QUEUED']
   const full = afterBatch(NOT_BEGUN, { state: 'done', message: '', codes })
   assert.deepEqual(full, { added: 1, alreadyQueued: 1, idTaken: 0, problem: 'the queue is full' })

@@ -21,7 +21,7 @@ test('queue page: pending writes are sent one at a time, in order, with increasi
   assert.equal(outbox.next()?.requestId, 2)
 })
 
-test('queue page: when the servers’ cluster id changes, acknowledged writes are marked as uncertain, and unsent ones stay queued', () => {
+test('queue page: if the cluster is replaced by a new one, the user’s completed writes are marked as uncertain, and unsent ones stay queued', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.add(ADD)
@@ -48,7 +48,7 @@ test('queue page: a write with an unknown outcome is retried with the same reque
   assert.deepEqual([outbox.writes[0]?.state, outbox.writes[0]?.attempts], ['done', 4])
 })
 
-test('queue page: an unknown outcome stays unknown when a later attempt has no effect', () => {
+test('queue page: a write that may have been applied is never marked as rejected, even if its retry is rejected', () => {
   const outbox = new Outbox()
   outbox.add(ADD)
   outbox.sent(1)
@@ -70,7 +70,7 @@ test('queue page: a write that was temporarily refused is marked as retrying unt
   assert.equal(outbox.next()?.state, 'pending')
 })
 
-test('queue page: a write that is no longer retried is reported as not applied only if none of its attempts can have been applied', () => {
+test('queue page: when the page gives up on a write, it reports a definite failure only if no attempt could have taken effect', () => {
   const outbox = new Outbox()
   for (let times = 0; times < 3; times += 1) outbox.add(ADD)
   outbox.sent(1)

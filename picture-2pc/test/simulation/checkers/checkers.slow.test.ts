@@ -115,7 +115,7 @@ test('the memory checker detects a node that never forgets transactions', async 
   })
 })
 
-test('the checker detects an orphaned file and a picture without its file', async () => {
+test('the simulation’s invariant checker detects a file that belongs to no picture, and a picture whose file has the wrong content', async () => {
   await assertSees(files, /^n1 keeps files/, (world) => n1(world).blobs.set('stray', 'bytes'))
   await assertSees(files, /^n1 has no bytes of/, (world) => {
     const [[, { blob }] = ['', { blob: '' }]] = n1(world).core.state.pictures
