@@ -64,8 +64,8 @@ export class RunningNode {
       (batch, until) => this.#session.serve(batch, until),
       isPaused,
     )
-    const serveReads: Serve<Query> = async (batch, until) => {
-      await catchUpPatiently(node, clock, until)
+    const serveReads: Serve<Query> = async (batch) => {
+      await catchUpPatiently(node, clock)
       answerReads(batch, replica.state)
     }
     this.#reads = new CallQueue(clock, serveReads, isPaused)

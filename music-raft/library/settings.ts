@@ -3,6 +3,9 @@ import { decodeEntry } from '../shell/entry-codec.ts'
 import type { NodeSettings } from '../shell/settings.ts'
 import { growthFor } from '../shell/storage/compaction.ts'
 
+/** Of one attempt. A call has time for two, and for more if the leader changes. */
+export const REQUEST_TIMEOUT_MS = 5000
+
 /** What a node of the library does and one of the music does not. The simulation runs with it too. */
 export const FEATURES = {
   logGrowsWithState: true,
@@ -30,8 +33,7 @@ export function settingsOf(id: NodeId, members: readonly Member[], joins: boolea
     electionTimeoutMaxTicks: 60,
     fastFailover: true,
     bootstrapGraceMs: 5000,
-    // Of one attempt. A call has time for two, and for more if the leader changes.
-    requestTimeoutMs: 5000,
+    requestTimeoutMs: REQUEST_TIMEOUT_MS,
     maxRequests: 10_000,
     maxLogBytes: 64 * 1024 * 1024,
     snapshotEntries: 10_000,

@@ -5,8 +5,6 @@ import { withoutContext } from './context.ts'
 
 /** A call that no leader has taken after this time fails. That is long enough for several elections. */
 export const TIMEOUT_MS = 10_000
-/** A batch gets this long even if its first call has less time left, because the others may have just come. */
-export const MIN_ATTEMPT_MS = 3000
 const RETRY_MS = 25
 
 /** With its header, a batch is smaller than the largest entry of the log, which has 1 MiB. */
@@ -41,8 +39,8 @@ export async function rejectSoon(clock: Clock, error: unknown): Promise<never> {
 }
 
 /**
- * Settles every call of the batch by the time `until`, or rejects. If it rejects with a RaftError, the calls fail with
- * that. Any other error says that they had no effect, and they are tried again.
+ * Settles every call of the batch, or rejects. `until` is the deadline of its first call. If it rejects with a RaftError,
+ * the calls fail with that. Any other error says that they had no effect, and they are tried again.
  */
 export type Serve<Request> = (batch: readonly Call<Request>[], until: number) => Promise<void>
 
@@ -106,7 +104,7 @@ export class CallQueue<Request> {
       const [first] = batch
       if (first === undefined) break
       try {
-        await this.#serve(batch, Math.max(first.deadline, this.#clock.now() + MIN_ATTEMPT_MS))
+        await this.#serve(batch, first.deadline)
         this.#bytes -= bytesOf(batch)
         this.#lastAttemptAt = this.#clock.now()
       } catch (error) {

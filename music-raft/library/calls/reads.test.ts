@@ -7,9 +7,9 @@ import { catchUpPatiently } from './reads.ts'
 
 /** A read whose first attempt runs out of time, when the node is no longer paused. A second one would succeed. */
 function lateRead(loop: { isPaused: boolean }): Promise<void> {
-  const attempts = [new Promise(() => undefined), Promise.resolve()]
+  const attempts = [Promise.reject(new Refused('readTimeout', null)), Promise.resolve()]
   const node = { member: { loop }, read: () => attempts.shift() } as unknown as ReplicatedNode
-  const reading = catchUpPatiently(node, systemClock, systemClock.now())
+  const reading = catchUpPatiently(node, systemClock)
   loop.isPaused = false
   return reading
 }

@@ -1,18 +1,24 @@
 import { type Clock, sleep } from '../../../common/clock.ts'
 import type { ReplicatedNode } from '../../shell/assembly.ts'
 import { Refused } from '../../shell/requests/pending-requests.ts'
-import { type Call, MIN_ATTEMPT_MS, type Serve } from './call-queue.ts'
+import { REQUEST_TIMEOUT_MS } from '../settings.ts'
+import type { Call, Serve } from './call-queue.ts'
 
 const POLL_MS = 10
 
 export type Query = (state: unknown) => unknown
 
-/** Resolves when a read of this node's state is linearizable (§6.4). Rejects at the time `until`, at the latest. */
-export function catchUp(node: ReplicatedNode, clock: Clock, until: number): Promise<void> {
+/**
+ * Resolves when a read of this node's state is linearizable (§6.4). It gets the whole request timeout, whatever time its
+ * callers have left: in a backlog the oldest never has much, so a slow read would never finish.
+ */
+export function catchUp(
+  node: ReplicatedNode,
+  clock: Clock,
+  ms = REQUEST_TIMEOUT_MS,
+): Promise<void> {
   return new Promise((resolve, reject) => {
-    const cancel = clock.after(Math.max(0, until - clock.now()), () =>
-      reject(new Refused('readTimeout', null)),
-    )
+    const cancel = clock.after(ms, () => reject(new Refused('readTimeout', null)))
     void node.read().then(resolve, reject).then(cancel)
   })
 }
@@ -21,20 +27,16 @@ export function catchUp(node: ReplicatedNode, clock: Clock, until: number): Prom
  * Like `catchUp`, but the time does not run out while the node pauses for a snapshot: that is its own work, and ends by
  * itself.
  */
-export async function catchUpPatiently(
-  node: ReplicatedNode,
-  clock: Clock,
-  until: number,
-): Promise<void> {
+export async function catchUpPatiently(node: ReplicatedNode, clock: Clock): Promise<void> {
   const { member } = node
   const wasPaused = member.loop?.isPaused
   try {
-    return await catchUp(node, clock, until)
+    return await catchUp(node, clock)
   } catch (error) {
     if (!wasPaused && !member.loop?.isPaused) throw error
   }
   while (member.loop?.isPaused && !member.isEnded) await sleep(clock, POLL_MS)
-  return catchUp(node, clock, Math.max(until, clock.now() + MIN_ATTEMPT_MS))
+  return catchUp(node, clock)
 }
 
 /**

@@ -18,6 +18,8 @@ import { type Call, forget, TIMEOUT_MS } from './call-queue.ts'
 import { catchUp, catchUpPatiently } from './reads.ts'
 
 const STACK_WAIT_MS = 1000
+/** A write gets this long even if the first call of its batch has less time left, because the others may have just come. */
+const MIN_ATTEMPT_MS = 3000
 const RETRY_MS = 100
 const LARGE_BYTES = 4096
 
@@ -51,7 +53,7 @@ export class Session {
   async serve(batch: readonly Call<Write | null>[], until: number): Promise<void> {
     const own = this.#replica.own ?? (await this.#register(until))
     const writes = batch.filter((call): call is Call<Write> => call.request !== null)
-    const refusals = await this.#refusals(writes, until)
+    const refusals = await this.#refusals(writes)
     const sent = writes.filter(({ request }) => !refusals.has(request.name))
     const outcome: Results | RaftError =
       sent.length === 0 ? { results: [] } : await this.#write(own, sent, until)
@@ -75,7 +77,7 @@ export class Session {
 
   async #register(until: number): Promise<OwnResults> {
     // First the whole log: if this node lacks a command in it, it stops before it tells the others anything.
-    await catchUp(this.#node, this.#platform.clock, until)
+    await catchUp(this.#node, this.#platform.clock)
     const client = this.#platform.uuid()
     const commands = Object.keys(this.#replica.machine.commands)
     this.#request = 1
@@ -89,14 +91,11 @@ export class Session {
    * The commands that a member does not have yet, with the error for each. A member would have to stop at such a command,
    * so it is not written before all have been upgraded.
    */
-  async #refusals(
-    writes: readonly Call<Write>[],
-    until: number,
-  ): Promise<ReadonlyMap<string, RaftError>> {
+  async #refusals(writes: readonly Call<Write>[]): Promise<ReadonlyMap<string, RaftError>> {
     const names = [...new Set(writes.map(({ request }) => request.name))]
     const refusals = new Map<string, RaftError>()
     if (names.every((name) => this.#membersWithout(name).length === 0)) return refusals
-    await catchUp(this.#node, this.#platform.clock, until) // the last one may just have been upgraded
+    await catchUp(this.#node, this.#platform.clock) // the last one may just have been upgraded
     for (const name of names) {
       const ids = this.#membersWithout(name)
       if (ids.length === 0) continue
@@ -129,7 +128,7 @@ export class Session {
     } catch (cause) {
       // A leader that could not hand over answers after its pause.
       if (mayHaveEffect(cause) && this.#node.member.loop?.isPaused) {
-        await catchUpPatiently(this.#node, this.#platform.clock, until).catch(() => undefined)
+        await catchUpPatiently(this.#node, this.#platform.clock).catch(() => undefined)
       }
       if (own.collected !== null) return own.collected // no answer came, but this node has applied the batch
       if (!mayHaveEffect(cause)) throw cause
@@ -148,7 +147,7 @@ export class Session {
     if (!results.some(hasThrown)) return { results: [...results] }
     const { clock } = this.#platform
     if (own.collected === null && !this.#node.member.loop?.isPaused) {
-      await catchUp(this.#node, clock, clock.now() + STACK_WAIT_MS).catch(() => undefined)
+      await catchUp(this.#node, clock, STACK_WAIT_MS).catch(() => undefined)
     }
     return { ...own.collected, results: [...results] }
   }
@@ -159,7 +158,7 @@ export class Session {
     const end = Math.max(until, clock.now() + TIMEOUT_MS)
     while (own.collected === null && !this.#node.member.isEnded && clock.now() < end) {
       try {
-        await catchUpPatiently(this.#node, clock, end)
+        await catchUpPatiently(this.#node, clock)
         break
       } catch (error) {
         why = explain(error)
@@ -186,7 +185,8 @@ export class Session {
       isIdempotent: true,
       isPatient: true,
     }
-    return decodeResponse(await this.#node.write(write, until - this.#platform.clock.now()))
+    const timeoutMs = Math.max(until - this.#platform.clock.now(), MIN_ATTEMPT_MS)
+    return decodeResponse(await this.#node.write(write, timeoutMs))
   }
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '../../../common/clock.ts'
 import { exampleMachine } from '../../library/test/example.ts'
 import type { NodeProcess } from '../simulation/node-process.ts'
 import { halfFailurePlanOf } from '../simulation/plan.ts'
@@ -71,6 +72,23 @@ test('library: nodes keep reporting ready while writes forwarded to the leader a
     new Promise((resolve) => leader.running?.life.after(2500, () => resolve(forwarded(proposal))))
   Object.assign(endpoint, { forwarded: late })
   assert.deepEqual(await write(first, 30_000), [])
+})
+
+test('library: after an outage, steady reads are served again although each takes 4 s', async () => {
+  const { world, workload, first } = await cluster()
+  const { replicated, life } = first.running ?? assert.fail()
+  const answersIn = async (seconds: number, read: () => Promise<void>) => {
+    Object.assign(replicated ?? assert.fail(), { read })
+    const answers = new Set<string>()
+    for (let passed = 0; passed < seconds; passed += 1) {
+      const call = { input: workload.read, identity: null, triedFrom: 0 }
+      first.serve(call, 0, ({ kind }) => answers.add(kind))
+      await world.scheduler.run(1000, () => false)
+    }
+    return [...answers]
+  }
+  assert.deepEqual(await answersIn(12, () => Promise.reject(new Error('no leader'))), ['refused'])
+  assert.deepEqual(await answersIn(30, () => sleep(life, 4000)), ['done'])
 })
 
 test('library: nodes stay ready while a full disk refuses their writes', async () => {
