@@ -31,7 +31,7 @@ async function* ownedByRoot(path: string, depth: number): AsyncGenerator<string>
 }
 
 /** If root runs this, it gives its files on the disks of these nodes to the user whose cluster it is. */
-export async function handOver(
+export async function restoreOwnership(
   nodes: readonly InventoryNode[],
   names: readonly string[],
 ): Promise<void> {

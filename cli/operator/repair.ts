@@ -1,7 +1,7 @@
 import { isLocal, type RepairPlan, type Step } from '../../common/operator/maintenance.ts'
 import { AdvisedError, adviceFor, advised, asAdvice, linesOf, runsElsewhere } from './advice.ts'
 import { type DeployedCluster, type Deployment, enter } from './deployment.ts'
-import { handOver } from './ownership.ts'
+import { restoreOwnership } from './ownership.ts'
 import type { Terminal } from './terminal.ts'
 
 export interface RepairRequest {
@@ -50,7 +50,7 @@ async function repairNode(
   if (plan.actions.length === 0) {
     terminal.say(`${request.node} needs no repair.`)
     if (request.dryRun) return
-    await handOver(await cluster.nodes(), [request.node])
+    await restoreOwnership(await cluster.nodes(), [request.node])
     await supervisor?.start([request.node])
     return
   }
@@ -62,7 +62,7 @@ async function repairNode(
     try {
       return await write()
     } finally {
-      await handOver(await cluster.nodes(), [request.node, ...plan.stop])
+      await restoreOwnership(await cluster.nodes(), [request.node, ...plan.stop])
     }
   }
   const saved = plan.saveState ? await writing(plan.saveState) : []

@@ -13,7 +13,7 @@ import { type Backup, openBackup, wrongHalf } from '../../common/operator/backup
 import { Refusal } from '../../common/operator/maintenance.ts'
 import { AdvisedError, adviceFor, asAdvice, linesOf } from './advice.ts'
 import { type DeployedCluster, type Deployment, dataDirectories, enter } from './deployment.ts'
-import { handOver } from './ownership.ts'
+import { restoreOwnership } from './ownership.ts'
 import { openChecked, verifyBackup } from './read-backup.ts'
 import { lackOfRoom } from './room.ts'
 import { megabytes } from './sizes.ts'
@@ -92,7 +92,7 @@ export async function restore(
     })
     await markers.remove()
   } finally {
-    await handOver(
+    await restoreOwnership(
       nodes,
       nodes.map(({ name }) => name),
     )

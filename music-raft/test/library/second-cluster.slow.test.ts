@@ -11,15 +11,15 @@ import { Cluster } from './cluster.ts'
 const machine = await exampleMachine()
 const ONE = { key: 'id', amount: 1 }
 
-/** The first `founders` nodes begin a cluster, which grows to `size`. Its counter is at 1. */
-async function grown(context: TestContext, founders: number, size: number) {
+/** The first `initial` nodes bootstrap a cluster, which grows to `size`. Its counter is at 1. */
+async function grown(context: TestContext, initial: number, size: number) {
   const cluster = await Cluster.plan(context, machine, size)
-  const first = { peers: Object.fromEntries(Object.entries(cluster.peers).slice(0, founders)) }
-  const opened = cluster.ids.map((id) => cluster.open(id, id > founders ? { join: true } : first))
+  const first = { peers: Object.fromEntries(Object.entries(cluster.peers).slice(0, initial)) }
+  const opened = cluster.ids.map((id) => cluster.open(id, id > initial ? { join: true } : first))
   await Promise.all(opened)
   await cluster.node(1).ready()
   assert.equal(await cluster.node(1).write('add', ONE), 1)
-  for (const id of cluster.ids.slice(founders)) {
+  for (const id of cluster.ids.slice(initial)) {
     await (await cluster.leader()).addMember(id, cluster.peers[id] ?? '')
     await cluster.node(id).ready()
   }
