@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { systemClock } from '../../../common/clock.ts'
+import { type Clock, systemClock } from '../../../common/clock.ts'
 import type { ReplicatedNode } from '../../shell/assembly.ts'
 import { Refused } from '../../shell/requests/pending-requests.ts'
 import { catchUpPatiently } from './reads.ts'
 
 /** A read whose first attempt runs out of time, when the node is no longer paused. A second one would succeed. */
 function lateRead(loop: { isPaused: boolean }): Promise<void> {
-  const attempts = [Promise.reject(new Refused('readTimeout', null)), Promise.resolve()]
+  const attempts = [new Promise(() => undefined), Promise.resolve()]
   const node = { member: { loop }, read: () => attempts.shift() } as unknown as ReplicatedNode
-  const reading = catchUpPatiently(node, systemClock)
+  const fastClock: Clock = { ...systemClock, after: (_ms, run) => systemClock.after(0, run) }
+  const reading = catchUpPatiently(node, fastClock)
   loop.isPaused = false
   return reading
 }
