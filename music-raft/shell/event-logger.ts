@@ -2,32 +2,9 @@ import { type Clock, systemClock } from '../../common/clock.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import { RateLimiter } from '../../common/rate-limiter.ts'
 import type { Entry, NodeId } from '../raft/messages.ts'
-import type { RaftEvent, RoleReason, TransferOutcome, VoteReason } from '../raft/ready.ts'
+import type { RaftEvent, TransferOutcome } from '../raft/ready.ts'
+import { WHY_FOLLOWER, WHY_VOTE } from './message-words.ts'
 import type { Observer } from './observer.ts'
-
-const WHY_FOLLOWER: Record<RoleReason, string> = {
-  electionTimeout: 'election timeout',
-  transfer: 'leadership transfer (§3.10)',
-  won: 'won',
-  lost: 'the election was lost',
-  higherTerm: '§3.3 a higher term began',
-  leaderFound: '§3.4 there is a leader',
-  quorumLost: '§6.2 no majority was heard for an election timeout',
-  diskStalled: 'the disk did not finish a save in time',
-  unreachable: 'the requests of too many followers do not reach it',
-  commitStalled: 'no majority stored an entry in time',
-  retired: 'it is stopping',
-  removed: '§4.2.2 no longer a voter',
-}
-
-const WHY_VOTE: Record<VoteReason, string> = {
-  granted: '§3.6.1 its log is up to date',
-  staleTerm: '§3.3 its term is over',
-  alreadyVoted: '§3.4 one vote in a term',
-  logBehind: '§3.6.1 my log is newer',
-  leaderAlive: '§4.2.3 my leader is alive',
-  recovering: 'I lost my disk and have not caught up',
-}
 
 /** How a transfer of leadership ended. */
 export const TRANSFER_ENDED: Readonly<Record<TransferOutcome, string>> = {
