@@ -155,13 +155,16 @@ function writeSome(output: number, bytes: Buffer): number {
   }
 }
 
-/** Logs time, level and message as plain text. This replaces pino's own method, which would make JSON of each line. */
+/**
+ * Logs time, level and message as plain text. This replaces pino's own method, which would make JSON of each line. The
+ * field `details` follows the message. In JSON it stays a field, because programs compare `msg`.
+ */
 function plainText(write: (line: PlainLine) => unknown) {
   return (args: readonly unknown[], _method: unknown, level: number): void => {
     const [first, second] = args
     const fields = typeof first === 'object' ? first : null
     const given = typeof first === 'string' ? first : second
-    const message = (typeof given === 'string' ? given : '') + cause(fields)
+    const message = (typeof given === 'string' ? given : '') + details(fields) + cause(fields)
     write({ at: Date.now(), level, message })
   }
 }
@@ -193,6 +196,11 @@ class Timestamps {
     this.#at = at
     return this.#text
   }
+}
+
+function details(object: object | null): string {
+  const words = object !== null && 'details' in object ? object.details : ''
+  return typeof words === 'string' && words !== '' ? ` · ${words}` : ''
 }
 
 function cause(object: object | null): string {

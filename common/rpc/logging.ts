@@ -7,6 +7,7 @@ import { CALLER } from './proto.ts'
 /** A log line: the text for people, and the same facts as fields. */
 export interface RpcLine {
   readonly text: string
+  /** In plain text, the field `details` follows the text. */
   readonly fields?: Readonly<Record<string, unknown>>
   /** A rejected call, logged at `warn`. */
   readonly refused?: true

@@ -12,8 +12,8 @@ export function loggerFor(log: RaftOptions<unknown>['log']): Logger {
     const { values } = pino.levels
     const level =
       value >= (values['error'] ?? 0) ? 'error' : value === values['warn'] ? 'warn' : 'info'
-    const fields: Partial<Record<'rpc' | 'command' | 'err', unknown>> = Object(first)
-    if (level === 'info' && (fields.rpc ?? fields.command) !== undefined) return
+    const fields: Partial<Record<'rpc' | 'command' | 'storedOn' | 'err', unknown>> = Object(first)
+    if (level === 'info' && (fields.rpc ?? fields.command ?? fields.storedOn) !== undefined) return
     const text = String(typeof first === 'string' ? first : second)
     // These refusals are part of a start and of a hand-over.
     if (fields.rpc === 'TimeoutNow' || text.endsWith(STARTING)) return

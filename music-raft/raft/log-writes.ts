@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { assertMayTruncate } from './invariants.ts'
-import type { Entry, LogIndex } from './messages.ts'
+import type { Entry, LogIndex, NodeId } from './messages.ts'
 import { type LeaderRole, noteConfiguration, type State } from './state.ts'
 
 /** Appends, and puts any configuration among the entries into effect (§4.1). */
@@ -47,8 +47,8 @@ export function appendAsLeader(
   return entry
 }
 
-/** Commits all entries up to `index` (§3.5). */
-export function commitTo(state: State, index: LogIndex): void {
+/** Commits all entries up to `index` (§3.5). A leader names the majority that it has counted. */
+export function commitTo(state: State, index: LogIndex, storedOn?: readonly NodeId[]): void {
   if (index <= state.commitIndex) return
   const { log, role, configurations, output } = state
   const term = log.term(index)
@@ -62,7 +62,7 @@ export function commitTo(state: State, index: LogIndex): void {
   const configIndex = configurations.index
   const configCommitted = configIndex > state.commitIndex && configIndex <= index
   state.commitIndex = index
-  output.events.push({ kind: 'committed', index, term })
+  output.events.push({ kind: 'committed', index, term, ...(storedOn && { storedOn }) })
   if (!configCommitted) return
   const configuration = configurations.current
   output.events.push({ kind: 'configChanged', index: configIndex, configuration, committed: true })

@@ -196,7 +196,13 @@ export type RaftEvent =
       readonly preVote: boolean
       readonly granted: boolean
     }
-  | { readonly kind: 'committed'; readonly index: LogIndex; readonly term: Term }
+  | {
+      readonly kind: 'committed'
+      readonly index: LogIndex
+      readonly term: Term
+      /** Only at the leader: the voters that it knows to have the entry on disk. */
+      readonly storedOn?: readonly NodeId[]
+    }
   | { readonly kind: 'truncated'; readonly from: LogIndex }
   | {
       readonly kind: 'configChanged'

@@ -243,6 +243,7 @@ export function advanceCommit(state: State, leader: LeaderRole): void {
   )
   const index = majorityIndex(matched)
   if (index > state.commitIndex && state.log.term(index) === state.currentTerm) {
-    commitTo(state, index)
+    const storedOn = voters.filter((_, at) => (matched[at] ?? 0) >= index)
+    commitTo(state, index, storedOn)
   }
 }

@@ -1,9 +1,9 @@
 import { type Clock, systemClock } from '../../common/clock.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import { RateLimiter } from '../../common/rate-limiter.ts'
-import type { Entry, NodeId } from '../raft/messages.ts'
+import type { Entry, Message, NodeId } from '../raft/messages.ts'
 import type { RaftEvent, TransferOutcome } from '../raft/ready.ts'
-import { WHY_FOLLOWER, WHY_VOTE } from './message-words.ts'
+import { describeRejection, listNodes, voteName, WHY_FOLLOWER, WHY_VOTE } from './message-words.ts'
 import type { Observer } from './observer.ts'
 
 /** How a transfer of leadership ended. */
@@ -20,6 +20,8 @@ export const TRANSFER_ENDED: Readonly<Record<TransferOutcome, string>> = {
  */
 const MAX_IGNORED = 10
 const IGNORED_WINDOW_MS = 10_000
+/** The same for rejected entries, of which a healthy node can have a few at once. */
+const MAX_REJECTED = 50
 
 /** Writes the log lines about what happens in the core. */
 export class EventLogger implements Observer {
@@ -27,9 +29,12 @@ export class EventLogger implements Observer {
   readonly #id: NodeId
   readonly #clock: Pick<Clock, 'now'>
   readonly #ignored = new RateLimiter(MAX_IGNORED, IGNORED_WINDOW_MS)
+  readonly #rejected = new RateLimiter(MAX_REJECTED, IGNORED_WINDOW_MS)
   readonly #hadEntries: (id: NodeId) => boolean
   /** For each node that catches up from an empty disk: whether it is known to have lost one. */
   readonly #lostDisk = new Map<NodeId, boolean>()
+  /** Whether the last TimeoutNow came from `campaign` in endpoint.ts, and not from a leader. */
+  #isOwnTimeoutNow = false
 
   /**
    * `hadEntries`: whether a node that begins with an empty disk is known to have had entries before. If not, it may just
@@ -47,7 +52,41 @@ export class EventLogger implements Observer {
     this.#clock = clock
   }
 
+  /** One line stands for all the entries, and names the last one. */
+  appended(entries: readonly Entry[]): void {
+    const last = entries.at(-1)
+    if (last === undefined || !this.#log.isLevelEnabled('info')) return
+    const { index, command, term } = last
+    const count = entries.length
+    const what = count === 1 ? command : `${count} entries from log[${index - count + 1}] on`
+    this.#log.info(
+      { index, command, term, entries: count, details: `${what}, term ${term}` },
+      `Node ${this.#id} Leader appended log[${index}]`,
+    )
+  }
+
+  received({ type, sequence }: Message): void {
+    if (type === 'TimeoutNow') this.#isOwnTimeoutNow = sequence === 0
+  }
+
+  /** Responses have no log lines, except those that reject entries. */
+  sent(message: Message): void {
+    if (message.type !== 'AppendEntriesResponse' || message.success) return
+    if (!this.#log.isLevelEnabled('info') || !this.#rejected.allows(this.#clock.now())) return
+    const { to, term, conflictIndex, conflictTerm } = message
+    const more = this.#rejected.takeSuppressed()
+    const details =
+      describeRejection(message) +
+      (more === 0 ? '' : `; ${more} rejections before this one were not logged`)
+    const rpc = { peer: String(to), rpc: 'AppendEntries', direction: 'reply' }
+    this.#log.info(
+      { ...rpc, term, conflictIndex, conflictTerm, details },
+      `Node ${this.#id} rejects AppendEntries from Node ${to}`,
+    )
+  }
+
   applied({ index, command, term }: Entry): void {
+    if (!this.#log.isLevelEnabled('info')) return
     this.#log.info(
       { index, command, term },
       `Node ${this.#id} Applying log[${index}] cmd=${command}`,
@@ -55,11 +94,18 @@ export class EventLogger implements Observer {
   }
 
   event(event: RaftEvent): void {
+    if (event.kind === 'committed') {
+      this.#logCommitted(event)
+      return
+    }
     const node = `Node ${this.#id}`
     const log = this.#log
     switch (event.kind) {
       case 'electionTimeout':
-        log.info({ term: event.term }, `${node} Election Timeout. Becoming CANDIDATE.`)
+        log.info(
+          { term: event.term, preVote: true, details: 'a pre-vote comes first' },
+          `${node} Election Timeout. Becoming CANDIDATE.`,
+        )
         break
       case 'leaderSuspected':
         log.info(
@@ -86,7 +132,7 @@ export class EventLogger implements Observer {
         break
       case 'voteCast': {
         const { candidateId, term, preVote, granted, reason } = event
-        const vote = preVote ? 'pre-vote' : 'vote'
+        const vote = voteName(preVote)
         const does = granted ? 'gives its' : 'refuses its'
         log.info(
           { peer: String(candidateId), term, granted },
@@ -96,16 +142,23 @@ export class EventLogger implements Observer {
       }
       case 'voteReceived': {
         const { from, term, preVote, granted } = event
-        const vote = preVote ? 'pre-vote' : 'vote'
+        const vote = voteName(preVote)
         const does = granted ? 'gets the' : 'does not get the'
         log.debug({ peer: String(from), term }, `${node} ${does} ${vote} of Node ${from}`)
         break
       }
-      case 'committed':
-        break
       default:
         this.#logOther(event)
     }
+  }
+
+  /** Only the leader decides what is committed. The others show it when they apply the entry. */
+  #logCommitted({ index, term, storedOn }: Extract<RaftEvent, { kind: 'committed' }>): void {
+    if (storedOn === undefined || !this.#log.isLevelEnabled('info')) return
+    this.#log.info(
+      { index, term, storedOn, details: `stored on ${listNodes(storedOn)}` },
+      `Node ${this.#id} Advanced commit_index -> ${index}`,
+    )
   }
 
   #logRole(event: Extract<RaftEvent, { kind: 'roleChanged' }>): void {
@@ -120,8 +173,11 @@ export class EventLogger implements Observer {
     } else if (role === 'preCandidate') {
       this.#log.info({ term }, `${node} asks whether it would win term ${term + 1} · §9.6`)
     } else if (role === 'candidate') {
-      const why = reason === 'transfer' ? ` · ${WHY_FOLLOWER.transfer}` : ''
-      this.#log.info({ term }, `${node} Transition to CANDIDATE term=${term}${why}`)
+      const text = `${node} Transition to CANDIDATE term=${term}`
+      if (reason !== 'transfer') this.#log.info({ term }, text)
+      else if (this.#isOwnTimeoutNow)
+        this.#log.info({ term, details: 'on request, without a pre-vote' }, text)
+      else this.#log.info({ term }, `${text} · ${WHY_FOLLOWER.transfer}`)
     }
   }
 

@@ -334,6 +334,7 @@ export class ReadyLoop<Outcome> {
 
   #handleReady(ready: Ready): void {
     for (const event of ready.events) this.#notify(event) // so that it is logged before the messages that follow from it
+    if (ready.save !== null && this.#leaderTerm !== null) this.#notifyAppended(ready.save)
     this.#send(ready.sendNow)
     this.#queueSave(ready)
     // The file is opened now, because a newer snapshot may replace it before it is read.
@@ -484,6 +485,11 @@ export class ReadyLoop<Outcome> {
     if (event.kind !== 'roleChanged') return
     this.#leaderTerm = event.role === 'leader' ? event.term : null
     if (this.#hasNotifiedLeading) this.#notifyLeading(null)
+  }
+
+  #notifyAppended({ entries }: Save): void {
+    const own = entries.filter(({ term }) => term === this.#leaderTerm)
+    if (own.length > 0) for (const observer of this.#observers) observer.appended?.(own)
   }
 
   #notifyLeading(term: Term | null): void {

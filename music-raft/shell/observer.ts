@@ -13,6 +13,8 @@ export interface Observer {
   event?(event: RaftEvent): void
   /** This node leads `term` and has applied an entry of it. null: it no longer leads. */
   leadershipChanged?(term: Term | null): void
+  /** This node leads, and has appended these entries to its log. They are neither sent nor on disk yet. */
+  appended?(entries: readonly Entry[]): void
   sent?(message: Message): void
   received?(message: Message): void
   /** This entry is applied: by the state machine, if it is of one of its kinds. */

@@ -115,7 +115,7 @@ test('ParticipantLink: concurrent requests are batched into gRPC messages, but e
   )
   assert.deepEqual(
     lines,
-    Array.from({ length: 300 }, () => sent('VoteRequest')),
+    Array.from({ length: 300 }, () => `${sent('VoteRequest')} · delete ${ref.filename}`),
   )
 })
 

@@ -109,7 +109,7 @@ test('participant’s gRPC stream: a batch of requests gets one batch of respons
   const sent = (phase: string, rpc: string, id: string) =>
     `INFO  Phase ${phase} of Node grpc-node1 sends RPC ${rpc} to Phase ${phase} of Node http-node1 · ${id}`
   assert.deepEqual(lines, [
-    received('Voting', 'VoteRequest', 't1'),
+    received('Voting', 'VoteRequest', 't1 · delete'),
     received('Decision', 'GlobalCommit', 't2'),
     received('Decision', 'GlobalAbort', 't3'),
     sent('Voting', 'VoteCommit', 't1'),

@@ -10,7 +10,8 @@ test('the coordinator logs each 2PC request in the legacy format "Node A sends R
   for (const rpc of ['VoteRequest', 'GlobalCommit', 'GlobalAbort']) {
     const { text, fields } = coordinatorLogFormatter.sends(fromCoordinator(rpc))
     assert.equal(text, `Node http-node1 sends RPC ${rpc} to Node grpc-node1 · t1`)
-    assert.deepEqual(fields, { transactionId: 't1', filename: 'demo.png' })
+    const asked = rpc === 'VoteRequest' && { operation: 'delete', details: 'delete demo.png' }
+    assert.deepEqual(fields, { transactionId: 't1', filename: 'demo.png', ...asked })
   }
   assert.equal(coordinatorLogFormatter.replies(fromCoordinator('GlobalCommit'), {}), null)
 })

@@ -1,5 +1,6 @@
 import { status } from '@grpc/grpc-js'
 import { catalogue, isErrorCode } from '../../common/errors.ts'
+import { truncate } from '../../common/event-stream/event.ts'
 import {
   defaultFormatter,
   type EmbeddedRpc,
@@ -7,6 +8,7 @@ import {
   type RpcInfo,
   type RpcLine,
 } from '../../common/rpc/logging.ts'
+import { describeMessage } from './message-words.ts'
 
 /** The phase of two-phase commit to which an RPC belongs. Other RPCs belong to none. */
 const PHASE: Readonly<Record<string, 'Voting' | 'Decision'>> = {
@@ -41,7 +43,7 @@ export const coordinatorLogFormatter: Required<LogFormatter> = {
   unpack,
   sends: (seen) => ({
     text: `${defaultFormatter.sends(seen).text}${aboutOf(seen)}`,
-    fields: transactionOf(seen.request),
+    fields: requestFields(seen),
   }),
   receives: (seen) => phased(seen, 'received', 'from') ?? defaultFormatter.receives(seen),
   replies: (seen, reply) =>
@@ -54,7 +56,7 @@ function phased(seen: RpcInfo, verb: string, preposition: string): RpcLine | nul
   const me = `Phase ${phase} of Node ${seen.node}`
   return {
     text: `${me} ${verb} RPC ${seen.rpc} ${preposition} Phase ${phase} of Node ${peerOf(seen)}${aboutOf(seen)}`,
-    fields: { phase, ...transactionOf(seen.request) },
+    fields: { phase, ...requestFields(seen) },
   }
 }
 
@@ -127,6 +129,20 @@ function replyName(rpc: string, reply: unknown): string {
 function aboutOf({ rpc, request }: RpcInfo): string {
   const { transactionId } = fieldsOf(request)
   return PHASE[rpc] === undefined || typeof transactionId !== 'string' ? '' : ` · ${transactionId}`
+}
+
+/** A VoteRequest also says what is to be done. Otherwise the lines of a delete would be those of an upload. */
+function requestFields({ rpc, request }: RpcInfo): Record<string, unknown> {
+  if (rpc !== 'VoteRequest') return transactionOf(request)
+  const { transactionId, filename, operation: onWire = 'DELETE' } = fieldsOf(request)
+  const [operation] = String(onWire).toLowerCase().split('_')
+  // The request is not checked yet, so its name can have any length.
+  const details = describeMessage({
+    type: rpc,
+    operation,
+    filename: truncate(String(filename ?? '')),
+  })
+  return { transactionId, filename, operation, details }
 }
 
 function transactionOf(request: unknown): Record<string, unknown> {

@@ -29,9 +29,9 @@ test('a 2PC delete commits if all participants have the picture, and its phases 
   const id = String(body['transaction_id'])
   assert.deepEqual(messages(coordinator.lines.slice(from, from + 7)), [
     `--- Starting 2PC Transaction ${id} for demo.png ---`,
-    `Node http-node1 sends RPC VoteRequest to Node grpc-node1 · ${id}`,
-    `Node http-node1 sends RPC VoteRequest to Node grpc-node2 · ${id}`,
-    `Node http-node1 sends RPC VoteRequest to Node grpc-node3 · ${id}`,
+    `Node http-node1 sends RPC VoteRequest to Node grpc-node1 · ${id} · delete demo.png`,
+    `Node http-node1 sends RPC VoteRequest to Node grpc-node2 · ${id} · delete demo.png`,
+    `Node http-node1 sends RPC VoteRequest to Node grpc-node3 · ${id} · delete demo.png`,
     `Node http-node1 sends RPC GlobalCommit to Node grpc-node1 · ${id}`,
     `Node http-node1 sends RPC GlobalCommit to Node grpc-node2 · ${id}`,
     `Node http-node1 sends RPC GlobalCommit to Node grpc-node3 · ${id}`,
@@ -40,7 +40,7 @@ test('a 2PC delete commits if all participants have the picture, and its phases 
     const phases = () => messages(lines).filter((line) => line.startsWith('Phase'))
     await eventually('the lines of both transactions', () => phases().length >= 8)
     assert.deepEqual(phases().slice(-4), [
-      `Phase Voting of Node ${name} received RPC VoteRequest from Phase Voting of Node http-node1 · ${id}`,
+      `Phase Voting of Node ${name} received RPC VoteRequest from Phase Voting of Node http-node1 · ${id} · delete demo.png`,
       `Phase Voting of Node ${name} sends RPC VoteCommit to Phase Voting of Node http-node1 · ${id}`,
       `Phase Decision of Node ${name} received RPC GlobalCommit from Phase Decision of Node http-node1 · ${id}`,
       `Phase Decision of Node ${name} sends RPC Ack to Phase Decision of Node http-node1 · ${id}`,

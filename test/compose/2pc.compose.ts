@@ -158,9 +158,9 @@ scenario('quick start: uploaded to all, deleted from all, logged in order', asyn
   )
   assert.deepEqual((await compose.messages('http-node1', from['http-node1'])).slice(0, 7), [
     `--- Starting 2PC Transaction ${id} for demo.png ---`,
-    `Node http-node1 sends RPC VoteRequest to Node grpc-node1 · ${id}`,
-    `Node http-node1 sends RPC VoteRequest to Node grpc-node2 · ${id}`,
-    `Node http-node1 sends RPC VoteRequest to Node grpc-node3 · ${id}`,
+    `Node http-node1 sends RPC VoteRequest to Node grpc-node1 · ${id} · delete demo.png`,
+    `Node http-node1 sends RPC VoteRequest to Node grpc-node2 · ${id} · delete demo.png`,
+    `Node http-node1 sends RPC VoteRequest to Node grpc-node3 · ${id} · delete demo.png`,
     `Node http-node1 sends RPC GlobalCommit to Node grpc-node1 · ${id}`,
     `Node http-node1 sends RPC GlobalCommit to Node grpc-node2 · ${id}`,
     `Node http-node1 sends RPC GlobalCommit to Node grpc-node3 · ${id}`,
@@ -171,7 +171,7 @@ scenario('quick start: uploaded to all, deleted from all, logged in order', asyn
     assert.deepEqual(
       lines.filter((line) => line.startsWith('Phase')),
       [
-        `Phase Voting of Node ${name} received RPC VoteRequest from Phase Voting of Node http-node1 · ${id}`,
+        `Phase Voting of Node ${name} received RPC VoteRequest from Phase Voting of Node http-node1 · ${id} · delete demo.png`,
         `Phase Voting of Node ${name} sends RPC VoteCommit to Phase Voting of Node http-node1 · ${id}`,
         `Phase Decision of Node ${name} received RPC GlobalCommit from Phase Decision of Node http-node1 · ${id}`,
         `Phase Decision of Node ${name} sends RPC Ack to Phase Decision of Node http-node1 · ${id}`,

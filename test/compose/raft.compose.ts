@@ -203,7 +203,7 @@ scenario(
     await docker('unpause', name(leader))
     const lines = await compose.messages(name(next), from[next - 1])
     assert.ok(
-      lines.includes(`Node ${next} Election Timeout. Becoming CANDIDATE.`),
+      lines.includes(`Node ${next} Election Timeout. Becoming CANDIDATE. · a pre-vote comes first`),
       lines.join('\n'),
     )
     assert.ok(lines.some((line) => line.startsWith(`Node ${next} sends RPC RequestVote to Node `)))

@@ -169,9 +169,9 @@ test('Peer: several Raft requests in flight to one peer each get their matching 
   )
   const sent = lines.map((line) => line.trim().split(/ +/).slice(2).join(' '))
   assert.deepEqual(sent, [
-    'Node 1 sends RPC AppendEntries to Node 2',
-    'Node 1 sends RPC ReadIndex to Node 2',
-    'Node 1 sends RPC AppendEntries to Node 2',
+    'Node 1 sends RPC AppendEntries to Node 2 · heartbeat',
+    'Node 1 sends RPC ReadIndex to Node 2 · term 3',
+    'Node 1 sends RPC AppendEntries to Node 2 · heartbeat',
   ])
 })
 
