@@ -74,6 +74,11 @@ export interface MessageEvent extends MessageEnd {
   readonly from: string
   readonly to: string
   readonly transactionId: string
+  /** Of a VoteRequest. */
+  readonly operation?: string
+  readonly filename?: string
+  /** Of a VoteAbort, at its sender. */
+  readonly reason?: string
 }
 
 /** One forced write. Its records are durable now. */

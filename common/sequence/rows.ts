@@ -1,0 +1,128 @@
+import type { MessageStep, Row, Step } from './sequence.ts'
+
+/**
+ * One row for each note and each message, in causal order. The steps of each lane must be given in the order in which
+ * they happened. Clocks only decide between steps of which neither can have caused the other. `aheadMs`: how far the
+ * clock of a lane is known to be ahead.
+ */
+export function rowsOf(
+  steps: readonly Step[],
+  aheadMs: (lane: string) => number = () => 0,
+): readonly Row[] {
+  return countRepetitions(new CausalOrder(steps, aheadMs).rows())
+}
+
+/** Takes the steps from the front of their lanes, one after the other. */
+class CausalOrder {
+  /** The steps that have no row yet. The next one of each lane is its last. */
+  readonly #lanes = new Map<string, Step[]>()
+  readonly #otherEnd: ReadonlyMap<Step, MessageStep>
+  /** The marks of which no step has a row yet. */
+  readonly #awaited = new Set<string>()
+  /** Messages that are drawn but have not arrived, each with the number of rows at that moment. */
+  readonly #inFlight = new Map<Step, number>()
+  readonly #aheadMs: (lane: string) => number
+  readonly #rows: Row[] = []
+
+  constructor(steps: readonly Step[], aheadMs: (lane: string) => number) {
+    this.#aheadMs = aheadMs
+    this.#otherEnd = pairEnds(steps)
+    for (const step of steps) {
+      const lane = this.#lanes.get(step.lane) ?? []
+      this.#lanes.set(step.lane, lane)
+      lane.push(step)
+      if (step.kind === 'note' && step.mark !== undefined) this.#awaited.add(step.mark)
+    }
+    for (const lane of this.#lanes.values()) lane.reverse()
+  }
+
+  rows(): readonly Row[] {
+    for (let step = this.#next(); step !== undefined; step = this.#next()) this.#take(step)
+    return this.#rows
+  }
+
+  #next(): Step | undefined {
+    const timeOf = ({ time, lane }: Step) => time - this.#aheadMs(lane)
+    const fronts = [...this.#lanes.values()]
+      .flatMap((lane) => lane.at(-1) ?? [])
+      .sort((a, b) => timeOf(a) - timeOf(b))
+    const sent = fronts.filter((step) => !this.#waitsForSender(step))
+    const caused = sent.filter(({ after }) => after === undefined || !this.#awaited.has(after))
+    // An arrow is level, so it stands best where its receiver is ready for it. That is impossible if messages cross.
+    const level = caused.find((step) => step.kind !== 'sent' || this.#arrivesNext(step))
+    return level ?? caused[0] ?? sent[0] ?? fronts[0]
+  }
+
+  #waitsForSender(step: Step): boolean {
+    return step.kind === 'received' && this.#otherEnd.has(step) && !this.#inFlight.has(step)
+  }
+
+  #arrivesNext(sent: Step): boolean {
+    const received = this.#otherEnd.get(sent)
+    return received === undefined || this.#lanes.get(received.lane)?.at(-1) === received
+  }
+
+  #take(step: Step): void {
+    this.#lanes.get(step.lane)?.pop()
+    const { time, lane } = step
+    if (step.kind === 'note') {
+      this.#rows.push({ kind: 'note', lane, text: step.text, tone: step.tone, time, count: 1 })
+      if (step.mark !== undefined) this.#awaited.delete(step.mark)
+      return
+    }
+    const other = this.#otherEnd.get(step)
+    if (other === undefined) {
+      const known = step.id === null ? 'both' : step.kind
+      this.#rows.push({ ...step.arrow, known, time, count: 1 })
+    } else if (step.kind === 'sent') {
+      this.#rows.push({ ...step.arrow, known: 'both', time, count: 1 })
+      this.#inFlight.set(other, this.#rows.length)
+    } else if (this.#hasActedSince(lane, this.#inFlight.get(step))) {
+      // Otherwise it would seem that the receiver acted with knowledge of the message.
+      const text = `only now gets the ${step.arrow.name} drawn above`
+      this.#rows.push({ kind: 'note', lane, text, tone: 'plain', time, count: 1 })
+    }
+  }
+
+  #hasActedSince(lane: string, row = this.#rows.length): boolean {
+    return this.#rows.slice(row).some((each) => each.kind === 'note' && each.lane === lane)
+  }
+}
+
+/** The other end of each end of a message, where both are known. */
+function pairEnds(steps: readonly Step[]): ReadonlyMap<Step, MessageStep> {
+  const unpaired = new Map<string, MessageStep[]>()
+  const otherEnd = new Map<Step, MessageStep>()
+  for (const step of steps) {
+    if (step.kind === 'note' || step.id === null) continue
+    const waiting = unpaired.get(step.id) ?? []
+    unpaired.set(step.id, waiting)
+    const other = waiting[0]?.kind === step.kind ? undefined : waiting.shift()
+    if (other === undefined) waiting.push(step)
+    else otherEnd.set(step, other).set(other, step)
+  }
+  return otherEnd
+}
+
+/**
+ * Between two rows that are new, each row that was there before stands only once, at the place of its last time. So the
+ * first round of a retry is whole, and the rows that remain keep their order.
+ */
+function countRepetitions(rows: readonly Row[]): readonly Row[] {
+  const seen = new Set<string>()
+  const counted: Row[] = []
+  const repeated = new Map<string, Row>()
+  for (const row of rows) {
+    const key = JSON.stringify({ ...row, time: 0 })
+    if (seen.has(key)) {
+      const count = (repeated.get(key)?.count ?? 0) + 1
+      repeated.delete(key)
+      repeated.set(key, { ...row, count })
+    } else {
+      seen.add(key)
+      counted.push(...repeated.values(), row)
+      repeated.clear()
+    }
+  }
+  return [...counted, ...repeated.values()]
+}

@@ -1,0 +1,198 @@
+// A trace is what the nodes have kept of one election, write or transaction. This file has what both halves share: the
+// form of a trace, its faults, and what it does not know.
+import type { Lane, NoteStep } from './sequence.ts'
+
+export const SUBJECTS = ['election', 'write', 'transaction'] as const
+export type Subject = (typeof SUBJECTS)[number]
+
+/** The events of each node stand in the order in which they happened there. */
+export interface TraceHead {
+  readonly node: string
+  /** Milliseconds, by the clock of that node. */
+  readonly time: number
+}
+
+/** Something was done to a node. */
+export interface FaultEvent {
+  readonly kind: 'fault'
+  readonly fault: 'kill' | 'stop' | 'start' | 'pause' | 'resume' | 'cut' | 'elect'
+  /** Of `cut`: the nodes from which it is cut off now. None: it is healed. */
+  readonly from?: readonly string[]
+  /** Of a `pause` that ends by itself. */
+  readonly forMs?: number
+}
+
+/** So many events were not kept here. */
+export interface GapEvent {
+  readonly kind: 'gap'
+  readonly count: number
+}
+
+export type CommonEvent = TraceHead & (FaultEvent | GapEvent)
+
+/** `silent`: it does not answer. `old`: it runs a release that keeps no traces. */
+export type Absence = 'silent' | 'old'
+
+/** A node that was asked for its events. */
+export interface Witness {
+  readonly node: string
+  /** Null: it has answered. */
+  readonly absence: Absence | null
+  /** When its process began, by its own clock. It knows nothing from before. 0: not known. */
+  readonly startedAt: number
+  /** How far its clock is ahead of that of the node that asked. 0: not measurably. */
+  readonly aheadMs: number
+}
+
+export interface Trace<Event extends TraceHead = TraceHead> {
+  readonly subject: Subject
+  /** The term, the index or the transaction id. '': a write that got no index. */
+  readonly which: string
+  readonly nodes: readonly Witness[]
+  readonly events: readonly (Event | CommonEvent)[]
+}
+
+/** All that the nodes keep about one kind of subject. */
+export interface Kept<Event extends TraceHead> {
+  readonly nodes: readonly Witness[]
+  readonly records: readonly KeptRecord<Event>[]
+  readonly faults: readonly (TraceHead & FaultEvent)[]
+}
+
+/** The events of one node under one key. `sequence` orders all events that the node keeps. */
+export interface KeptRecord<Event extends TraceHead> {
+  readonly key: string
+  readonly events: readonly ((Event | CommonEvent) & { readonly sequence: number })[]
+}
+
+/** The events of these records: node after node, each event once, in the order in which they happened. */
+export function eventsOf<Event extends TraceHead>(
+  records: readonly KeptRecord<Event>[],
+): readonly (Event | CommonEvent)[] {
+  const all = records.flatMap(({ events }) => events)
+  const unique = new Map(all.map((event) => [`${event.node} ${event.sequence}`, event]))
+  return [...unique.values()].sort(
+    (a, b) => a.node.localeCompare(b.node) || a.sequence - b.sequence,
+  )
+}
+
+/** The trace that was asked for, or else a sentence that says which ones there are. */
+export type Found<Event extends TraceHead> = Trace<Event> | { readonly missing: string }
+
+export function aheadMsOf(nodes: readonly Witness[]): (node: string) => number {
+  return (node) => nodes.find((each) => each.node === node)?.aheadMs ?? 0
+}
+
+/** Returns a function that gives the times of all nodes by one clock. */
+export function commonClock(nodes: readonly Witness[]): (event: TraceHead) => number {
+  const aheadMs = aheadMsOf(nodes)
+  return ({ node, time }) => time - aheadMs(node)
+}
+
+/** A fault that does not last counts if it came this shortly before the first event. */
+const JUST_BEFORE_MS = 1000
+
+/** Adds the faults that happened during the trace, and those that still lasted when it began. */
+export function withFaults<Event extends TraceHead>(
+  trace: Trace<Event>,
+  faults: readonly (TraceHead & FaultEvent)[],
+): Trace<Event> {
+  const timeOf = commonClock(trace.nodes)
+  const times = trace.events.filter((event) => !isFault(event)).map(timeOf)
+  const [begin, end] = [Math.min(...times), Math.max(...times)]
+  const known = [...faults].sort((a, b) => a.time - b.time)
+  const events = [...trace.events]
+  for (const fault of known) {
+    const isOver = known.some(
+      (later) => later.node === fault.node && later.time > fault.time && timeOf(later) < begin,
+    )
+    const lasts = !isOver && timeOf(fault) + lastsMs(fault) >= begin
+    if (timeOf(fault) > end || (timeOf(fault) < begin && !lasts)) continue
+    const next = events.findIndex(({ node, time }) => node === fault.node && time >= fault.time)
+    events.splice(next < 0 ? events.length : next, 0, fault)
+  }
+  return { ...trace, events }
+}
+
+function isFault(event: TraceHead): boolean {
+  return 'fault' in event
+}
+
+function lastsMs({ fault, from = [], forMs = Number.POSITIVE_INFINITY }: FaultEvent): number {
+  if (fault === 'elect') return JUST_BEFORE_MS
+  const isEnd = fault === 'start' || fault === 'resume' || (fault === 'cut' && from.length === 0)
+  return isEnd ? 0 : forMs
+}
+
+/** What a fault did, for a note in the lane of its node. */
+export function describeFault(
+  { fault, from = [], forMs }: FaultEvent,
+  nameOf: (node: string) => string,
+): string {
+  switch (fault) {
+    case 'kill':
+      return 'is killed'
+    case 'stop':
+      return 'is told to stop'
+    case 'start':
+      return 'starts, and knows only what is on its disk'
+    case 'pause':
+      return forMs === undefined ? 'is paused' : `is paused for ${forMs / 1000} s`
+    case 'resume':
+      return 'is resumed'
+    case 'cut':
+      return from.length === 0
+        ? 'is connected again'
+        : `is cut off from ${from.map(nameOf).join(', ')}`
+    case 'elect':
+      return 'is told to stand for election'
+  }
+}
+
+export function commonStep(event: CommonEvent, nameOf: (node: string) => string): NoteStep {
+  const note = { kind: 'note', lane: event.node, time: event.time } as const
+  if (event.kind === 'fault') return { ...note, tone: 'fault', text: describeFault(event, nameOf) }
+  return { ...note, tone: 'unknown', text: `${event.count} events were not kept` }
+}
+
+/** Marks the lanes of nodes that cannot say what happened, and says why. */
+export function markUnknown(
+  lanes: readonly Lane[],
+  { nodes, events }: Pick<Trace, 'nodes' | 'events'>,
+): { readonly lanes: readonly Lane[]; readonly remarks: readonly string[] } {
+  const timeOf = commonClock(nodes)
+  const told = events.filter((event) => !isFault(event))
+  const begin = Math.min(...told.map(timeOf))
+  const remarks: string[] = []
+  const marked = lanes.map((lane) => {
+    const { id: node, name } = lane
+    const witness = nodes.find((each) => each.node === node)
+    const hasEvents = told.some((event) => event.node === node)
+    const isLate = witness !== undefined && timeOf({ node, time: witness.startedAt }) > begin
+    if (witness === undefined) remarks.push(`${name} was not asked, so what it did is unknown.`)
+    else if (witness.absence !== null) remarks.push(`${name} ${ABSENCES[witness.absence]}`)
+    else if (isLate) remarks.push(`${name} has started since, so what it did before is unknown.`)
+    else if (!hasEvents) remarks.push(`${name} has kept no event of this.`)
+    return hasEvents ? lane : { ...lane, isUnknown: true }
+  })
+  return { lanes: marked, remarks }
+}
+
+const ABSENCES: Readonly<Record<Absence, string>> = {
+  silent: 'does not answer, so what it did is unknown.',
+  old: 'runs a release that keeps no events, so what it did is unknown.',
+}
+
+/** `3 to 7, 9, 12`. */
+export function listRanges(numbers: readonly number[]): string {
+  const sorted = [...new Set(numbers)].sort((a, b) => a - b)
+  const firsts = sorted.filter((number) => !sorted.includes(number - 1))
+  const lasts = sorted.filter((number) => !sorted.includes(number + 1))
+  return firsts
+    .map((first, place) => (first === lasts[place] ? first : `${first} to ${lasts[place]}`))
+    .join(', ')
+}
+
+/** Why there may be no trace at all. */
+export const ONLY_IN_MEMORY =
+  'A node keeps the latest in its memory, so it forgets them when it stops.'

@@ -1,0 +1,86 @@
+import { rowsOf } from '../../common/sequence/rows.ts'
+import { CLIENT, type Lane, type Sequence } from '../../common/sequence/sequence.ts'
+import { aheadMsOf, markUnknown, type Trace } from '../../common/sequence/trace.ts'
+import type { RaftTraceEvent } from './events.ts'
+import { isMessage, nodeName, quoted, raftSteps } from './steps.ts'
+
+type Events = Trace<RaftTraceEvent>['events']
+
+/** The diagram of an election or of a write. */
+export function raftSequence(trace: Trace<RaftTraceEvent>): Sequence {
+  const { subject, events, nodes } = trace
+  const isElection = subject === 'election'
+  const leader = isElection ? winnerOf(events, Number(trace.which)) : leaderOf(events)
+  const named = lanesOf(
+    events,
+    nodes.map(({ node }) => node),
+  ).map((lane) =>
+    lane.id === leader ? { ...lane, role: isElection ? 'new leader' : 'leader' } : lane,
+  )
+  const { lanes, remarks } = markUnknown(named, trace)
+  const hasCall = events.some(({ kind }) => kind === 'called')
+  return {
+    title: isElection ? electionTitle(trace.which, leader) : writeTitle(trace),
+    lanes: hasCall ? [CLIENT, ...lanes] : lanes,
+    rows: rowsOf(raftSteps(events), aheadMsOf(nodes)),
+    remarks: isElection || hasCall ? remarks : [...remarks, "The client's call is unknown."],
+    clock: 'utc',
+  }
+}
+
+/** The diagram of all that happened in a run whose times count from its beginning. */
+export function raftRunSequence(title: string, nodes: readonly string[], events: Events): Sequence {
+  const hasCall = events.some(({ kind }) => kind === 'called')
+  const lanes = [...(hasCall ? [CLIENT] : []), ...lanesOf(events, nodes)]
+  return { title, lanes, rows: rowsOf(raftSteps(events)), remarks: [], clock: 'elapsed' }
+}
+
+/** One lane for each of these nodes, and for each other one that the events name. */
+function lanesOf(events: Events, nodes: readonly string[]): readonly Lane[] {
+  const named = events.flatMap((event) => {
+    if (isMessage(event)) return [event.from, event.to]
+    return event.kind === 'forwarded' ? [event.node, event.peer] : [event.node]
+  })
+  return [...new Set([...nodes, ...named].map(String))]
+    .sort((a, b) => Number(a) - Number(b))
+    .map((id) => ({ id, name: nodeName(id) }))
+}
+
+/** The leader of this term, if an event names it. */
+export function winnerOf(events: Events, term: number): string | undefined {
+  for (const event of events) {
+    if (event.kind === 'becameLeader' && event.term === term) return event.node
+    if (event.kind !== 'leaderChanged' && event.kind !== 'roleChanged') continue
+    if (event.term === term && event.leaderId !== null) return String(event.leaderId)
+  }
+  return undefined
+}
+
+/** The only node that has appended or sent the entry. None if leadership changed meanwhile. */
+function leaderOf(events: Events): string | undefined {
+  const leaders = new Set(
+    events.flatMap((event) => {
+      if (event.kind === 'appended') return event.node
+      return isMessage(event) && event.type === 'AppendEntries' ? String(event.from) : []
+    }),
+  )
+  return leaders.size === 1 ? [...leaders][0] : undefined
+}
+
+function electionTitle(term: string, winner: string | undefined): string {
+  const outcome = winner === undefined ? 'no winner is known' : `${nodeName(winner)} wins`
+  return `Election for term ${term}: ${outcome}`
+}
+
+function writeTitle({ which, events }: Trace<RaftTraceEvent>): string {
+  const what = events.flatMap((event) => {
+    if (event.kind === 'called') return { name: event.rpc, text: event.text }
+    return event.kind === 'applied' || event.kind === 'appended'
+      ? { name: event.command, text: 'text' in event ? event.text : '' }
+      : []
+  })
+  const name = events.find((event) => event.kind === 'called')?.rpc ?? what[0]?.name ?? ''
+  const label = `${name} ${quoted(what.find(({ text }) => text)?.text)}`.trim()
+  const write = which === '' ? 'Write without a known entry' : `Write of log[${which}]`
+  return label === '' ? write : `${write}: ${label}`
+}

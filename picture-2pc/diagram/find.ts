@@ -1,0 +1,47 @@
+// Finds one transaction among the events that the nodes keep. Their keys are the ids of transactions.
+import {
+  commonClock,
+  eventsOf,
+  type Found,
+  type Kept,
+  ONLY_IN_MEMORY,
+  withFaults,
+} from '../../common/sequence/trace.ts'
+import { shortId } from '../shell/message-words.ts'
+import type { PictureTraceEvent } from './events.ts'
+import { factsOf } from './steps.ts'
+
+/** So many transactions are named if the one that was asked for is not kept. */
+const MAX_NAMED = 20
+
+/** `which`: its id, or the beginning of it. '': the latest transaction. */
+export function findTransaction(
+  { records, nodes, faults }: Kept<PictureTraceEvent>,
+  which: string,
+): Found<PictureTraceEvent> {
+  const timeOf = commonClock(nodes)
+  const all = [...new Set(records.map(({ key }) => key))]
+    .map((id) => {
+      const events = eventsOf(records.filter(({ key }) => key === id))
+      return { id, events, begin: Math.min(...events.map(timeOf)) }
+    })
+    .sort((a, b) => b.begin - a.begin)
+  const exact = all.filter(({ id }) => id === which)
+  const fitting =
+    exact.length > 0 ? exact : all.filter(({ id }) => id.startsWith(which.toLowerCase()))
+  const [found] = fitting
+  if (found !== undefined && (which === '' || fitting.length === 1)) {
+    return withFaults(
+      { subject: 'transaction', which: found.id, nodes, events: found.events },
+      faults,
+    )
+  }
+  if (all.length === 0) return { missing: `No transaction is kept. ${ONLY_IN_MEMORY}` }
+  const named = (found === undefined ? all : fitting).slice(0, MAX_NAMED).map(({ id, events }) => {
+    const { operation = '', filename = '' } = factsOf(events).get(id) ?? {}
+    return `${shortId(id)} ${operation} ${filename}`.trim()
+  })
+  const trouble =
+    found === undefined ? `No transaction ${which} is kept` : `Several ids begin with ${which}`
+  return { missing: `${trouble}. The latest are: ${named.join('; ')}.` }
+}
