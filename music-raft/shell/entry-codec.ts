@@ -2,6 +2,7 @@ import { loadFastMessage } from '../../common/rpc/proto.ts'
 import type { LogEntry, LogEntry__Output } from '../../protos/types/raft/LogEntry.ts'
 import type { Entry, LogIndex, Term } from '../raft/messages.ts'
 import { KIND_NAME } from './entry-kinds.ts'
+import { keptBytes } from './kept-bytes.ts'
 
 // An entry is encoded once, as raft.LogEntry, by the leader that takes the command. The same bytes are sent
 // to all nodes and stored on their disks.
@@ -18,7 +19,7 @@ export function encodeEntry(entry: {
   readonly command: string
   readonly data: Uint8Array
 }): Uint8Array {
-  return codec.serialize(entry)
+  return keptBytes(codec.serialize(entry))
 }
 
 /** null: `encodeEntry` cannot have made these bytes. `encoded` and `data` share the memory of `bytes`. */

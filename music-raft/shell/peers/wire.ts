@@ -27,6 +27,7 @@ import type {
 import { CONFIG } from '../../raft/messages.ts'
 import { decodeEntry } from '../entry-codec.ts'
 import type { EntryKinds } from '../entry-kinds.ts'
+import { keptBytes } from '../kept-bytes.ts'
 import { UNNAMED_MACHINE } from '../state-machine.ts'
 import type { DiskLogPosition } from '../storage/identity.ts'
 
@@ -231,7 +232,7 @@ export function readAppend(
 }
 
 function readEntry(bytes: Buffer, kinds: EntryKinds): Entry {
-  const entry = decodeEntry(bytes) ?? invalid('an entry cannot be read')
+  const entry = decodeEntry(keptBytes(bytes)) ?? invalid('an entry cannot be read')
   if (entry.command === CONFIG && decodeConfiguration(entry.data) === null) {
     return invalid('a configuration cannot be read')
   }
