@@ -16,6 +16,7 @@ async function line(count: number) {
   const clock = new ManualClock()
   const turns = new Turns(clock)
   const begun: number[] = []
+  const errors = new Map<number, { code?: string }>()
   const ends: ((outcome: Outcome | Promise<never>) => void)[] = []
   const add = (number: number, filename = 'a.png') => {
     const transact = () =>
@@ -23,7 +24,7 @@ async function line(count: number) {
         begun.push(number)
         ends[number] = resolve
       })
-    turns.take(filename, transact).catch(() => undefined)
+    turns.take(filename, transact).catch((error) => errors.set(number, error))
     return nextTurn()
   }
   const end = (number: number, outcome: Outcome | Error = COMMIT) => {
@@ -31,8 +32,10 @@ async function line(count: number) {
     return nextTurn()
   }
   await Promise.all(Array.from({ length: count }, (_, number) => add(number)))
-  return { clock, begun, add, end }
+  return { clock, begun, errors, add, end }
 }
+
+type Line = Awaited<ReturnType<typeof line>>
 
 test('transactions on the same picture run one at a time, whether they commit or abort, and do not delay those on other pictures', async () => {
   const { begun, add, end } = await line(4)
@@ -51,6 +54,7 @@ for (const [what, outcome] of [
   test(`if a transaction ${what}, all transactions waiting for the same picture are started at once, to avoid long waits`, async () => {
     const { begun, add, end } = await line(3)
     await end(0, outcome)
+    assert.deepEqual(begun, [0, 1, 2])
     await add(3)
     await end(1)
     assert.deepEqual(begun, [0, 1, 2])
@@ -71,9 +75,26 @@ test('transactions queued behind a stuck one on the same picture all start after
   }
 })
 
-test('the coordinator stops running one picture’s transactions one at a time, and starts them all, when too many are waiting', async () => {
-  const { begun, add } = await line(1 + MAX_WAITING)
-  assert.equal(begun.length, 1)
-  await add(1 + MAX_WAITING)
-  assert.equal(begun.length, 2 + MAX_WAITING)
+test('when too many transactions wait, one more that would have to wait is refused, and all others keep their turns', async () => {
+  const { begun, errors, add, end } = await line(1 + MAX_WAITING)
+  assert.equal(errors.size, 0)
+  await add(9000)
+  await add(9001, 'b.png')
+  assert.deepEqual([[...errors.keys()], errors.get(9000)?.code], [[9000], 'OVERLOADED'])
+  assert.deepEqual(begun, [0, 9001])
+  await end(0)
+  assert.deepEqual(begun, [0, 9001, 1])
 })
+
+for (const [how, leave] of [
+  ['has had its turn', (at: Line) => at.end(0)],
+  ['was started after a failure', (at: Line) => at.end(0, new Error('fenced'))],
+  ['was started after MAX_WAIT_MS', (at: Line) => at.clock.advance(MAX_WAIT_MS)],
+] as const) {
+  test(`a transaction that ${how} no longer counts towards the bound of waiting transactions`, async () => {
+    const full = await line(1 + MAX_WAITING)
+    await leave(full)
+    await full.add(9000)
+    assert(!full.errors.has(9000))
+  })
+}

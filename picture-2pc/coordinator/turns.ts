@@ -1,4 +1,5 @@
 import type { Clock } from '../../common/clock.ts'
+import { CodedError } from '../../common/errors.ts'
 import type { Outcome } from '../protocol/coordinator-io.ts'
 
 /** Of all pictures together. */
@@ -14,7 +15,7 @@ interface Line {
 /**
  * A participant votes no if the picture is locked, so of many concurrent transactions on one picture most would abort.
  * Here they take turns. Safety does not depend on that. So whenever waiting could take long, all begin at once: when a
- * turn has missed a vote or an acknowledgement, and when a bound is reached.
+ * turn has missed a vote or an acknowledgement, and when one has waited for `MAX_WAIT_MS`.
  */
 export class Turns {
   readonly #clock: Pick<Clock, 'after'>
@@ -25,11 +26,12 @@ export class Turns {
     this.#clock = clock
   }
 
-  /** Calls `transact` when it is its turn, which lasts until that settles. */
+  /** Calls `transact` when it is its turn, which lasts until that settles. Rejects with OVERLOADED if too many wait. */
   async take(filename: string, transact: () => Promise<Outcome>): Promise<Outcome> {
     const line = this.#lines.get(filename) ?? { running: 0, waiting: [] }
     this.#lines.set(filename, line)
     if (line.running === 0) line.running = 1
+    else if (this.#waiting >= MAX_WAITING) throw new CodedError('OVERLOADED')
     else await this.#wait(line)
     let outcome: Outcome | null = null
     try {
@@ -53,7 +55,6 @@ export class Turns {
         line.running += 1
         resolve()
       })
-      if (this.#waiting > MAX_WAITING) beginAll(line)
     })
   }
 }
