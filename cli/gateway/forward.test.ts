@@ -157,3 +157,26 @@ test('gateway: a proxied download times out if the backend node stops sending, b
   await assert.rejects(pipeline(answer, reader))
   assert.equal(received, bytes)
 })
+
+test('gateway: if the leader refuses a change of members, the caller gets its reason, in whatever order the nodes are asked', async (context) => {
+  const refusing = (code: string) =>
+    serve(context, (_url, _headers, response) => {
+      response.writeHead(409).end(JSON.stringify({ code, outcome: 'refused', retryable: true }))
+    })
+  const [leader, follower] = [await refusing('MEMBERSHIP_REFUSED'), await refusing('NOT_LEADER')]
+  for (const ports of [
+    [leader, follower, follower],
+    [follower, leader, follower],
+    [follower, follower, leader],
+  ]) {
+    const pool = new ReadyPool(ports.map((port) => new Upstream('', '127.0.0.1', port, PROCESS)))
+    context.after(() => pool.close())
+    const { body } = await call(
+      pool,
+      { ...CHANGE, isRepeatable: false },
+      true,
+      AbortSignal.timeout(60_000),
+    )
+    assert.match(`${body}`, /MEMBERSHIP_REFUSED/)
+  }
+})

@@ -42,10 +42,12 @@ export async function call(
       const sent = isUnknown ? asRetry(outgoing, elapsed) : outgoing
       const answer = await ask(pool, node, sent, signal, whole)
       pool.leader = String(answer.headers['x-leader'] ?? pool.leader)
-      const { outcome, retryable } = answer.status === 200 ? {} : fieldsOf(parsed(`${answer.body}`))
+      const { outcome, retryable, code } =
+        answer.status === 200 ? {} : fieldsOf(parsed(`${answer.body}`))
       // A refusal says nothing about an earlier attempt.
       if (outcome !== 'refused' || (retryable !== true && !isUnknown)) return answer
-      refused = answer
+      // Only the leader knows why a change is refused.
+      if (refused === null || code !== 'NOT_LEADER') refused = answer
     } catch (error) {
       if (error instanceof NotSent) continue
       isUnknown = changes
