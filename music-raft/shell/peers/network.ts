@@ -31,7 +31,7 @@ export interface TransportOptions {
   /** The transport checks every envelope against it (peers/membership-check.ts). */
   readonly membership: KnownMembers
   readonly leadership: Pick<Leadership, 'leaderId'>
-  readonly snapshot: Pick<SnapshotFile, 'openChecked' | 'receive'>
+  readonly snapshot: Pick<SnapshotFile, 'openChecked' | 'receive' | 'discard'>
   readonly log: Logger
 }
 

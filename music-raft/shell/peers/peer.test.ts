@@ -56,7 +56,7 @@ async function serveNode(t: TestContext, other: Other) {
   }
   const served = bindRaftService({
     membership,
-    snapshot: { receive: async () => null },
+    snapshot: { receive: async () => null, discard: async () => undefined },
     endpoint: {
       forwarded: write ?? (async () => ({ code: 'NOT_LEADER', detail: '', response: Buffer.of() })),
       position: async () => assert.fail('nobody asks'),

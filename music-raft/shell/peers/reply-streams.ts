@@ -97,7 +97,7 @@ export class ReplyStreams {
     }
   }
 
-  /** Call it before the core gets the snapshot. Resolves with the response, in the form that is sent. */
+  /** Call it before the core can respond to the snapshot. Resolves with the response, in the form that is sent. */
   snapshotReplyTo(from: NodeId, call: Pick<EventEmitter, 'on'>): Promise<object> {
     return new Promise((resolve, reject) => {
       this.#streams.InstallSnapshot.set(from, { reply: resolve })

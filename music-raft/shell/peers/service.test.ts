@@ -26,7 +26,7 @@ async function start(t: TestContext) {
       noteLogVersion: () => undefined,
       noteCommonLogVersion: () => undefined,
     },
-    snapshot: { receive: async () => null },
+    snapshot: { receive: async () => null, discard: async () => undefined },
     endpoint: {
       forwarded: async () => assert.fail('nobody writes'),
       position: async () => assert.fail('nobody asks'),

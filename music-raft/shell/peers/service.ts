@@ -25,7 +25,7 @@ import {
 export interface RaftServiceOptions {
   readonly endpoint: Pick<Endpoint, 'receive' | 'position' | 'forwarded'>
   readonly membership: ClusterMembership
-  readonly snapshot: Pick<SnapshotFile, 'receive'>
+  readonly snapshot: Pick<SnapshotFile, 'receive' | 'discard'>
   readonly replies: ReplyStreams
   readonly forwarded: ForwardServer
   /** Sends a peer the events of this node, until the peer ends the call. */
@@ -97,9 +97,14 @@ export function bindRaftService(options: RaftServiceOptions): BoundService {
           const { from, to, sequence } = accept(envelope, true)
           return { type: 'InstallSnapshot', from, to, sequence, term }
         })
-        const answer = replies.snapshotReplyTo(message.from, call)
-        endpoint.receive(message)
-        call.write(await answer)
+        try {
+          endpoint.receive(message)
+        } catch (error) {
+          await snapshot.discard(message.snapshot)
+          throw error
+        }
+        // The core gets the message in a later turn, so its response cannot come before this.
+        call.write(await replies.snapshotReplyTo(message.from, call))
       },
       Forward: (call) =>
         forwarded.serve(call, {
