@@ -90,8 +90,8 @@ export const FAULTS = {
     bulkBytes: 1_000_000,
     deposes: false,
   },
-  'each forced write takes 8 s': {
-    inject: ({ disk }) => disk.crawl({ latencyMs: 8000 }),
+  'each forced write takes 4 s': {
+    inject: ({ disk }) => disk.crawl({ latencyMs: 4000 }),
     says: STUCK,
     deposes: true,
   },

@@ -33,6 +33,8 @@ export interface Facts {
   readonly readTicks: number
   /** For how long entries on this node's disk have waited, while none was committed before its deadline. */
   readonly uncommittedTicks: number
+  /** How long the oldest entry has waited for this node's disk, if others had committed it within an election timeout. */
+  readonly unsavedTicks: number
 }
 
 /** Remembers what a single status of the core does not show: since when something has waited. */
@@ -47,6 +49,8 @@ export class FactCollector {
   #arrivals: { readonly tick: number; index: LogIndex }[] = []
   #dueIndex: LogIndex = 0
   #committedTick = 0
+  /** The entries up to `index` were committed promptly, but are not on this disk. The newest arrived at `tick`. */
+  #unsaved: { readonly tick: number; readonly index: LogIndex }[] = []
 
   constructor(settings: HealthSettings) {
     this.#timing = settings
@@ -65,8 +69,10 @@ export class FactCollector {
       this.#committedTick = tick
       this.#arrivals = []
       this.#dueIndex = 0
+      this.#unsaved = []
     }
     this.#noteEntries(Math.max(raft.lastIndex, raft.leaderCommit), tick)
+    this.#noteUnsaved(raft, last.commitIndex)
     // Followers that are as fast as this node's own disk hold up nothing.
     const wasIdle = last.commitIndex >= last.savedIndex
     if (wasIdle || commitIndex > Math.max(last.commitIndex, this.#dueIndex)) {
@@ -82,6 +88,7 @@ export class FactCollector {
       dueIndex: this.#dueIndex,
       readTicks: Math.min(raft.readTicks, tick - this.#leaderSinceTick),
       uncommittedTicks: commitIndex < raft.savedIndex ? tick - this.#committedTick : 0,
+      unsavedTicks: tick - (this.#unsaved[0]?.tick ?? tick),
     }
   }
 
@@ -89,6 +96,16 @@ export class FactCollector {
     const maxTicks = Math.max(this.#deadlineTicks, MAX_BACKOFF_MS / this.#timing.tickMs)
     if (!this.#wasServed) this.#backoffTicks = Math.min(2 * this.#backoffTicks, maxTicks)
     this.#wasServed = false
+  }
+
+  #noteUnsaved({ tick, commitIndex, savedIndex }: Status, lastCommitIndex: LogIndex): void {
+    while ((this.#unsaved[0]?.index ?? Number.POSITIVE_INFINITY) <= savedIndex)
+      this.#unsaved.shift()
+    const isNew = commitIndex > Math.max(lastCommitIndex, savedIndex, this.#dueIndex)
+    if (!isNew || this.#unsaved.length >= this.#deadlineTicks) return
+    const arrived = this.#arrivals.find(({ index }) => index >= commitIndex)?.tick ?? tick
+    if (tick - arrived > this.#timing.electionTimeoutMinTicks) return
+    this.#unsaved.push({ tick: arrived, index: commitIndex })
   }
 
   #noteEntries(index: LogIndex, tick: number): void {

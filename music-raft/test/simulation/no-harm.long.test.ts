@@ -8,8 +8,12 @@ import { SITUATIONS, served } from './no-harm.ts'
 // SEED=7 SEEDS=100 npm test -- no-harm runs other seeds.
 const FIRST = Number(process.env['SEED'] ?? 1)
 const SEEDS = Number(process.env['SEEDS'] ?? 5)
-/** With these, plain Raft keeps a leader that serves few writes or none. */
-const HELPED = ['hungDisk at the leader', 'noWayIn at the leader']
+/** With these, plain Raft keeps a leader that serves few writes or none. The policy must serve so many times as many. */
+const GAINS: Readonly<Record<string, number>> = {
+  'hungDisk at the leader': 1.5,
+  'noWayIn at the leader': 1.5,
+  leadersDiskTakes4s: 2,
+}
 
 const machine = await exampleMachine()
 
@@ -36,7 +40,9 @@ for (const situation of SITUATIONS) {
       policy.reads >= 0.95 * plain.reads && policy.writes >= 0.95 * plain.writes,
       `The policy does harm. ${figures}`,
     )
-    if (HELPED.includes(name))
-      assert(policy.writes >= 1.5 * plain.writes, `The policy does not help. ${figures}`)
+    assert(
+      policy.writes >= (GAINS[name] ?? 0) * plain.writes,
+      `The policy does not help. ${figures}`,
+    )
   })
 }
