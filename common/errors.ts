@@ -173,6 +173,11 @@ export const catalogue = {
     503,
     'The disk of this node has stopped finishing its work. Check the disk; no restart is needed.',
   ),
+  DATA_DIR_LOST: row(
+    status.UNAVAILABLE,
+    503,
+    'The data directory of this node was moved, replaced or deleted, so it takes no writes. Do not stop it: its last writes may be only in its memory. Put the directory back, or make a backup. Run: votelab doctor',
+  ),
   NO_LEADER: row(status.UNAVAILABLE, 503, 'No Leader Elected Yet'),
   NOT_LEADER: row(
     status.FAILED_PRECONDITION,

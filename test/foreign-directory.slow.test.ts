@@ -1,5 +1,5 @@
-// Another cluster's directory is put under each kind of running node. The node ends at its first change of a file, so
-// each cause of such a change has a run of its own.
+// Another cluster's directory is put under each kind of running node. The node ends at its next look or its first
+// change of a file, so each cause of such a change has a run of its own.
 import assert from 'node:assert/strict'
 import { cpSync, existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
@@ -71,11 +71,8 @@ describe('a running node whose data directory is replaced by another cluster’s
     await assertExits(cluster.node(1).child, () => cluster.node(1).add(`${Math.random()}`))
   })
 
-  test('an idle music node notices the swapped directory at its next periodic snapshot, and exits without modifying the files in it', async () => {
-    await using cluster = await RaftCluster.start({
-      size: 1,
-      env: { SNAPSHOT_INTERVAL_MS: '15000' },
-    })
+  test('an idle music node notices the swapped directory by itself, and exits without modifying the files in it', async () => {
+    await using cluster = await RaftCluster.start({ size: 1 })
     await sleep(5000) // it has saved its identity
     await assertExits(cluster.node(1).child, async () => undefined)
   })

@@ -4,11 +4,12 @@ import { constants as system } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { messageOf } from '../errors.ts'
 import { ConfigError } from '../process/config-error.ts'
-import { DirectoryGuard, type HeldLock } from './directory-guard.ts'
+import { DirectoryGuard } from './directory-guard.ts'
 import { syncDirectory } from './durable-file.ts'
 import { tryLock as tryToLock } from './file-lock.ts'
 import { type FileSystem, nodeFileSystem } from './file-system.ts'
 import { LOCK_FILE } from './in-use.ts'
+import type { HeldLock } from './locked-directory.ts'
 import { isMarkedByOther } from './restore-marker.ts'
 import {
   DataDirectoryInUse,

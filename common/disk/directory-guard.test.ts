@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
+import { promises } from 'node:fs'
 import { cp, mkdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
+import { eventually } from '../../test/child.ts'
 import { filesBelow } from '../../test/files-below.ts'
 import { temporaryFolder } from '../../test/leftovers.ts'
 import { needsShell } from '../../test/needs.ts'
@@ -76,11 +79,44 @@ for (const inner of ['.', 'data-1']) {
       await write(data)
     })
 
-    test('DirectoryGuard: if the data directory is deleted, writes fail with the system error and the node is not stopped', async (context) => {
+    test('DirectoryGuard: if the data directory is deleted, writes are refused and the node is not stopped', async (context) => {
       const data = await newDisk(context)
       data.guard.onForeignDisk(() => assert.fail('fatal'))
       await rm(data.path, { recursive: true })
-      await assert.rejects(write(data), /ENOENT/)
+      await assert.rejects(write(data), DirectoryNotLocked)
+      assert(data.guard.isDisplaced)
+    })
+
+    test('DirectoryGuard: without any write, an idle node learns that its log is gone, and that it is back', async (context) => {
+      const { path, guard } = await newDisk(context)
+      const [log, lines] = [join(path, inner, '1.log'), [] as string[]]
+      await writeFile(log, '')
+      const note = (line: unknown) => void lines.push(`${line}`)
+      guard.watch(join(path, inner), { error: note, info: note })
+      await rename(log, `${path}-log`)
+      await eventually('the guard has looked', () => guard.isDisplaced)
+      await rename(`${path}-log`, log)
+      assert.equal(await guard.look(), false)
+      assert.match(lines.join('\n'), /^.* is lost.*Do not stop it.*\n.* is back.*$/)
+    })
+
+    test('DirectoryGuard: a stat that fails for another reason than a missing file changes nothing, in either direction', async (context) => {
+      const { path, guard } = await newDisk(context)
+      const lookWith = async (code: string) => {
+        const { mock } = context.mock.method(promises, 'stat', () =>
+          Promise.reject(Object.assign(new Error(code), { code })),
+        )
+        syncBuiltinESMExports()
+        return guard.look().finally(() => {
+          mock.restore()
+          syncBuiltinESMExports()
+        })
+      }
+      const FAILURES = ['EMFILE', 'EIO', 'ESTALE', 'EACCES']
+      for (const code of FAILURES) assert.equal(await lookWith(code), false)
+      await rename(path, `${path}-away`)
+      assert(await guard.look())
+      for (const code of FAILURES) assert.equal(await lookWith(code), true)
     })
 
     test('the check for a disk swapped under a running node does not block writes if the disk id is merely corrupt or the lock file is deleted', async (context) => {

@@ -1,61 +1,88 @@
-import type { BigIntStats } from 'node:fs'
-import { readFile, stat } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { stat } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { CodedError } from '../errors.ts'
+import type { Logger } from '../process/logger.ts'
 import type { FileSystem } from './file-system.ts'
-import { IDENTITY_FILE, readDiskId } from './identity.ts'
-import { isInUse, LOCK_FILE } from './in-use.ts'
-import { DirectoryNotLocked, StorageFailure } from './storage-errors.ts'
+import { type Finding, type HeldLock, LockedDirectory } from './locked-directory.ts'
+import { DirectoryNotLocked, errnoOf, StorageFailure } from './storage-errors.ts'
 
-/** The lock file that this process holds. */
-export interface HeldLock {
-  readonly file: BigIntStats
-  /** What this process has written into it. */
-  readonly signature: string
+const LOOK_EVERY_MS = 1000
+
+/** What admission and readiness read. */
+export interface DirectoryState {
+  /** The path no longer leads to the files that the node has open, so what it writes there may be lost. */
+  readonly isDisplaced: boolean
 }
 
-/**
- * Keeps a process from changing any directory but the one that it has locked. A mount, a move or a copy can put another
- * one at its path, and Node.js cannot name a file relative to an open directory. So the path is examined before each
- * change:
- *
- * | at the path is | the change |
- * |---|---|
- * | the locked directory | is made |
- * | another disk's id | fails with `StorageFailure`, and the node ends |
- * | another directory without such an id, as a copy of its own | fails like on a full disk, so the node keeps its memory |
- * | no folder for the file, or an unreadable one | is tried, and fails with the error of the operating system |
- */
-export class DirectoryGuard {
-  readonly #path: string
-  readonly #lock: HeldLock
-  readonly #directory: BigIntStats
-  /** Empty until a new disk has got its identity. */
-  #diskIds: readonly string[]
-  /** The version of `identity.json` at the last full check, if that was passed. */
-  #passedVersion: string | null = null
-  #onForeignDisk: (error: StorageFailure) => void = () => undefined
-  #isReleased = false
+/** Why a node is not ready while its directory is displaced, and what to do. */
+export const DISPLACED = new CodedError('DATA_DIR_LOST').message
 
-  private constructor(
-    path: string,
-    lock: HeldLock,
-    directory: BigIntStats,
-    ids: readonly string[],
-  ) {
-    this.#path = path
-    this.#lock = lock
+/**
+ * Keeps a process from changing any directory but the one that it has locked, and tells a node when it must promise
+ * nothing more. A mount, a move or a copy can put another directory at its path, and Node.js cannot name a file relative
+ * to an open directory. So the path is examined before each change, and under a running node also once a second:
+ *
+ * | at the path is | the change | the node |
+ * |---|---|---|
+ * | the locked directory | is made | serves |
+ * | another disk's id | fails with `StorageFailure` | ends |
+ * | nothing, a copy, or a directory without the log | fails with `DirectoryNotLocked` | is displaced, and keeps its memory |
+ * | something that cannot be examined now | is refused, unless it would fail anyway | stays as it was |
+ */
+export class DirectoryGuard implements DirectoryState {
+  readonly #directory: LockedDirectory
+  readonly #listeners: (() => void)[] = []
+  #onForeignDisk: (error: StorageFailure) => void = () => undefined
+  #isDisplaced = false
+  #isReleased = false
+  /** Examinations overlap. These count them, so that a slow one does not overrule a later one. */
+  #begun = 0
+  #concluded = 0
+
+  private constructor(directory: LockedDirectory) {
     this.#directory = directory
-    this.#diskIds = ids
   }
 
   /** For a directory that has just been locked. */
   static async open(path: string, lock: HeldLock): Promise<DirectoryGuard> {
-    return new DirectoryGuard(path, lock, await stat(path, { bigint: true }), await diskIdsIn(path))
+    return new DirectoryGuard(await LockedDirectory.open(path, lock))
+  }
+
+  get isDisplaced(): boolean {
+    return this.#isDisplaced
   }
 
   /** `listener` also hears of changes whose errors are ignored, such as the removal of a picture. */
   onForeignDisk(listener: (error: StorageFailure) => void): void {
     this.#onForeignDisk = listener
+  }
+
+  /** `listener` is called when `isDisplaced` has changed. */
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  /**
+   * For a running node, whose appends to its open log pass no check. Looks at the path once a second until `release`,
+   * and logs what changes. `logFolder` must hold the log from now on.
+   */
+  watch(logFolder: string, log: Pick<Logger, 'error' | 'info'>): void {
+    this.#directory.expectLogIn(logFolder)
+    const { path } = this.#directory
+    this.onChange(() => {
+      if (this.#isDisplaced) log.error(`${path} is lost, so this node is not ready · ${DISPLACED}`)
+      else log.info(`${path} is back, so this node takes writes again`)
+    })
+    const lookLater = (): void => {
+      if (!this.#isReleased) setTimeout(() => this.look().then(lookLater), LOOK_EVERY_MS).unref()
+    }
+    lookLater()
+  }
+
+  /** Examines the path now. Resolves with `isDisplaced`, and never rejects. */
+  async look(): Promise<boolean> {
+    await this.#examine({ thorough: true })
+    return this.#isDisplaced
   }
 
   /** The lock is given up, so no change is allowed any more. */
@@ -65,40 +92,37 @@ export class DirectoryGuard {
 
   /** Rejects if the file at this path must not be created, replaced or deleted now. */
   async check(file: string): Promise<void> {
-    const found = await this.#examine()
-    if (this.#isReleased) throw new StorageFailure(`${this.#path} is no longer locked`)
-    if (found === 'foreign') {
-      const error = new StorageFailure(
-        `another disk has taken the place of ${this.#path} while the node ran`,
-      )
-      this.#onForeignDisk(error)
-      throw error
-    }
-    // With the dot, `stat` needs the right to enter the folder.
-    if (found === 'unlocked' && (await statOf(`${dirname(file)}/.`)) !== null) {
-      throw new DirectoryNotLocked(
-        `${this.#path} is not the directory that this process has locked`,
-      )
-    }
+    const found = await this.#examine({ thorough: this.#isDisplaced })
+    if (this.#isReleased) throw new StorageFailure(`${this.#directory.path} is no longer locked`)
+    if (found === 'foreign') throw this.#foreignDisk()
+    if (found === 'own') return
+    // A change in a folder that cannot be entered fails with a better error, that of the operating system.
+    if (this.#isDisplaced || (await canEnter(dirname(file)))) throw this.#notLocked()
   }
 
-  /** Whether the path no longer leads to the locked directory. */
-  async isDisplaced(): Promise<boolean> {
-    return (await this.#examine()) !== 'own'
+  /** Runs `work` after `check`. */
+  change<T>(file: string, work: () => Promise<T>): Promise<T> {
+    return this.check(file).then(() => this.unlessGone(work()))
+  }
+
+  /** Like `work`. But if that misses a file because the directory has just gone, it rejects with `DirectoryNotLocked`. */
+  unlessGone<T>(work: Promise<T>): Promise<T> {
+    return work.catch(async (error: unknown) => {
+      throw errnoOf(error) === 'ENOENT' && (await this.look()) ? this.#notLocked() : error
+    })
   }
 
   /** `fs`, with a check before each call that can change something by its path. */
   protect(fs: FileSystem): FileSystem {
-    const checked = <T>(path: string, change: () => Promise<T>): Promise<T> =>
-      this.check(path).then(change)
     return {
-      makeDirectory: (path) => checked(path, () => fs.makeDirectory(path)),
-      rename: (from, to) => checked(to, () => fs.rename(from, to)),
-      remove: (path) => checked(path, () => fs.remove(path)),
-      open: (path, mode) =>
-        mode === 'read' || mode === 'directory'
-          ? fs.open(path, mode)
-          : checked(path, () => fs.open(path, mode)),
+      makeDirectory: (path) => this.change(path, () => fs.makeDirectory(path)),
+      rename: (from, to) => this.change(to, () => fs.rename(from, to)),
+      remove: (path) => this.change(path, () => fs.remove(path)),
+      open: (path, mode) => {
+        if (mode === 'read') return fs.open(path, mode)
+        if (mode === 'directory') return this.unlessGone(fs.open(path, mode))
+        return this.change(path, () => fs.open(path, mode))
+      },
       list: fs.list.bind(fs),
       read: fs.read.bind(fs),
       readAt: fs.readAt.bind(fs),
@@ -109,47 +133,34 @@ export class DirectoryGuard {
     }
   }
 
-  async #examine(): Promise<'own' | 'foreign' | 'unlocked'> {
-    // A participant asks for every picture. While its identity is the same, unchanged file, one `stat` is enough.
-    const identity = await statOf(join(this.#path, IDENTITY_FILE))
-    const version =
-      identity && `${identity.dev} ${identity.ino} ${identity.ctimeNs} ${identity.size}`
-    if (version !== null && version === this.#passedVersion) return 'own'
-    // The ids come first, so that a new disk never adopts those of a directory that arrives between the two.
-    const ids = await diskIdsIn(this.#path)
-    const hasLock = await this.#hasLock()
-    if (hasLock && this.#diskIds.length === 0) this.#diskIds = ids
-    if (ids.some((id) => !this.#diskIds.includes(id))) return 'foreign'
-    if (!hasLock) return 'unlocked'
-    this.#passedVersion = ids.length === 0 ? null : version
-    return 'own'
+  async #examine(options: { readonly thorough: boolean }): Promise<Finding> {
+    this.#begun += 1
+    const number = this.#begun
+    const found = await this.#directory.examine(options)
+    if (this.#isReleased || found === 'unknown') return found
+    if (found === 'foreign') this.#onForeignDisk(this.#foreignDisk())
+    if (number < this.#concluded) return found
+    this.#concluded = number
+    if (this.#isDisplaced === (found !== 'own')) return found
+    this.#isDisplaced = found !== 'own'
+    for (const listener of this.#listeners) listener()
+    return found
   }
 
-  /** An equal inode number proves it. Another number proves nothing, because some file systems change them. */
-  async #hasLock(): Promise<boolean> {
-    const path = join(this.#path, LOCK_FILE)
-    const found = await statOf(path)
-    if (found === null) return isSameFile(await statOf(this.#path), this.#directory)
-    if (isSameFile(found, this.#lock.file)) return true
-    return (await textOf(path)) === this.#lock.signature && (await isInUse(this.#path))
+  #foreignDisk(): StorageFailure {
+    return new StorageFailure(
+      `another disk has taken the place of ${this.#directory.path} while the node ran`,
+    )
+  }
+
+  #notLocked(): DirectoryNotLocked {
+    return new DirectoryNotLocked(
+      `${this.#directory.path} is not the directory that this process has locked`,
+    )
   }
 }
 
-/** The identity of a picture node is in the directory itself, that of a Raft node in the folder that `current` names. */
-async function diskIdsIn(directory: string): Promise<readonly string[]> {
-  const current = (await textOf(join(directory, 'current'))).trim()
-  const folders = /^data-\d+$/.test(current) ? [directory, join(directory, current)] : [directory]
-  return (await Promise.all(folders.map(readDiskId))).filter((id) => id !== null)
-}
-
-function isSameFile(found: BigIntStats | null, known: BigIntStats): boolean {
-  return found?.dev === known.dev && found.ino === known.ino
-}
-
-function statOf(path: string): Promise<BigIntStats | null> {
-  return stat(path, { bigint: true }).catch(() => null)
-}
-
-function textOf(path: string): Promise<string> {
-  return readFile(path, 'utf8').catch(() => '')
+/** With the dot, `stat` needs the right to enter the folder. */
+function canEnter(folder: string): Promise<boolean> {
+  return stat(`${folder}/.`).then(Boolean, () => false)
 }

@@ -69,7 +69,10 @@ export class DiskFull extends Error {
   override readonly name = 'DiskFull'
 }
 
-/** Another directory is at the path of the locked one (directory-guard.ts). As on a full disk, the node waits. */
+/**
+ * The path does not lead to the locked directory. As on a full disk, nothing was changed, and the change can be tried
+ * again. What the node may promise meanwhile depends on the state of the guard (directory-guard.ts), not on this error.
+ */
 export class DirectoryNotLocked extends DiskFull {}
 
 /** The batch is larger than a segment. Nothing was written. */

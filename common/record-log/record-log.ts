@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { type FileSystem, nodeFileSystem, writeAll } from '../disk/file-system.ts'
 import {
   BatchTooLarge,
+  DirectoryNotLocked,
   DiskFull,
   isOutOfSpace,
   StorageFailure,
@@ -73,6 +74,8 @@ export class RecordLog implements AsyncDisposable {
   /** The next segment, if it is complete but there was no space to seal the active one. */
   #next: ActiveSegment | null = null
   #reserving: Promise<boolean> | null = null
+  /** Why the last attempt made no spare segment, if space was not the reason. */
+  #notLocked: DirectoryNotLocked | null = null
   #dropping: Promise<void> = Promise.resolve()
   #closing: Promise<void> | null = null
   #failure: Error | null = null
@@ -305,7 +308,10 @@ export class RecordLog implements AsyncDisposable {
   async #installNext(): Promise<ActiveSegment> {
     const spare = (await this.tryReserve()) ? this.#spare : null
     if (spare === null) {
-      throw new DiskFull(`no space for another log segment in ${this.#directory.path}.`)
+      throw (
+        this.#notLocked ??
+        new DiskFull(`no space for another log segment in ${this.#directory.path}.`)
+      )
     }
     const header = {
       key: randomKey(),
@@ -338,6 +344,7 @@ export class RecordLog implements AsyncDisposable {
       if (fd !== null) this.#spare = { fd, capacity: this.#capacity }
       return fd !== null
     } catch (error) {
+      this.#notLocked = error instanceof DirectoryNotLocked ? error : null
       if (isOutOfSpace(error)) return false
       throw this.#fail(error, 'preallocating a log segment')
     }
@@ -352,6 +359,7 @@ export class RecordLog implements AsyncDisposable {
         await this.#fs.remove(oldest.path)
         await this.#fs.sync(this.#directory.fd)
       } catch (error) {
+        if (error instanceof DirectoryNotLocked) return // the next call deletes it
         throw this.#fail(error, 'deleting a log segment')
       }
       this.#sealed.shift()

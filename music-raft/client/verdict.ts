@@ -51,6 +51,7 @@ const NOTHING_PROPOSED: ReadonlySet<string> = new Set([
   'NOT_LEADER',
   'OVERLOADED',
   'DISK_FULL',
+  'DATA_DIR_LOST',
   'STARTING',
   'STOPPING',
   'NOTHING_SENT',

@@ -45,14 +45,12 @@ async function open<State, C extends Commands<State>, Row>(
         ? null
         : new Certificates({ TLS_CERT: tls.certFile, TLS_KEY: tls.keyFile, TLS_CA: tls.caFile })
     data = await openDataDirectory(dataDir, `node ${id}`, { warn: (text) => log.warn(text) })
-    const platform = systemPlatform(
-      { directory: data.path, fileSystem: data.fileSystem },
-      grpcNetwork({ ...address, certificates }),
-    )
+    const platform = systemPlatform(data, grpcNetwork({ ...address, certificates }))
     const settings = settingsOf(id, members, join === true)
     const replica = new Replica(machine, warnings)
     const node = await openNode({ machine: replica, platform, settings, log })
     data.guard.onForeignDisk(node.fail)
+    data.guard.watch(node.disk.directory, log)
     const stopWatching = certificates?.watch(log)
     node.observe(new MemberWarnings(node, members, log, platform.clock))
     const running = new RunningNode(node, replica, { ...platform, log }, async () => {

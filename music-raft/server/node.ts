@@ -78,7 +78,7 @@ export async function openRaftNode(
   })
   const node: ReplicatedNode = await openNode({
     machine: replica,
-    platform: systemPlatform({ directory: data.path, fileSystem: data.fileSystem }, network),
+    platform: systemPlatform(data, network),
     settings: config,
     log,
     openRecording: async () => {
@@ -96,6 +96,7 @@ export async function openRaftNode(
   node.stopped.catch(fatal)
   data.guard.onForeignDisk(node.fail)
   const { member, disk } = node
+  data.guard.watch(disk.directory, log)
   const { recorder } = recording
 
   const counts = new EventCounts()
@@ -121,7 +122,8 @@ export async function openRaftNode(
     trailer.set('x-term', String(term))
   }
   const freeRatio = orLastKnown(async () => (await freeSpace(data.path)).ratio, 1)
-  const isReadable = orLastKnown(() => stat(data.path).then(Boolean, () => false), true)
+  // A restart would lose the memory of a node whose directory has gone.
+  const isReadable = orLastKnown(() => stat(data.path).then(Boolean, () => data.guard.look()), true)
   const queue = withBoundedLists(
     bindQueueService({
       limits: config.limits,

@@ -135,7 +135,7 @@ async function assemble<Outcome>(
   const identity = new IdentityFile(disk, platform.disk.fileSystem, fatal, clock)
   const membership = new KnownMembers(settings, machine, storage, log)
   const leadership = new Leadership(disk.found.hardState?.currentTerm ?? 0, clock)
-  const member = new LocalMember<Outcome>(settings, membership, leadership, clock)
+  const member = new LocalMember<Outcome>(settings, membership, leadership, clock, platform.guard)
   const { snapshot } = storage
   const transport = platform.network.connect({ settings, membership, leadership, snapshot, log })
   const tracker = new ConfigurationTracker(member, transport, identity)
@@ -143,7 +143,7 @@ async function assemble<Outcome>(
   // The checks of disks and states.
   const rollback = new StaleDiskDetector({ identity, storage, peers: transport, clock, fatal })
   const lostWrites = new LostWriteDetector({ member, identity, log, clock, fatal })
-  const diskSpace = new DiskSpaceMonitor(storage, log, fatal, clock)
+  const diskSpace = new DiskSpaceMonitor(storage, log, fatal, clock, member)
   const logger = new EventLogger(log, settings.id, clock, (id) =>
     id === settings.id ? startup.hadEntries : (rollback.positionOf(id)?.index ?? 0) > 0,
   )

@@ -27,6 +27,8 @@ export interface EndpointDependencies {
   readonly check: Pick<DivergenceGuard, 'divergence'>
 }
 
+const NEED_A_DISK: ReadonlySet<Request['type']> = new Set(['RequestVote', 'TimeoutNow'])
+
 /** What other nodes may ask of this one, and the checks that their messages pass before the core gets them. */
 export class NodeEndpoint implements Endpoint {
   readonly forwarded: Endpoint['forwarded']
@@ -47,7 +49,7 @@ export class NodeEndpoint implements Endpoint {
   }
 
   /**
-   * Throws CodedError: STARTING while there is no core; STOPPING, DISK_FULL, OVERLOADED or INVALID_ARGUMENT when the
+   * Throws CodedError: STARTING while there is no core; DATA_DIR_LOST for a vote that it could not keep; STOPPING, DISK_FULL, OVERLOADED or INVALID_ARGUMENT when the
    * leader offers leadership and this node cannot take it.
    */
   receive(message: Request): void {
@@ -60,6 +62,7 @@ export class NodeEndpoint implements Endpoint {
   #admit(message: Request): void {
     const { member, diskSpace, rollback } = this.#deps
     if (member.loop === null) throw new CodedError('STARTING')
+    if (member.isDisplaced && NEED_A_DISK.has(message.type)) throw new CodedError('DATA_DIR_LOST')
     if (message.type === 'TimeoutNow') {
       if (member.isDraining) throw new CodedError('STOPPING')
       if (diskSpace.isFull) throw new CodedError('DISK_FULL')

@@ -1,4 +1,5 @@
 import type { Clock } from '../../common/clock.ts'
+import type { DirectoryState } from '../../common/disk/directory-guard.ts'
 import { CodedError } from '../../common/errors.ts'
 import { isMember } from '../raft/configuration.ts'
 import type { NodeId } from '../raft/messages.ts'
@@ -29,6 +30,7 @@ export class LocalMember<Outcome = unknown> {
   isDraining = false
   /** The node takes no requests any more. */
   isEnded = false
+  readonly #directory: DirectoryState
   readonly #collector: FactCollector
   readonly #electionTimeoutMs: number
   /** Until the loop runs, this is a core with an empty log. */
@@ -39,9 +41,11 @@ export class LocalMember<Outcome = unknown> {
     membership: KnownMembers,
     leadership: Leadership,
     clock: Clock,
+    directory: DirectoryState = { isDisplaced: false },
   ) {
     const { id, initialConfiguration } = settings
     this.id = id
+    this.#directory = directory
     this.membership = membership
     this.leadership = leadership
     this.requests = new PendingRequests(settings.requestTimeoutMs, settings.maxRequests, clock)
@@ -75,6 +79,11 @@ export class LocalMember<Outcome = unknown> {
     if (this.loop === null || this.leadership.role === 'leader') return false
     const { configuration, isReportedRemoved } = this.membership
     return isReportedRemoved || !isMember(configuration, this.id)
+  }
+
+  /** Its data directory was moved, replaced or deleted. It takes no writes, and promises nothing (promise-filter.ts). */
+  get isDisplaced(): boolean {
+    return this.#directory.isDisplaced
   }
 
   /** The leader hint for clients. A node outside the cluster does not learn when that changes. */

@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { type Clock, systemClock } from '../../common/clock.ts'
+import type { DataDirectory } from '../../common/disk/data-directory.ts'
+import type { DirectoryState } from '../../common/disk/directory-guard.ts'
 import type { Network } from './peers/network.ts'
 import type { StorageOptions } from './storage/raft-storage.ts'
 
@@ -11,10 +13,14 @@ export interface Platform {
   readonly uuid: () => string
   /** `directory` is the data directory. The caller sees to it that no other process uses it. */
   readonly disk: Omit<StorageOptions, 'clock' | 'kinds'>
+  /** If it is missing, the directory cannot be displaced. */
+  readonly guard?: DirectoryState
   readonly network: Network
 }
 
 /** With the clock and the random numbers of the system. */
-export function systemPlatform(disk: Platform['disk'], network: Network): Platform {
-  return { clock: systemClock, random: Math.random, uuid: randomUUID, disk, network }
+export function systemPlatform(data: DataDirectory, network: Network): Platform {
+  const { path: directory, fileSystem, guard } = data
+  const disk = { directory, fileSystem }
+  return { clock: systemClock, random: Math.random, uuid: randomUUID, disk, guard, network }
 }

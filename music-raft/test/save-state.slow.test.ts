@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
-import { readIdentity } from '../shell/storage/identity.ts'
 import { Client } from './client.ts'
 import { NO_ELECTIONS, RaftCluster } from './cluster.ts'
 
@@ -12,13 +10,7 @@ test('if the data directories of running nodes are deleted, the SaveState RPC re
   const leader = await cluster.leader()
   await new Client(cluster).add('kept')
   await cluster.agree()
-  const { clusterId, lastApplied } = await leader.status()
-  // A node that writes its identity into a deleted folder ends.
-  await eventually('the nodes are at rest', async () => {
-    const all = await Promise.all(nodes.map(({ dataFolder }) => readIdentity(dataFolder)))
-    const indexes = all.flatMap((each) => [each?.committed, ...Object.values(each?.heard ?? {})])
-    return indexes.length === 9 && indexes.every((each) => each?.index === lastApplied)
-  })
+  const { clusterId } = await leader.status()
   const states = () => Promise.all(nodes.map(async (node) => (await node.status()).diskState))
   await assert.rejects(leader.call('admin', 'SaveState'), /files of this node are sound/)
   assert.deepEqual(await states(), ['in-use', 'in-use', 'in-use'])

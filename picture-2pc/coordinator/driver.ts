@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { status } from '@grpc/grpc-js'
 import { sleep, systemClock } from '../../common/clock.ts'
+import { DISPLACED } from '../../common/disk/directory-guard.ts'
 import type { StallDetector } from '../../common/disk/stall-detector.ts'
 import { CodedError } from '../../common/errors.ts'
 import type { Logger } from '../../common/process/logger.ts'
@@ -29,7 +30,7 @@ import type {
   TransactionId,
   VoteRequest,
 } from '../protocol/messages.ts'
-import type { DriverLog, DriverTiming } from '../shell/driver-dependencies.ts'
+import type { DriverGuard, DriverLog, DriverTiming } from '../shell/driver-dependencies.ts'
 import { EffectLoop } from '../shell/effect-loop.ts'
 import type { Reply as ParticipantReply } from '../shell/event-stream/events.ts'
 import { PendingCalls } from '../shell/pending-calls.ts'
@@ -62,6 +63,7 @@ export interface ParticipantLinks {
 export interface DriverDependencies extends DriverTiming {
   readonly core: Coordinator
   readonly wal: DriverLog<CoordinatorRecord, CoordinatorSnapshot>
+  readonly guard?: DriverGuard
   readonly participants: ParticipantLinks
   readonly log: Logger
   /** Milliseconds. */
@@ -124,10 +126,12 @@ export class Driver {
         if (tookMs > voteTimeout / 2) slowWritesMs += tookMs
         deps.saved(records, tookMs)
       },
+      blocked: () => this.#calls.rejectAll(new CodedError('OUTCOME_UNKNOWN', DISPLACED)),
       snapshot: () => ({ core: core.snapshot(), requests: deps.requests() }),
     })
     this.#space = new DiskSpaceMonitor({
       wal,
+      guard: deps.guard,
       log,
       clock,
       accepts: ACCEPTS,
@@ -157,7 +161,13 @@ export class Driver {
   get isReady(): boolean {
     const canBegin =
       !this.#stopping && !this.fenced && this.space !== 'none' && !this.disk.isStalled
-    return canBegin && this.#deps.core.allAccepted && this.slow.tooSlow.length === 0
+    const areAllThere = this.#deps.core.allAccepted && this.slow.tooSlow.length === 0
+    return canBegin && !this.isDisplaced && areAllThere
+  }
+
+  /** Whether the data directory was moved, replaced or deleted. Then no transaction begins or commits. */
+  get isDisplaced(): boolean {
+    return this.#deps.guard?.isDisplaced === true
   }
 
   /** Whether this coordinator is fenced: a participant has accepted another copy of it. */
@@ -184,10 +194,12 @@ export class Driver {
   #checkCanBegin(): void {
     if (this.#stopping) throw new CodedError('STOPPING')
     if (this.fenced) throw new CodedError('COORDINATOR_FENCED')
+    if (this.isDisplaced) throw new CodedError('DATA_DIR_LOST')
     this.#checkCanCall()
   }
 
   #checkCanCall(): void {
+    if (this.#loop.isBlocked) throw new CodedError('DATA_DIR_LOST')
     if (this.disk.isStalled) throw new CodedError('DISK_STALLED')
     if (this.#calls.isFull) throw new CodedError('OVERLOADED')
   }

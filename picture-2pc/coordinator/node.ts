@@ -112,7 +112,7 @@ export async function openCoordinator(
     isDiskStalled: () => driver.disk.isStalled,
     freeRatio: async () => {
       // Each call to a stalled disk would take another thread of the pool.
-      if (driver.disk.isStalled) return null
+      if (driver.disk.isStalled || guard.isDisplaced) return null
       return (await driver.disk.watch('read', freeSpace(data.path))).ratio
     },
     participants: async () => {
@@ -125,6 +125,7 @@ export async function openCoordinator(
   const driver = new Driver({
     core,
     wal,
+    guard,
     participants,
     log,
     fatal,
@@ -161,7 +162,8 @@ export async function openCoordinator(
   })
   const isLive = async () => {
     if (driver.disk.isStalled) return false
-    await driver.disk.watch('read', stat(data.path))
+    // A restart would lose the memory of a node whose directory has gone.
+    if (!guard.isDisplaced) await driver.disk.watch('read', stat(data.path))
     return driver.read(() => true)
   }
   const stopping = new AbortController()
@@ -193,6 +195,7 @@ export async function openCoordinator(
   })
   await driver.start(opened.incarnation)
   await opened.markBootstrapped()
+  guard.watch(data.path, log)
   const http = await startHttpServer(
     {
       host: config.HOST,
@@ -205,7 +208,10 @@ export async function openCoordinator(
     app,
   )
   rpc.setServing(true)
-  driver.disk.onChange((isStalled) => rpc.setServing(!isStalled && !driver.stopping))
+  const updateServing = () =>
+    rpc.setServing(!driver.disk.isStalled && !guard.isDisplaced && !driver.stopping)
+  driver.disk.onChange(updateServing)
+  guard.onChange(updateServing)
   const { port } = http
   log.info(`Node ${node} serves on port ${port}: ${core.committing} commits to deliver`)
   if (config.PAGE !== undefined) {

@@ -1,4 +1,5 @@
 import { systemClock } from '../../common/clock.ts'
+import { DISPLACED } from '../../common/disk/directory-guard.ts'
 import type { StallDetector } from '../../common/disk/stall-detector.ts'
 import { OlderCopy } from '../../common/disk/storage-errors.ts'
 import { CodedError } from '../../common/errors.ts'
@@ -14,7 +15,7 @@ import type {
 } from '../protocol/participant-io.ts'
 import type { ParticipantRecord } from '../protocol/participant-records.ts'
 import type { ParticipantSnapshot } from '../protocol/participant-state.ts'
-import type { DriverLog, DriverTiming } from '../shell/driver-dependencies.ts'
+import type { DriverGuard, DriverLog, DriverTiming } from '../shell/driver-dependencies.ts'
 import { EffectLoop } from '../shell/effect-loop.ts'
 import { PendingCalls } from '../shell/pending-calls.ts'
 import { DiskSpaceMonitor } from '../shell/storage/disk-space-monitor.ts'
@@ -42,6 +43,7 @@ export interface DriverDependencies extends DriverTiming {
   readonly core: Participant
   readonly wal: DriverLog<ParticipantRecord, ParticipantSnapshot>
   readonly disk: StallDetector
+  readonly guard?: DriverGuard
   readonly blobs: Pick<BlobStore, 'remove' | 'removed'>
   readonly staging: Pick<Staging, 'claim' | 'drop'>
   readonly decisions: Pick<DecisionClients, 'ask'>
@@ -80,10 +82,12 @@ export class Driver {
           : null,
       execute: (output) => this.#execute(output),
       saved: deps.saved,
+      blocked: () => this.#calls.rejectAll(new CodedError('OUTCOME_UNKNOWN', DISPLACED)),
       snapshot: () => core.state.snapshot(),
     })
     this.#space = new DiskSpaceMonitor({
       wal,
+      guard: deps.guard,
       log,
       clock,
       accepts: ACCEPTS,
@@ -104,8 +108,19 @@ export class Driver {
     return this.#space.space
   }
 
+  /** Whether the data directory was moved, replaced or deleted. Then this node promises nothing. */
+  get isDisplaced(): boolean {
+    return this.#deps.guard?.isDisplaced === true
+  }
+
+  /** Why no change is taken, where the core says DISK_FULL. */
+  get noSpace(): 'DATA_DIR_LOST' | 'DISK_FULL' {
+    return this.isDisplaced ? 'DATA_DIR_LOST' : 'DISK_FULL'
+  }
+
   /** Whether the disk has room for a picture. */
   async hasRoom(): Promise<boolean> {
+    if (this.isDisplaced) return false
     if (this.space !== 'plenty') {
       await this.#deps.blobs.removed() // there may be room now
       await this.#space.poll()
@@ -115,6 +130,7 @@ export class Driver {
 
   /** Gives the core the input that `input` makes with a new call id. Settles when the core has answered. */
   call(input: (callId: number) => ParticipantInput): Promise<Reply> {
+    if (this.#loop.isBlocked) return Promise.reject(new CodedError('DATA_DIR_LOST'))
     if (this.#calls.isFull) return Promise.reject(new CodedError('OVERLOADED'))
     return this.#calls.open((callId) => this.#loop.submit(input(callId)))
   }
@@ -122,6 +138,11 @@ export class Driver {
   /** Reads the state of the core, and resolves when what was read is durable. */
   read<T>(view: (core: Participant) => T): Promise<T> {
     return this.#loop.read(() => view(this.#deps.core))
+  }
+
+  /** Resolves when the inputs so far have had their effects. */
+  handled(): Promise<void> {
+    return this.#loop.inTurn(() => undefined)
   }
 
   /** Whether all inputs so far are handled, and their records are durable. */
@@ -143,11 +164,15 @@ export class Driver {
       case 'answer':
       case 'knows':
       case 'done':
-        this.#calls.settle(output.callId, output)
+        if (this.isDisplaced && isPromise(output)) {
+          this.#calls.fail(output.callId, new CodedError('DATA_DIR_LOST'))
+        } else this.#calls.settle(output.callId, output)
         break
-      case 'refuse':
-        this.#calls.fail(output.callId, new CodedError(output.reason))
+      case 'refuse': {
+        const { callId, reason } = output
+        this.#calls.fail(callId, new CodedError(reason === 'DISK_FULL' ? this.noSpace : reason))
         break
+      }
       case 'ask':
         this.#ask(output)
         break
@@ -230,6 +255,11 @@ const ACCEPTS = {
   deletesOnly: 'only deletes are accepted',
   none: 'only decisions on what has begun are accepted',
 } as const
+
+/** Whether the coordinator will rely on this node's disk because of this reply. */
+function isPromise(reply: Reply): boolean {
+  return reply.kind === 'vote' ? reply.vote.granted : ['ack', 'helloReply'].includes(reply.kind)
+}
 
 function past(decision: 'commit' | 'abort'): string {
   return decision === 'commit' ? 'committed' : 'aborted'

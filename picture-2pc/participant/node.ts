@@ -125,6 +125,7 @@ export async function openParticipant(
     core,
     wal,
     disk: stalls,
+    guard,
     blobs,
     staging,
     decisions,
@@ -170,7 +171,11 @@ export async function openParticipant(
   })
   let isStopping = false
   server.setServing(true)
-  stalls.onChange((isStalled) => server.setServing(!isStalled && !isStopping))
+  const updateServing = () =>
+    server.setServing(!stalls.isStalled && !guard.isDisplaced && !isStopping)
+  stalls.onChange(updateServing)
+  guard.onChange(updateServing)
+  guard.watch(data.path, log)
   const { prepared } = core.state
   log.info(
     `Node ${node} serves on port ${server.port}: ${pictures.size} pictures, ${prepared.size} transactions in doubt`,
@@ -178,7 +183,8 @@ export async function openParticipant(
   return {
     port: server.port,
     isLive: async () => {
-      await stat(data.path)
+      // A restart would lose the memory of a node whose directory has gone.
+      if (!guard.isDisplaced) await stat(data.path)
       return driver.read(() => !stalls.isStalled)
     },
     close: async () => {

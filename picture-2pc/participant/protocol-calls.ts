@@ -39,7 +39,10 @@ export class ProtocolCalls {
       wallTime: Date.now(),
     }))
     const { vote } = expectReply(reply, 'vote')
-    if (!vote.granted) return { voteGranted: false, nodeId: node, reason: vote.reason }
+    if (!vote.granted) {
+      const reason = vote.reason === 'DISK_FULL' ? driver.noSpace : vote.reason
+      return { voteGranted: false, nodeId: node, reason }
+    }
     const { likes, position, replaces = false } = vote
     return { voteGranted: true, nodeId: node, likes, position, replaces }
   }

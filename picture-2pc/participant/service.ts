@@ -190,15 +190,16 @@ function reads(deps: ServiceDependencies) {
     Status: async ({ checkDisk, verifyLog, checkWrite }) => {
       if (checkWrite) await stopOnFailure(deps, blobs.tryWrite())
       const disk = checkDisk ? await deps.checkDisk(verifyLog) : null
+      const dataDirLost = driver.isDisplaced
       const free =
-        disk?.condition === 'deleted'
-          ? { bytes: disk.freeBytes, ratio: 0 }
+        disk?.condition === 'deleted' || dataDirLost
+          ? { bytes: disk?.freeBytes ?? Number.POSITIVE_INFINITY, ratio: 0 }
           : await blobs.freeSpace()
       const status = await driver.read((core) =>
         readStatus(core, node, driver.space, free, forcedWrites()),
       )
       const damagedPictures = disk?.condition === 'sound' ? await deps.countDamage() : 0
-      return { ...status, disk: disk && { ...disk, damagedPictures } }
+      return { ...status, dataDirLost, disk: disk && { ...disk, damagedPictures } }
     },
   } satisfies Unary
 }
@@ -246,7 +247,7 @@ async function store(
   bytes: AsyncIterable<Uint8Array>,
 ) {
   const { node, driver, blobs, maxPictureBytes } = deps
-  if (!(await driver.hasRoom())) throw new CodedError('DISK_FULL')
+  if (!(await driver.hasRoom())) throw new CodedError(driver.noSpace)
   const staged = await stopOnFailure(deps, blobs.receive(bytes, maxPictureBytes))
   const picture = { ...staged, likes: 0, uploadTime: Date.now() }
   try {
@@ -289,14 +290,14 @@ function stage(deps: ServiceDependencies) {
       throw new CodedError('UNKNOWN_COORDINATOR')
     }
     widenWindow(call, TRANSFER_WINDOW_BYTES, LARGE_CHUNK_BYTES)
-    if (!(await driver.hasRoom())) throw new CodedError('DISK_FULL')
+    if (!(await driver.hasRoom())) throw new CodedError(driver.noSpace)
     const staged = await stopOnFailure(deps, staging.receive(id, bytes, maxPictureBytes))
     // The call has ended if the disk was stalled meanwhile.
     if (!call.writableEnded) {
       call.write({ size: staged.size, sha256: Buffer.from(staged.sha256, 'hex') })
       await over()
     }
-    await staging.withdraw(id, () => driver.read(() => null))
+    await staging.withdraw(id, () => driver.handled())
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Clock } from '../../common/clock.ts'
+import type { DirectoryGuard } from '../../common/disk/directory-guard.ts'
 import type { WriteAheadLog } from './storage/write-ahead-log.ts'
 
 /** What the drivers of the coordinator and of a participant need of the write-ahead log. */
@@ -6,6 +7,9 @@ export type DriverLog<R, S> = Pick<
   WriteAheadLog<R, S>,
   'append' | 'checkpoint' | 'checkpointDue' | 'close' | 'space' | 'refreshSpace'
 >
+
+/** What they need to know of the data directory. The simulation has none. */
+export type DriverGuard = Pick<DirectoryGuard, 'isDisplaced' | 'onChange'>
 
 /** A driver's time. A real node leaves both out; the simulation passes its virtual clock and varies the ticks. */
 export interface DriverTiming {

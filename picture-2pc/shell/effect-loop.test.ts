@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict'
+import { rename } from 'node:fs/promises'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { systemClock } from '../../common/clock.ts'
+import { openDataDirectory } from '../../common/disk/data-directory.ts'
+import { eventually } from '../../test/child.ts'
+import { temporaryFolder } from '../../test/leftovers.ts'
+import { needsShell } from '../../test/needs.ts'
 import { EffectLoop, type Effects } from './effect-loop.ts'
+import { readWal, WriteAheadLog } from './storage/write-ahead-log.ts'
 
 type Output =
   | { force: string }
@@ -14,7 +21,7 @@ function looped({
   checkpointDue = false,
   ...more
 }: { checkpointDue?: boolean } & Partial<
-  Pick<Effects<readonly Output[], Output, string, string>, 'clock' | 'ticks'>
+  Pick<Effects<readonly Output[], Output, string, string>, 'clock' | 'ticks' | 'wal'>
 > = {}) {
   const events: string[] = []
   const saves: (() => void)[] = []
@@ -194,3 +201,29 @@ test('EffectLoop: clock ticks are scheduled only while the protocol state machin
   assert.equal(timers.length, 0)
   assert.deepEqual(events, ['a', 'b', 'c', 'tick', 'tick'])
 })
+
+for (const comesBack of [true, false]) {
+  test(`a loop whose log needs a new file while the data directory is away sends nothing, can be read, and ${comesBack ? 'writes each record once when it is back' : 'can be stopped'}`, {
+    skip: needsShell,
+  }, async () => {
+    await using data = await openDataDirectory(join(temporaryFolder('loop-'), 'data'), 'the test')
+    const options = { fileSystem: data.fileSystem, segmentBytes: 2048 }
+    const { wal } = await WriteAheadLog.open<string, string>(data.path, options)
+    await wal.refreshSpace()
+    const { loop, events } = looped({ wal })
+    await rename(data.path, `${data.path}-away`)
+    const records = [...'abcde'].map((letter) => ({ text: letter.repeat(600) }))
+    loop.submit([...records.map((force) => ({ force: force as never })), { say: 'yes' }])
+    await eventually('the loop is blocked', () => loop.isBlocked)
+    assert.equal(await loop.read(() => 'memory'), 'memory')
+    if (comesBack) {
+      assert.deepEqual(events, [])
+      await rename(`${data.path}-away`, data.path)
+      await loop.inTurn(() => undefined)
+      assert.deepEqual((await readWal(data.path)).records, records)
+    }
+    await loop.stop()
+    assert.deepEqual(events, comesBack ? ['yes'] : [])
+    await wal.close()
+  })
+}

@@ -1,5 +1,6 @@
-import { type Clock, nextTurn } from '../../common/clock.ts'
+import { type Clock, nextTurn, sleep } from '../../common/clock.ts'
 import type { StallDetector } from '../../common/disk/stall-detector.ts'
+import { DirectoryNotLocked } from '../../common/disk/storage-errors.ts'
 import type { WriteAheadLog } from './storage/write-ahead-log.ts'
 
 /** The state machine of a protocol. It takes one input after the other, and returns the effects of each, in order. */
@@ -33,6 +34,8 @@ export interface Effects<I, O, R, S> {
   execute(output: O): void
   /** Called when these records are durable. */
   saved?(records: readonly R[], tookMs: number): void
+  /** Called when `isBlocked` has become true. */
+  blocked?(): void
   /** The state after all records so far. */
   snapshot(): S
   /** Called when the log cannot be written. The process must stop. */
@@ -41,6 +44,7 @@ export interface Effects<I, O, R, S> {
 
 /** A record that nobody waits for is written after this time at the latest. */
 const SAVE_AFTER_MS = 1000
+const BLOCKED_RETRY_MS = 500
 
 /**
  * The main loop of a process. In each turn it gives the inputs to the core, makes the records durable, and only then
@@ -63,6 +67,8 @@ export class EffectLoop<I, O, R, S> {
   #running: Promise<void> | null = null
   #checkpointing: Promise<void> = Promise.resolve()
   #stopped = false
+  #isStopping = false
+  #isBlocked = false
 
   constructor(effects: Effects<I, O, R, S>) {
     this.#effects = effects
@@ -78,6 +84,14 @@ export class EffectLoop<I, O, R, S> {
     return this.#inbox.length === 0 && this.#running === null && this.#unsaved.length === 0
   }
 
+  /**
+   * The log needs a new file while the data directory is displaced. Until that is back, the loop handles no input and
+   * executes no output. The process stays, because its memory may be the last copy of its state.
+   */
+  get isBlocked(): boolean {
+    return this.#isBlocked
+  }
+
   submit(input: I): void {
     if (this.#stopped) return
     this.#inbox.push(input)
@@ -86,9 +100,14 @@ export class EffectLoop<I, O, R, S> {
 
   /**
    * Reads the state of the core. The answer comes when all forced records that led to this state are durable, so that
-   * nobody sees a change which a crash could undo.
+   * nobody sees a change which a crash could undo. A blocked loop answers at once, so that a repair can save its state.
    */
   read<T>(view: () => T): Promise<T> {
+    return this.#isBlocked ? Promise.resolve().then(view) : this.inTurn(view)
+  }
+
+  /** Like `read`, but always after the inputs so far and their outputs. */
+  inTurn<T>(view: () => T): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.#stopped) return reject(new Error('the loop is stopped'))
       this.#inbox.push(() => {
@@ -119,7 +138,7 @@ export class EffectLoop<I, O, R, S> {
     } catch (error) {
       this.#stopped = true
       this.#inbox = [] // otherwise the loop would be scheduled again
-      this.#effects.fatal(error)
+      if (!(error instanceof DirectoryNotLocked)) this.#effects.fatal(error)
     }
   }
 
@@ -157,10 +176,34 @@ export class EffectLoop<I, O, R, S> {
     this.#unsaved = []
     if (records.length === 0) return
     const began = this.now
-    const { wal, disk, saved } = this.#effects
-    const written = wal.append(records)
-    await (disk?.watch('log', written) ?? written)
-    saved?.(records, this.now - began)
+    try {
+      await this.#append(records)
+    } catch (error) {
+      await this.#retryWhileBlocked(error)
+    }
+    this.#effects.saved?.(records, this.now - began)
+  }
+
+  #append(records: readonly R[]): Promise<void> {
+    const written = this.#effects.wal.append(records)
+    return this.#effects.disk?.watch('log', written) ?? written
+  }
+
+  /** Rejects with DirectoryNotLocked only if the process stops. */
+  async #retryWhileBlocked(first: unknown): Promise<void> {
+    for (let error = first; error !== null; ) {
+      if (!(error instanceof DirectoryNotLocked) || this.#isStopping) throw error
+      if (!this.#isBlocked) {
+        this.#isBlocked = true
+        this.#effects.blocked?.()
+      }
+      await sleep(this.#effects.clock, BLOCKED_RETRY_MS)
+      error = await this.#append([]).then(
+        () => null,
+        (again: unknown) => again,
+      )
+    }
+    this.#isBlocked = false
   }
 
   #tickLater(): void {
@@ -191,6 +234,7 @@ export class EffectLoop<I, O, R, S> {
 
   /** Handles the inputs that are waiting, and closes the log. */
   async stop(): Promise<void> {
+    this.#isStopping = true
     while (this.#inbox.length > 0 || this.#running !== null) {
       await (this.#running ?? nextTurn(this.#effects.clock))
     }

@@ -105,20 +105,28 @@ describe('edge cases of the repair command', { concurrency: 3 }, () => {
     assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
   })
 
-  test('repairing a running coordinator whose disk was deleted loses no transaction, not even one that commits during the repair', async () => {
-    await using cluster = await OperatedCluster.start()
-    await cluster.upload('a')
-    await rm(cluster.diskOf(COORDINATOR), { recursive: true })
-    const [finding] = await maintenance.diagnose(cluster.inventory(), { verify: false })
-    assert.deepEqual(finding?.next, [{ do: 'repair', node: COORDINATOR, keepRunning: true }])
-    await (await cluster.plan(COORDINATOR)).saveState?.()
-    assert.equal((await cluster.request('/like/a', ONCE)).status, 200)
-    await cluster.stop(COORDINATOR)
-    assert.deepEqual(await cluster.heal(), [`repair-unfinished ${COORDINATOR}`])
-    assert.deepEqual(cluster.losses, [])
-    assert.equal((await cluster.request('/like/a', ONCE)).status, 200)
-    assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
-  })
+  for (const [lost, likeStatus] of [
+    ['', 503],
+    ['identity.json', 200],
+  ] as const)
+    test(`repairing a running coordinator whose ${lost || 'disk'} was deleted loses no transaction, whether or not one commits during the repair`, async () => {
+      await using cluster = await OperatedCluster.start()
+      await cluster.upload('a')
+      await rm(join(cluster.diskOf(COORDINATOR), lost), { recursive: true })
+      const [finding] = await maintenance.diagnose(cluster.inventory(), { verify: false })
+      assert.deepEqual(finding?.next, [{ do: 'repair', node: COORDINATOR, keepRunning: true }])
+      await (await cluster.plan(COORDINATOR)).saveState?.()
+      await eventually(
+        'it has looked',
+        async () => (await cluster.request('/readyz')).status === likeStatus,
+      )
+      assert.equal((await cluster.request('/like/a', ONCE)).status, likeStatus)
+      await cluster.stop(COORDINATOR)
+      assert.deepEqual(await cluster.heal(), [`repair-unfinished ${COORDINATOR}`])
+      assert.deepEqual(cluster.losses, [])
+      assert.equal((await cluster.request('/like/a', ONCE)).status, 200)
+      assert.match((await cluster.request('/search/a')).text, /"likes":1,/)
+    })
 
   test('with no participant’s disk intact, repair recovers the pictures from a running node’s memory and the files left on a damaged disk', async () => {
     await using cluster = await OperatedCluster.start()

@@ -14,7 +14,7 @@ export function refusal({ httpStatus, code, message }: CodedError): HttpResponse
 const RETRYABLE: ReadonlySet<ErrorCode> = new Set([
   ...(['NO_LEADER', 'NOT_LEADER', 'OVERLOADED', 'TOO_MANY_CALLS', 'DISK_FULL'] as const),
   ...(['STARTING', 'STOPPING', 'REQUEST_TIMEOUT', 'MEMBERSHIP_REFUSED'] as const),
-  ...(['TRANSFER_FAILED', 'CALLER_GONE'] as const),
+  ...(['TRANSFER_FAILED', 'CALLER_GONE', 'DATA_DIR_LOST'] as const),
 ])
 
 /** After these errors a write may have taken effect, or may still do so. */

@@ -8,7 +8,7 @@ import { FactCollector } from './facts.ts'
 import { transferOf } from './hand-over.ts'
 import { troubleOf } from './overdue.ts'
 
-const FIT = { isDiskFull: false, hasDiverged: false, pausedMs: 0 }
+const FIT = { isDiskFull: false, hasDiverged: false, pausedMs: 0, displacedMs: 0 }
 
 /** Node 1 leads, and has served the probe of every node. */
 function led(size: number): JudgedCluster {

@@ -17,6 +17,11 @@ const ABSTAIN_ELECTIONS = { diskStalled: 0, unreachable: 2, commitStalled: 3 }
 /** A small state pauses for long only on a busy machine, and is seldom worth a change of the leader. */
 const MAX_PAUSE_MS = { small: 1000, large: 250 }
 const LARGE_BYTES = 64 * 1024 * 1024
+/**
+ * Often all directories are moved at once, and each node looks at its own once a second. A successor that has not looked
+ * yet would end this term and get no votes. Then no leader would serve reads and backups.
+ */
+const ALL_HAVE_LOOKED_MS = 2500
 
 interface Transfer {
   readonly timeoutMs: number
@@ -31,11 +36,14 @@ interface Condition {
   readonly hasDiverged: boolean
   /** For how long it has paused for a snapshot (`ReadyLoop.pause`), if writes wait. */
   readonly pausedMs: number
+  /** For how long its data directory has been displaced. */
+  readonly displacedMs: number
 }
 
 /** The orderly transfer (§3.10) that a leader should try. null: there is no need. */
 export function transferOf(facts: Facts, condition: Condition): Transfer | null {
-  if (condition.isDiskFull) return { timeoutMs: 5000, retryMs: 5000, except: [] }
+  const isDiskUnfit = condition.isDiskFull || condition.displacedMs >= ALL_HAVE_LOOKED_MS
+  if (isDiskUnfit) return { timeoutMs: 5000, retryMs: 5000, except: [] }
   const { snapshot, peers } = facts.raft
   // A transfer blocks writes, and a follower in trouble would cost a failed election or a long transfer.
   const except = peers.filter((peer) => troubleOf(peer, facts) !== null).map(({ id }) => id)
@@ -66,6 +74,8 @@ function whyStopped(facts: Facts, savingTicks: number): HandOver['reason'] | nul
   const able = active.filter(({ state }) => state !== 'snapshot')
   const couldElect = isMajority(facts.raft, able.length) || active.some((it) => it.hearsCandidate)
   if (!couldElect) return null
+  // Its own disk is still writing an entry that the followers had stored in good time. Disks that are all slow differ.
+  if (facts.unsavedTicks >= facts.backoffTicks) return 'diskStalled'
   const heard = active.filter(({ unheardTicks }) => unheardTicks < facts.backoffTicks)
   if (!isMajority(facts.raft, heard.length + 1)) return 'unreachable'
   return facts.uncommittedTicks >= facts.backoffTicks ? 'commitStalled' : null

@@ -20,6 +20,7 @@ export interface LeaderMonitorDependencies {
 export class LeaderMonitor implements Observer {
   readonly #deps: LeaderMonitorDependencies
   readonly #logged = new Map<NodeId, FollowerTrouble | null>()
+  #displacedSince: number | null = null
   #transferAt = Number.NEGATIVE_INFINITY
 
   constructor(deps: LeaderMonitorDependencies) {
@@ -28,6 +29,7 @@ export class LeaderMonitor implements Observer {
 
   leaderChanged(): void {
     this.#logged.clear()
+    this.#displacedSince = null
     // The writes that a paused node has taken as the leader would wait until the pause ends. A retry is answered sooner.
     const { loop, leadership, requests, log } = this.#deps.member
     if (loop?.isPaused && leadership.role !== 'leader') requests.covered(log.lastIndex)
@@ -42,11 +44,16 @@ export class LeaderMonitor implements Observer {
     const { loop, leadership, requests } = member
     if (loop === null || leadership.role !== 'leader') return
     const facts = member.facts()
-    for (const input of leaderInputs(facts, loop.savingTicks)) loop.submit(input)
+    // The others may be displaced too, and then nobody could be elected. So such a leader only tries a transfer.
+    const inputs = member.isDisplaced ? [] : leaderInputs(facts, loop.savingTicks)
+    for (const input of inputs) loop.submit(input)
+    this.#displacedSince = member.isDisplaced ? (this.#displacedSince ?? clock.now()) : null
+    const displacedMs = clock.now() - (this.#displacedSince ?? clock.now())
     for (const peer of facts.raft.peers) this.#logChange(peer.id, troubleOf(peer, facts))
     const hasDiverged = check.divergence !== null
     const pausedMs = requests.hasWrites ? loop.pausedForMs : 0
-    const transfer = transferOf(facts, { isDiskFull: diskSpace.isFull, hasDiverged, pausedMs })
+    const isDiskFull = diskSpace.isFull
+    const transfer = transferOf(facts, { isDiskFull, hasDiverged, pausedMs, displacedMs })
     if (transfer === null || clock.now() < this.#transferAt) return
     this.#transferAt = Number.POSITIVE_INFINITY
     const { timeoutMs, retryMs, except } = transfer

@@ -1,3 +1,4 @@
+import { DISPLACED } from '../../../common/disk/directory-guard.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import type { NodeId } from '../../raft/messages.ts'
 import type { RaftEvent } from '../../raft/ready.ts'
@@ -63,6 +64,7 @@ export class Readiness implements Observer {
     const { loop, isDraining, isOutside, leadership, membership } = this.#deps.member
     if (this.#deps.check.divergence !== null) return "Its state differs from the leader's."
     if (isDraining) return 'It is stopping.'
+    if (this.#deps.member.isDisplaced) return DISPLACED
     if (loop === null) return 'It does not know yet whether its cluster has begun.'
     if (isOutside) return NO_MEMBER
     if (loop.isRestoring) return 'It is loading a snapshot from the leader.'

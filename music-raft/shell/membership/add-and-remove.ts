@@ -36,6 +36,7 @@ export class MemberChanges {
       return member.raft.configurationIndex
     }
     await this.#probeQuorum(change)
+    if (member.isDisplaced) throw new CodedError('DATA_DIR_LOST')
     const done = await member.request((requestId) => ({
       kind: 'changeMembership',
       requestId,

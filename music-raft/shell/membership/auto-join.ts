@@ -73,7 +73,7 @@ export class AutoJoin implements Observer {
     }
     const answer = await transport.position(id, RPC_TIMEOUT_MS)
     if (answer?.clusterId !== member.membership.clusterId()) return
-    if (!this.#awaited.includes(id)) return
+    if (!this.#awaited.includes(id) || member.isDisplaced) return
     if (member.leadership.role !== 'leader') return this.#campaign()
     const change: MembershipChange = configuration.learners.some((learner) => learner.id === id)
       ? { kind: 'promote', id }

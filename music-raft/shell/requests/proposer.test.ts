@@ -11,6 +11,7 @@ async function entryOf(command: string, triedFrom: number, oldest: number): Prom
   let written = ''
   const proposer = new Proposer<null>({
     member: {
+      isDisplaced: false,
       leadership: { role: 'leader' },
       membership: { clusterId: () => 'c', allSupport: (kind) => (KINDS[kind] ?? 0) <= oldest },
       request: async (inputOf) => {

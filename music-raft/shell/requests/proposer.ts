@@ -1,5 +1,6 @@
 import { CodedError, messageOf } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/process/logger.ts'
+import { keptBytes } from '../kept-bytes.ts'
 import type { LocalMember } from '../local-member.ts'
 import type { ForwardResult } from '../peers/network.ts'
 import type { Proposal, StateMachine } from '../state-machine.ts'
@@ -8,7 +9,7 @@ import { codedError, FORGOTTEN, SessionExpired } from './errors.ts'
 import { Refused } from './pending-requests.ts'
 
 export interface ProposerDependencies<Outcome> {
-  readonly member: Pick<LocalMember<Outcome>, 'request'> & {
+  readonly member: Pick<LocalMember<Outcome>, 'request' | 'isDisplaced'> & {
     readonly leadership: Pick<LocalMember['leadership'], 'role'>
     readonly membership: Pick<LocalMember['membership'], 'clusterId' | 'allSupport'>
   }
@@ -34,11 +35,13 @@ export class Proposer<Outcome> {
     // No write is acknowledged before the cluster has an id. discover-cluster.ts relies on that.
     if (membership.clusterId() === '') throw new Refused('starting', null)
     const retry = write.triedFrom > 0 ? machine.asRetry?.(write.data, write.triedFrom) : undefined
-    const { command, data } = retry && membership.allSupport(retry.command) ? retry : write
+    const chosen = retry && membership.allSupport(retry.command) ? retry : write
+    const [command, data] = [chosen.command, keptBytes(chosen.data)]
     if (!Object.hasOwn(machine.kinds, command)) {
       throw new CodedError('INVALID_ARGUMENT', 'the command cannot be read')
     }
     const isLeader = leadership.role === 'leader'
+    if (isLeader && member.isDisplaced) throw new CodedError('DATA_DIR_LOST')
     // Checks the kind of the write itself, even if a retry entry wraps it.
     if (isLeader && !membership.allSupport(write.command))
       throw new CodedError('UPGRADE_UNFINISHED')

@@ -40,6 +40,7 @@ function router(situation: Situation): Router {
   } = situation
   return new Router({
     member: {
+      isDisplaced: false,
       id: 1,
       isOutside: false,
       isEnded: false,
@@ -179,6 +180,7 @@ test('rolling upgrade: the leader does not use the newer log entry type for retr
   const known = ['ADD']
   const proposer = new Proposer<number>({
     member: {
+      isDisplaced: false,
       leadership: { role: 'leader' },
       membership: { clusterId: () => 'c', allSupport: (kind) => known.includes(kind) },
       request: async (input) => {

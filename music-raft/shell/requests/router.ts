@@ -21,7 +21,7 @@ export interface Write extends Proposal {
 }
 
 export interface RouterDependencies {
-  readonly member: Pick<LocalMember, 'id' | 'isOutside' | 'isEnded'> & {
+  readonly member: Pick<LocalMember, 'id' | 'isOutside' | 'isEnded' | 'isDisplaced'> & {
     readonly leadership: Pick<Leadership, 'leaderId' | 'waitForNewLeader'>
     readonly loop: Pick<Status, 'lastApplied' | 'tick'> | null
   }
@@ -46,7 +46,13 @@ const DEADLINE_MARGIN_MS = 100
 
 const LEADER_CHANGED: readonly string[] = ['notLeader', 'transferring']
 /** These refusals are transient too, but last longer. */
-const TRANSIENT: readonly string[] = [...LEADER_CHANGED, 'starting', 'replaced', 'DISK_FULL']
+const TRANSIENT: readonly string[] = [
+  ...LEADER_CHANGED,
+  'starting',
+  'replaced',
+  'DISK_FULL',
+  'DATA_DIR_LOST',
+]
 
 /** Routes a write to the leader: proposes it on this node, or forwards it (§6.2). */
 export class Router {
@@ -75,6 +81,7 @@ export class Router {
       const write = unknown === null ? asked : { ...asked, triedFrom }
       if (member.isEnded) throw unknown ?? new CodedError('STOPPING')
       if (member.isOutside) throw unknown ?? new NoMember()
+      if (member.isDisplaced) throw unknown ?? new CodedError('DATA_DIR_LOST')
       const leader = leadership.leaderId
       if (leader === null && !asked.isPatient) throw unknown ?? new Refused('notLeader', null)
       try {

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../common/clock.ts'
-import { DiskFull } from '../../../common/disk/storage-errors.ts'
+import { DirectoryNotLocked, DiskFull } from '../../../common/disk/storage-errors.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import type { SnapshotPoint } from '../../raft/compaction.ts'
 import type { Entry, SnapshotMetadata } from '../../raft/messages.ts'
@@ -128,7 +128,9 @@ export class Compactor {
       if (snapshot !== null) onSnapshot(snapshot)
     } catch (error) {
       if (error === this.#stopping.signal.reason) return
-      if (error instanceof DiskFull) {
+      if (error instanceof DirectoryNotLocked) {
+        log.warn('no snapshot is taken until the data directory is back')
+      } else if (error instanceof DiskFull) {
         log.error(
           { err: error },
           'the disk has no space for a snapshot: until it has, the log grows',

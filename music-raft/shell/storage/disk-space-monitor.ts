@@ -1,4 +1,5 @@
 import { type Clock, systemClock } from '../../../common/clock.ts'
+import type { DirectoryState } from '../../../common/disk/directory-guard.ts'
 import { CodedError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import type { Observer } from '../observer.ts'
@@ -27,6 +28,7 @@ export class DiskSpaceMonitor implements Observer {
    */
   #admittedBytes = 0
   readonly #clock: Clock
+  readonly #directory: DirectoryState
   #checkAt = Number.NEGATIVE_INFINITY
 
   constructor(
@@ -34,11 +36,13 @@ export class DiskSpaceMonitor implements Observer {
     log: Logger,
     fatal: (error: unknown) => void,
     clock: Clock = systemClock,
+    directory: DirectoryState = { isDisplaced: false },
   ) {
     this.#storage = storage
     this.#log = log
     this.#fatal = fatal
     this.#clock = clock
+    this.#directory = directory
   }
 
   get isFull(): boolean {
@@ -65,6 +69,7 @@ export class DiskSpaceMonitor implements Observer {
 
   async #admitIfRoom<T>(bytes: number, run: () => Promise<T>): Promise<T> {
     if (!this.#full && !this.#hasRoomFor(bytes)) await this.#probe(bytes)
+    if (this.#directory.isDisplaced) throw new CodedError('DATA_DIR_LOST')
     // Other writes may have taken the room meanwhile.
     if (!this.#full && !this.#hasRoomFor(bytes)) this.#setFull(true)
     if (this.#full) throw new CodedError('DISK_FULL')
@@ -85,7 +90,8 @@ export class DiskSpaceMonitor implements Observer {
     const storage = this.#storage
     try {
       const room = (!this.#full && this.#hasRoomFor(bytes)) || (await storage.tryReserve())
-      this.#setFull(!room || storage.waitsForSpace)
+      // A displaced directory gets no new segment, however much room there is.
+      if (!this.#directory.isDisplaced) this.#setFull(!room || storage.waitsForSpace)
     } catch (error) {
       this.#fatal(error)
     }

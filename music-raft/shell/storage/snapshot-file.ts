@@ -10,6 +10,7 @@ import {
 import { type FileSystem, nodeFileSystem } from '../../../common/disk/file-system.ts'
 import {
   CorruptLog,
+  DirectoryNotLocked,
   newerBuildError,
   StorageFailure,
   toStorageError,
@@ -153,7 +154,11 @@ export class SnapshotFile {
     const path = this.#written.get(snapshot)
     if (path === undefined) return
     this.#written.delete(snapshot)
-    await this.#withStorageErrors('deleting', () => this.#fs.remove(path))
+    await this.#withStorageErrors('deleting', () => this.#fs.remove(path)).catch(
+      (error: unknown) => {
+        if (!(error instanceof DirectoryNotLocked)) throw error // otherwise the next start deletes it
+      },
+    )
   }
 
   /**

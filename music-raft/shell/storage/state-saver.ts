@@ -53,7 +53,7 @@ export class StateSaver {
     if (this.#phase === 'halted' || !(await this.#hasFiles())) return 'lost'
     if (this.#phase === 'saved') return 'saved'
     return access(this.#folder, constants.W_OK).then(
-      async () => ((await this.#data.guard.isDisplaced()) ? 'lost' : 'in-use'),
+      async () => ((await this.#data.guard.look()) ? 'lost' : 'in-use'),
       () => 'read-only',
     )
   }

@@ -1,9 +1,10 @@
+import { randomUUID } from 'node:crypto'
+import { systemClock } from '../../../common/clock.ts'
 import { createLogger } from '../../../common/process/logger.ts'
 import type { Message } from '../../raft/messages.ts'
 import { openNode } from '../assembly.ts'
 import type { Endpoint, Network, PositionInfo } from '../peers/network.ts'
 import type { Platform } from '../platform.ts'
-import { systemPlatform } from '../platform.ts'
 import { Refused } from '../requests/pending-requests.ts'
 import { inTicks, type NodeSettings } from '../settings.ts'
 import type { StateMachine } from '../state-machine.ts'
@@ -59,7 +60,13 @@ export async function lonelyNode(
     }),
   }
   const settings = settingsOf(Array.from({ length: voters }, (_, at) => `n${at + 1}:1`))
-  const platform = systemPlatform({ segmentBytes: 2 ** 21, ...disk }, network)
+  const platform = {
+    clock: systemClock,
+    random: Math.random,
+    uuid: randomUUID,
+    disk: { segmentBytes: 2 ** 21, ...disk },
+    network,
+  }
   const node = await openNode({ machine, platform, settings, log: silent })
   return { node, wire, endpoint: wire.endpoint as Endpoint }
 }

@@ -170,6 +170,7 @@ const WORDS: ReadonlyMap<string, string> = new Map([
   ['TOO_MANY_CALLS', 'the node is busy'],
   ['STOPPING', 'the node is stopping'],
   ['DISK_FULL', 'the disk of the leader is full'],
+  ['DATA_DIR_LOST', 'the data folder of a node was moved or deleted'],
   ['NOT_APPLIED', 'an earlier attempt has reached the cluster; look at the queue'],
   ['OUTCOME_UNKNOWN', 'the cluster has not confirmed it'],
 ])

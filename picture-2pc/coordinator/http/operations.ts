@@ -1,4 +1,5 @@
 import type { Request, Response } from 'express'
+import { DISPLACED } from '../../../common/disk/directory-guard.ts'
 import { CodedError } from '../../../common/errors.ts'
 import { version } from '../../../common/version.ts'
 import type { CoordinatorState } from '../../protocol/coordinator-io.ts'
@@ -12,6 +13,7 @@ const BUILD = version()
 const LIVENESS_TIMEOUT_MS = 2000
 /** Load balancers normally wait longer than this for `/readyz`. */
 const PROBE_MS = 1000
+const DATA_DIR_LOST = 'data directory lost'
 
 /** `GET /livez`: liveness of this process and its disk. Other nodes do not matter for it. */
 export function livez({ isLive }: HttpDependencies) {
@@ -38,12 +40,15 @@ export function readyz({ driver, participants }: HttpDependencies) {
   return async (_request: Request, response: Response) => {
     const states = await Promise.all(participants.connected().map(describe))
     const { stopping, space, fenced, disk, slow } = driver
-    const ready = driver.isReady && participants.connected().every(([, is]) => is)
+    const isAnyLost = driver.isDisplaced || states.some(([, state]) => state === DATA_DIR_LOST)
+    const ready = driver.isReady && !isAnyLost && participants.connected().every(([, is]) => is)
     response.status(ready ? 200 : 503).json({
       ready,
       stopping,
       disk_full: space !== 'plenty',
       disk_stalled: disk.isStalled,
+      data_dir_lost: driver.isDisplaced,
+      ...(isAnyLost && { message: DISPLACED }),
       fenced,
       participants: Object.fromEntries(states),
       too_slow: slow.tooSlow,
@@ -53,8 +58,9 @@ export function readyz({ driver, participants }: HttpDependencies) {
 
 async function stateOf(participant: PictureClient): Promise<string> {
   try {
-    const { diskFull } = await participant.unary('Status', {}, { deadlineMs: PROBE_MS })
-    return diskFull ? 'disk full' : 'connected'
+    const status = await participant.unary('Status', {}, { deadlineMs: PROBE_MS })
+    if (status.dataDirLost) return DATA_DIR_LOST
+    return status.diskFull ? 'disk full' : 'connected'
   } catch {
     return 'no answer'
   }

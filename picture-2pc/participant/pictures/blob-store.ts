@@ -7,6 +7,7 @@ import { syncDirectory } from '../../../common/disk/durable-file.ts'
 import { type FreeSpace, freeSpace } from '../../../common/disk/free-space.ts'
 import type { StallDetector } from '../../../common/disk/stall-detector.ts'
 import {
+  DirectoryNotLocked,
   DiskFull,
   errnoOf,
   isOutOfFiles,
@@ -26,7 +27,7 @@ const SYNC_EVERY_BYTES = 1024 * 1024
 const syncs = new AdmissionQueue({ capacity: 2 })
 
 type DiskWatcher = Pick<StallDetector, 'watch'>
-type Guard = Pick<DirectoryGuard, 'check'>
+type Guard = Pick<DirectoryGuard, 'check' | 'unlessGone'>
 
 /**
  * The bytes of the pictures, each in a file of its own. A file gets a random name, is written once and never
@@ -54,7 +55,7 @@ export class BlobStore {
   static async open(
     dataDirectory: string,
     disk: DiskWatcher = { watch: (_kind, work) => work },
-    guard: Guard = { check: async () => undefined },
+    guard: Guard = { check: async () => undefined, unlessGone: (work) => work },
   ): Promise<BlobStore> {
     const folder = join(dataDirectory, 'pictures')
     try {
@@ -69,7 +70,7 @@ export class BlobStore {
 
   /**
    * Stores bytes. They are durable when the promise resolves. Rejects with CodedError PICTURE_TOO_LARGE,
-   * EMPTY_PICTURE, DISK_FULL or OVERLOADED, with what `chunks` throws, or with StorageFailure. Then no file is left.
+   * EMPTY_PICTURE, DISK_FULL, DATA_DIR_LOST or OVERLOADED, with what `chunks` throws, or with StorageFailure. Then no file is left.
    */
   async receive(chunks: AsyncIterable<Uint8Array>, maxBytes: number): Promise<Staged> {
     const blob = newBlobName()
@@ -83,6 +84,7 @@ export class BlobStore {
       return { blob, size, sha256 }
     } catch (error) {
       await this.#unlink(path).catch(() => undefined)
+      if (error instanceof DirectoryNotLocked) throw new CodedError('DATA_DIR_LOST')
       if (error instanceof DiskFull) throw new CodedError('DISK_FULL')
       throw error instanceof TooManyOpenFiles ? new CodedError('OVERLOADED') : error
     }
@@ -115,7 +117,9 @@ export class BlobStore {
   sync(): Promise<void> {
     return withStorageErrors(
       this.#folder,
-      withPermit(() => this.disk.watch('sync', syncDirectory(this.#folder))),
+      withPermit(() =>
+        this.disk.watch('sync', this.#guard.unlessGone(syncDirectory(this.#folder))),
+      ),
     )
   }
 
@@ -212,7 +216,7 @@ async function writeNew(
   const hash = createHash('sha256')
   let size = 0
   let synced = 0
-  const created = guard.check(path).then(() => open(path, 'wx', 0o600))
+  const created = guard.check(path).then(() => guard.unlessGone(open(path, 'wx', 0o600)))
   const file = await withStorageErrors(path, disk.watch('write', created))
   const sync = () =>
     withStorageErrors(

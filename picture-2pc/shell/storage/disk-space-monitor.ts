@@ -1,15 +1,17 @@
 import type { Clock } from '../../../common/clock.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import type { Space } from '../../protocol/messages.ts'
+import type { DriverGuard } from '../driver-dependencies.ts'
 import type { WriteAheadLog } from './write-ahead-log.ts'
 
 export interface DiskSpaceMonitorDependencies {
   readonly wal: Pick<WriteAheadLog<never, never>, 'space' | 'refreshSpace'>
+  readonly guard?: DriverGuard | undefined
   readonly log: Logger
   readonly clock: Pick<Clock, 'every'>
   /** What this node still accepts, for the log. */
   readonly accepts: Readonly<Record<Space, string>>
-  /** Called when the disk is full, and when it has room again. */
+  /** Called when the space that the core may count on has changed. A displaced directory has none. */
   changed(space: Space): void
   fatal(error: unknown): void
 }
@@ -24,6 +26,7 @@ export class DiskSpaceMonitor {
 
   constructor(deps: DiskSpaceMonitorDependencies) {
     this.#deps = deps
+    deps.guard?.onChange(() => deps.changed(deps.guard?.isDisplaced ? 'none' : this.#space))
   }
 
   /** Polls the disk at intervals. */
@@ -48,9 +51,9 @@ export class DiskSpaceMonitor {
 
   /** Reports it if the write-ahead log has found the disk full, or no longer full. */
   reportChange(): void {
-    const { wal, log, accepts, changed } = this.#deps
+    const { wal, guard, log, accepts, changed } = this.#deps
     const { space } = wal
-    if (space === this.#space) return
+    if (space === this.#space || guard?.isDisplaced) return
     this.#space = space
     changed(space)
     if (space === 'plenty') log.info(`the disk has room again: ${accepts.plenty}`)

@@ -46,6 +46,7 @@ export class WriteAheadLog<R, S> {
   #checkpointBytes: number
   #checkpointedAt: number
   #checkpointing = false
+  readonly #unwritten: Buffer[] = []
   /** Whether the disk had no space for a spare segment (a file of the log) when `refreshSpace` last checked. */
   #full = false
 
@@ -105,21 +106,18 @@ export class WriteAheadLog<R, S> {
     if (this.#full) this.#checkpointedAt = 0 // the last checkpoint may have found no room, so it is tried again
   }
 
-  /** Writes the records in order. Resolves when they are durable. */
+  /**
+   * Writes the records in order. Resolves when they are durable. If it rejects with DirectoryNotLocked, the next call
+   * first writes what this one could not.
+   */
   async append(records: readonly R[]): Promise<void> {
-    const encoded = records.map((record) => Buffer.from(stringifyStored(record), 'utf8'))
-    let batch: Buffer[] = []
-    let bytes = 0
-    for (const record of encoded) {
-      if (bytes + record.byteLength + 4 > this.#log.maxBatchBytes && batch.length > 0) {
-        await this.#log.append(batch)
-        batch = []
-        bytes = 0
-      }
-      batch.push(record)
-      bytes += record.byteLength + 4
+    const unwritten = this.#unwritten
+    for (const record of records) unwritten.push(Buffer.from(stringifyStored(record), 'utf8'))
+    while (unwritten.length > 0) {
+      const batch = firstBatchOf(unwritten, this.#log.maxBatchBytes)
+      await this.#log.append(batch)
+      unwritten.splice(0, batch.length)
     }
-    if (batch.length > 0) await this.#log.append(batch)
     // The spare segment is made in the background. If it is not there yet, wait for it. Otherwise there might be no
     // space for a decision.
     if (!this.#log.hasReserve(RESERVE_BYTES)) await this.refreshSpace()
@@ -192,6 +190,16 @@ export async function readWal<R, S>(
   const gap = gapIn(directory, first, next, after)
   if (gap !== null) throw gap
   return { snapshot: checkpoint?.state ?? null, records, next }
+}
+
+/** As many of the records as fit into one batch, and at least one. */
+function firstBatchOf(records: readonly Buffer[], maxBytes: number): readonly Buffer[] {
+  let bytes = 0
+  const tooMany = records.findIndex(({ byteLength }) => {
+    bytes += byteLength + 4
+    return bytes > maxBytes
+  })
+  return records.slice(0, tooMany === -1 ? records.length : Math.max(1, tooMany))
 }
 
 /** Adds the records that follow the checkpoint to `records`. */

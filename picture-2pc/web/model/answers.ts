@@ -50,6 +50,7 @@ export type Result =
 const NO_EFFECT: ReadonlySet<string> = new Set([
   'ALLOWANCE_USED',
   'API_TOKEN_REQUIRED',
+  'DATA_DIR_LOST',
   'DISK_FULL',
   'EMPTY_FILENAME',
   'EMPTY_PICTURE',

@@ -27,6 +27,7 @@ export function hasSucceeded(state: RequestState): boolean {
 const PASSING: ReadonlySet<string> = new Set([
   ...['DISK_FULL', 'OVERLOADED', 'PICTURE_LOCKED', 'REQUEST_TIMEOUT', 'STARTING', 'STOPPING'],
   'NOTHING_SENT',
+  'DATA_DIR_LOST',
 ])
 
 /** Whether the request took no effect, so that another attempt makes sense. */
@@ -40,7 +41,7 @@ export function isWorthWaiting(result: Result): boolean {
   if (result.kind === 'unknown') return true
   const reasons = result.kind === 'aborted' ? result.votes.map(({ reason }) => reason) : []
   if (result.kind === 'refused') reasons.push(result.code)
-  return mayTryAgain(result) && !reasons.includes('DISK_FULL')
+  return mayTryAgain(result) && !reasons.includes('DISK_FULL') && !reasons.includes('DATA_DIR_LOST')
 }
 
 /** The state of a request in one line. For a transaction it says what the vote was. */

@@ -92,6 +92,7 @@ const REASONS: Readonly<Record<string, string>> = {
   PRECONDITION_FAILED: 'it does not have the picture that If-Match names',
   PICTURE_LOCKED: 'another transaction has locked the picture there',
   NOT_STAGED: 'the bytes of the picture did not arrive there',
+  DATA_DIR_LOST: 'the data folder was moved or deleted there',
   DISK_FULL: 'the disk is full there',
   OVERLOADED: 'too many transactions are open there',
   TRANSACTION_ABORTED: 'the transaction was aborted there already',

@@ -1,0 +1,181 @@
+// The data directory of each kind of running node is moved to another disk, renamed, deleted or emptied.
+import assert from 'node:assert/strict'
+import { cpSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { exampleMachine } from '../music-raft/library/test/example.ts'
+import { LONG_TIMEOUTS, type Node, RaftCluster } from '../music-raft/test/cluster.ts'
+import { Cluster } from '../music-raft/test/library/cluster.ts'
+import { NO_VOTE_TIMEOUT, PictureCluster } from '../picture-2pc/test/cluster.ts'
+import { type Child, eventually } from './child.ts'
+import { needsShell } from './needs.ts'
+
+const FOUND = /is lost, so this node is not ready · .*Do not stop it.*votelab doctor/
+const REFUSED = /was moved, replaced or deleted/
+const directoryOf = (child: Child): string => child.environment['DATA_DIR'] ?? assert.fail()
+const remove = (path: string): void => rmSync(path, { recursive: true, maxRetries: 5 })
+
+const ACCIDENTS = {
+  'copied, deleted and linked': (path: string) => {
+    cpSync(path, `${path}-copy`, { recursive: true, filter: (it) => !it.endsWith('.tmp') })
+    remove(path)
+    symlinkSync(`${path}-copy`, path)
+  },
+  renamed: (path: string) => renameSync(path, `${path}-away`),
+  deleted: remove,
+  emptied: (path: string) => {
+    for (const name of readdirSync(path)) remove(join(path, name))
+  },
+}
+const putBack = (child: Child): void => renameSync(`${directoryOf(child)}-away`, directoryOf(child))
+
+async function displace(children: readonly Child[], accident = ACCIDENTS.renamed): Promise<void> {
+  const found = children.map((child) => child.line(FOUND, { from: child.lines.length }))
+  for (const child of children) accident(directoryOf(child))
+  await Promise.all(found)
+}
+
+async function statusOf(node: Node, path: string): Promise<number> {
+  return (await node.http(path)).status
+}
+
+describe('a running node whose data directory is displaced', { skip: needsShell }, () => {
+  for (const [name, accident] of Object.entries(ACCIDENTS)) {
+    test(`${name}: music nodes refuse writes, serve reads and backups, and keep all that they acknowledged`, async () => {
+      const env = { ...LONG_TIMEOUTS, SNAPSHOT_ENTRIES: '20' }
+      await using cluster = await RaftCluster.start({ size: 3, env })
+      const { nodes } = cluster
+      const leader = await cluster.leader()
+      const { term } = await leader.status()
+      const added: string[] = []
+      const writing = (async () => {
+        for (let id = 0; ; id += 1) {
+          await leader.add(`${id}`)
+          added.push(`${id}`)
+          await sleep(10)
+        }
+      })().catch(() => undefined)
+      await eventually('songs are added', () => added.length > 3)
+      await displace(
+        nodes.map(({ child }) => child),
+        accident,
+      )
+      await writing
+      await sleep(6000) // longer than a leader waits for work that has stopped
+      for (const node of nodes) {
+        await assert.rejects(node.add('late'), REFUSED)
+        const { status, body } = await node.http('/readyz')
+        assert.deepEqual([status, await statusOf(node, '/livez')], [503, 200])
+        assert.match(JSON.stringify(body), REFUSED)
+        assert.equal((await node.status()).term, term)
+        assert.deepEqual((await node.ids()).slice(0, added.length), added)
+      }
+      assert.equal(await statusOf(leader, '/backup'), 200)
+
+      for (const node of nodes) await node.call('admin', 'SaveState')
+      for (const { child } of nodes) assert.equal((await child.end()).code, 0)
+      for (const { child } of nodes) child.start()
+      assert.deepEqual((await (await cluster.leader()).ids()).slice(0, added.length), added)
+    })
+
+    test(`${name}: a participant votes no, a coordinator begins nothing, and both go on running`, async () => {
+      await using cluster = await PictureCluster.start({ participants: 2, env: NO_VOTE_TIMEOUT })
+      await cluster.upload('a', 'bytes')
+      await displace([cluster.participant('grpc-node1')], accident)
+      const { body } = await cluster.deleteEverywhere('a')
+      assert.equal(body['status'], 'ABORTED')
+      assert.match(JSON.stringify(body['votes']), /"VoteAbort","reason":"DATA_DIR_LOST"/)
+      assert.equal((await cluster.upload('b', 'bytes')).body['status'], 'ABORTED')
+      assert.equal((await cluster.upload('b', 'bytes', 'grpc-node1')).body['code'], 'DATA_DIR_LOST')
+      const ready = await cluster.get('/readyz')
+      assert.equal(ready.status, 503)
+      assert.match(JSON.stringify(ready.body), /"grpc-node1":"data directory lost"/)
+
+      await displace([cluster.coordinator], accident)
+      const refused = await cluster.like('a')
+      assert.deepEqual([refused.status, refused.body['code']], [503, 'DATA_DIR_LOST'])
+      assert.equal((await cluster.get('/readyz')).body['data_dir_lost'], true)
+      assert.deepEqual(await cluster.holders('a'), ['grpc-node1', 'grpc-node2'])
+      for (const path of ['/livez', '/metrics']) assert.equal((await cluster.get(path)).status, 200)
+      for (const child of cluster.all) assert.equal((await child.end()).code, 0)
+    })
+  }
+
+  test('a leader hands over to a node that has its directory, counts in no majority and in no election, and takes part again when the directory is back', async () => {
+    await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
+    const displaced = await cluster.leader()
+    const others = cluster.followers(displaced)
+    await displace([displaced.child])
+    const leader = await cluster.leader(others)
+    await leader.add('a')
+    const [third = leader] = others.filter((node) => node !== leader)
+    await third.child.end('SIGKILL')
+    await assert.rejects(leader.add('b', { deadlineMs: 1500 }))
+
+    await leader.child.end('SIGKILL')
+    leader.child.start()
+    await sleep(6000)
+    assert.equal((await leader.status()).leaderId, 0)
+    putBack(displaced.child)
+    await (await cluster.leader()).add('c')
+    await eventually('it is ready', async () => (await statusOf(displaced, '/readyz')) === 200)
+    assert.deepEqual(
+      (await displaced.ids()).filter((id) => id !== 'b'),
+      ['a', 'c'],
+    )
+  })
+
+  test('a participant applies a commit on which it had voted, and acknowledges it only when its directory is back', async () => {
+    await using cluster = await PictureCluster.start({ participants: 2, env: NO_VOTE_TIMEOUT })
+    await cluster.upload('a', 'bytes')
+    const [one, two] = [cluster.participant('grpc-node1'), cluster.participant('grpc-node2')]
+    two.signal('SIGSTOP')
+    const voted = one.line(/sends RPC VoteCommit/, { from: one.lines.length })
+    const deleting = cluster.deleteEverywhere('a')
+    await voted
+    await displace([one])
+    two.signal('SIGCONT')
+    const { body } = await deleting
+    assert.deepEqual([body['status'], body['details']], ['COMMITTED', ['FAILED', 'ACK']])
+    assert.deepEqual(await cluster.holders('a'), [])
+    const acknowledged = one.line(/sends RPC Ack/, { from: one.lines.length })
+    putBack(one)
+    await acknowledged
+    await cluster.ready()
+    assert.equal((await cluster.upload('b', 'bytes')).body['status'], 'COMMITTED')
+  })
+
+  test('a coordinator aborts a transaction whose votes it was still waiting for', async () => {
+    await using cluster = await PictureCluster.start({ participants: 1, env: NO_VOTE_TIMEOUT })
+    await cluster.upload('a', 'bytes')
+    const { coordinator } = cluster
+    cluster.participant('grpc-node1').signal('SIGSTOP')
+    const asked = coordinator.line(/sends RPC VoteRequest/, { from: coordinator.lines.length })
+    const deleting = cluster.deleteEverywhere('a')
+    await asked
+    await displace([coordinator])
+    cluster.participant('grpc-node1').signal('SIGCONT')
+    assert.equal((await deleting).body['status'], 'ABORTED')
+    putBack(coordinator)
+    await cluster.ready()
+    assert.equal((await cluster.deleteEverywhere('a')).body['status'], 'COMMITTED')
+  })
+
+  test('a node of the library refuses writes, says why, serves reads, and goes on when its directory is back', async (context) => {
+    const cluster = await Cluster.start(context, await exampleMachine(), 1)
+    const [node, { dataDir }] = [cluster.node(1), cluster.options(1)]
+    await node.write('put', { key: 'a', value: '1' })
+    ACCIDENTS.renamed(dataDir)
+    await cluster.logs(/^1 error .* is lost.*make a backup\.$/)
+    assert.match(node.status().notReadyBecause ?? '', REFUSED)
+    await assert.rejects(node.write('put', { key: 'b', value: '2' }), {
+      code: 'NO_EFFECT',
+      message: REFUSED,
+    })
+    await node.backup(`${dataDir}.backup`)
+    renameSync(`${dataDir}-away`, dataDir)
+    await node.ready()
+    await node.write('put', { key: 'b', value: '2' })
+  })
+})
