@@ -15,6 +15,7 @@ import type { CoordinatorStart } from '../../picture-2pc/shell/recorded.ts'
 import type { Name } from '../world/process.ts'
 import { type EffectLog, EffectLoop } from './effect-loop.ts'
 import type { CommitInvariants } from './invariants.ts'
+import { tellLogged } from './transactions.ts'
 import type { CommitHost, CommitMessage, CoordinatorView } from './types.ts'
 
 /** The participants use this name for the coordinator, whichever process it is at the moment. */
@@ -78,7 +79,9 @@ export class CoordinatorDriver {
     const core = new Core(config, began, recordedStart?.snapshot ?? null, records)
     const perform = (output: CoordinatorOutput) => this.#perform(output)
     this.phase = core.committing > 0 ? 'commit' : 'idle'
-    this.#loop = new EffectLoop({ core, log, now, perform })
+    const logged = (record: CoordinatorRecord, isForced: boolean) =>
+      tellLogged(host, record, isForced)
+    this.#loop = new EffectLoop({ core, log, now, perform, logged })
     if (this.#isReplaying) return
     this.#submit({ kind: 'start', incarnation })
     this.#tick()

@@ -105,7 +105,7 @@ export class CoordinatorProcess implements Process<CommitTypes> {
   }
 
   view(): CoordinatorView {
-    const records = shownRecords(this.#log.records)
+    const records = shownRecords(this.#log.records, this.#log.durable)
     const phase = this.#driver?.phase ?? 'idle'
     this.#view = unchanged(this.#view, { kind: 'coordinator', records, phase })
     return this.#view

@@ -6,6 +6,7 @@ import type { Moment, Recording } from '../world/recording.ts'
 import { commitChapters } from './chapters.ts'
 import { type CommitCores, commitCluster } from './cluster.ts'
 import { COORDINATOR } from './coordinator-driver.ts'
+import { messageDetails, nodeDetails } from './details.ts'
 import type { CommitLesson } from './lesson.ts'
 import { participants } from './queries.ts'
 import type { CommitRequest, CommitTypes, CoordinatorView, ParticipantView } from './types.ts'
@@ -47,6 +48,8 @@ export function commitCourse(
     nameOf: nodeWords,
     look,
     pill: pillOf,
+    messageDetails,
+    nodeDetails,
     words: wordsOf,
     actionWords,
     chapters: commitChapters,
@@ -107,7 +110,7 @@ function look({ at, health, view }: Moment<CoordinatorView | ParticipantView>): 
 }
 
 export function lookOfParticipant({ health, view }: Moment<ParticipantView>): NodeLook {
-  const rest = { role: 'Participant', isLocked: view.locked.length > 0, timer: null }
+  const rest = { role: 'Participant', isLocked: view.locks.length > 0, timer: null }
   if (health !== 'up') return { ...rest, ...AWAY[health] }
   if (view.inDoubtSince !== null) return { ...rest, mood: 'worried', note: 'In doubt', colour: 2 }
   return { ...rest, mood: 'calm', note: view.isFull ? 'Disk full' : 'Ready', colour: 1 }

@@ -29,6 +29,11 @@ export class DiskLog<Record> implements EffectLog<Record> {
     this.#onDurable = onDurable
   }
 
+  /** How many of the records would survive a crash. */
+  get durable(): number {
+    return this.#durable
+  }
+
   open(host: { after(delay: number, run: () => void): void }): void {
     this.#after = (delay, run) => host.after(delay, run)
   }
@@ -86,6 +91,8 @@ interface Dependencies<Input, Output extends Effect<Record>, Record> {
   readonly log: EffectLog<Record>
   now(): number
   perform(output: Output): void
+  /** Called when a record was written, or when a forced one is durable. */
+  logged(record: Record, isForced: boolean): void
 }
 
 /** Executes the effects of a core in order. Until a forced record is durable, every effect after it waits. */
@@ -113,8 +120,12 @@ export class EffectLoop<Input, Output extends Effect<Record>, Record> {
     this.#pending.push(...outputs)
     if (keep === null) return outputs
     for (const output of this.#pending.splice(0)) {
-      if (output.record === undefined) this.#deps.perform(output)
-      else keep(output.record)
+      if (output.record === undefined) {
+        this.#deps.perform(output)
+      } else {
+        keep(output.record)
+        this.#deps.logged(output.record, output.kind === 'force')
+      }
     }
     return outputs
   }
@@ -125,7 +136,7 @@ export class EffectLoop<Input, Output extends Effect<Record>, Record> {
   }
 
   #drain(): void {
-    const { core, log, now, perform } = this.#deps
+    const { core, log, now, perform, logged } = this.#deps
     while (!this.#isForcing) {
       const output = this.#pending.shift()
       if (output === undefined) {
@@ -136,9 +147,12 @@ export class EffectLoop<Input, Output extends Effect<Record>, Record> {
         perform(output)
       } else if (output.kind === 'write') {
         log.write(output.record)
+        logged(output.record, false)
       } else {
         this.#isForcing = true
-        log.force(output.record, () => {
+        const { record } = output
+        log.force(record, () => {
+          logged(record, true)
           this.#isForcing = false
           this.#drain()
         })

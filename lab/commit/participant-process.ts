@@ -7,6 +7,7 @@ import type {
 } from '../../picture-2pc/protocol/messages.ts'
 import type { Participant, ParticipantConfig } from '../../picture-2pc/protocol/participant.ts'
 import type {
+  ParticipantEvent,
   ParticipantInput,
   ParticipantOutput,
 } from '../../picture-2pc/protocol/participant-io.ts'
@@ -27,8 +28,9 @@ import { unchanged } from '../world/unchanged.ts'
 import { COORDINATOR } from './coordinator-driver.ts'
 import { DiskLog, EffectLoop } from './effect-loop.ts'
 import type { CommitInvariants } from './invariants.ts'
-import { shownRecords } from './transactions.ts'
+import { shownRecords, tellLogged } from './transactions.ts'
 import type {
+  Answer,
   CommitHost,
   CommitMessage,
   CommitRequest,
@@ -88,6 +90,8 @@ export class ParticipantProcess implements Process<CommitTypes> {
   #open = new Map<number, Call>()
   /** The nodes that were asked for a decision and have not answered yet. Each is written as `node transaction`. */
   #asked = new Set<string>()
+  /** The answers of the present round of questions about each transaction. */
+  #answers = new Map<TransactionId, readonly Answer[]>()
 
   constructor(setup: ParticipantSetup) {
     this.#setup = setup
@@ -129,7 +133,9 @@ export class ParticipantProcess implements Process<CommitTypes> {
     this.#core = core
     const perform = (output: ParticipantOutput) => this.#perform(output)
     const now = () => host.now() + this.#clockOffset
-    this.#loop = new EffectLoop({ core, log: this.#log, now, perform })
+    const logged = (record: ParticipantRecord, isForced: boolean) =>
+      tellLogged(host, record, isForced)
+    this.#loop = new EffectLoop({ core, log: this.#log, now, perform, logged })
     if (this.#trace !== null) return
     this.#loop.submit({ kind: 'start', incarnation: `${this.#setup.name}.${this.#starts}` })
     this.#tellSpace()
@@ -182,6 +188,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
       }
       case 'answered':
         this.#asked.delete(`${input.from} ${input.transactionId}`)
+        this.#noteAnswer(input.transactionId, { from: input.from, answer: input.answer })
         break
       case 'space':
         this.#isFull = input.space === 'none'
@@ -205,6 +212,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
     this.#loop = null
     this.#open = new Map()
     this.#asked = new Set()
+    this.#answers = new Map()
     this.#log.crash()
     this.#trace?.end()
   }
@@ -261,8 +269,8 @@ export class ParticipantProcess implements Process<CommitTypes> {
     this.#view = unchanged(this.#view, {
       kind: 'participant',
       pictures: [...state.pictures.keys()],
-      locked: [...state.locks.keys()],
-      records: shownRecords(this.#log.records),
+      locks: [...state.locks],
+      records: shownRecords(this.#log.records, this.#log.durable),
       isFull: this.#isFull,
       inDoubtSince: prepared[0]?.preparedAt ?? null,
     })
@@ -320,10 +328,23 @@ export class ParticipantProcess implements Process<CommitTypes> {
         this.#ask(output.to, output.decisionRequest)
         break
       case 'event':
-        this.#host?.emit(output.event)
+        this.#tell(output.event)
         break
       default:
     }
+  }
+
+  #tell(event: ParticipantEvent): void {
+    if (event.kind === 'decided') this.#answers.delete(event.transactionId)
+    if (event.kind !== 'stillInDoubt') return this.#host?.emit(event)
+    this.#host?.emit({ ...event, answers: this.#answers.get(event.transactionId) ?? [] })
+    this.#answers.delete(event.transactionId)
+  }
+
+  #noteAnswer(transactionId: TransactionId, answer: Answer): void {
+    const earlier = this.#answers.get(transactionId) ?? []
+    const others = earlier.filter(({ from }) => from !== answer.from)
+    this.#answers.set(transactionId, [...others, answer])
   }
 
   #reply(callId: number, message: (transactionId: TransactionId) => CommitMessage): void {
@@ -361,6 +382,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
   #onAnswer(process: Name, transactionId: TransactionId, answer: DecisionAnswer | null): void {
     const from = this.#setup.coordinators.includes(process) ? COORDINATOR : process
     if (!this.#asked.delete(`${from} ${transactionId}`)) return
+    this.#noteAnswer(transactionId, { from, answer })
     this.#loop?.submit({ kind: 'answered', transactionId, from, answer, by: null })
   }
 }

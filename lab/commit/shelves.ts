@@ -18,7 +18,7 @@ export function lastTransactions(recording: Recording<Watched>, at: number): Tra
 /** Which pictures are drawn: first those that are locked, then those of the last transactions, then the newest. */
 export function shownPictures(recording: Recording<Watched>, at: number) {
   const [first, now] = [participants(recording, 0), participants(recording, at)]
-  const locked = new Set(now.flatMap(({ view }) => view.locked))
+  const locked = new Set(now.flatMap(({ view }) => view.locks.map(([filename]) => filename)))
   const touched = lastTransactions(recording, at).map(({ filename }) => filename)
   const held = [...first, ...now].flatMap(({ view }) => view.pictures)
   const all = [...new Set([...held, ...locked, ...touched])]

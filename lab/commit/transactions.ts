@@ -3,7 +3,7 @@ import type { Decision, Operation, TransactionId } from '../../picture-2pc/proto
 import type { ParticipantRecord } from '../../picture-2pc/protocol/participant-records.ts'
 import type { Recording } from '../world/recording.ts'
 import type { Watched } from './queries.ts'
-import type { CommitEvent, ShownRecord } from './types.ts'
+import type { CommitEvent, CommitHost, ShownRecord } from './types.ts'
 
 /** What the events of a run tell about one transaction. */
 export interface Transaction {
@@ -50,13 +50,30 @@ export function labelOf(recording: Recording<Watched>, id: TransactionId): strin
 /** The page shows only the last records, and a real log has thousands. */
 const MAX_RECORDS = 12
 
-/** The last records of a log that belong to transactions. */
+type AnyRecord = CoordinatorRecord | ParticipantRecord
+
+/** Null: the record belongs to no transaction. */
+function transactionOf(record: AnyRecord): TransactionId | null {
+  const owner = record.type === 'prepare' ? record.transaction : record
+  return 'transactionId' in owner ? owner.transactionId : null
+}
+
+/** The last records of a log that belong to transactions. `durable`: how many records of the log are durable. */
 export function shownRecords(
-  records: readonly (CoordinatorRecord | ParticipantRecord)[],
+  records: readonly AnyRecord[],
+  durable = records.length,
 ): readonly ShownRecord[] {
-  const shown = records.slice(-10 * MAX_RECORDS).flatMap((record) => {
-    const owner = record.type === 'prepare' ? record.transaction : record
-    return 'transactionId' in owner ? { type: record.type, transactionId: owner.transactionId } : []
+  const first = Math.max(0, records.length - 10 * MAX_RECORDS)
+  const shown = records.slice(first).flatMap((record, index) => {
+    const transactionId = transactionOf(record)
+    const isDurable = first + index < durable
+    return transactionId === null ? [] : { type: record.type, transactionId, isDurable }
   })
   return shown.slice(-MAX_RECORDS)
+}
+
+export function tellLogged(host: CommitHost, record: AnyRecord, isForced: boolean): void {
+  const transactionId = transactionOf(record)
+  if (transactionId === null) return
+  host.emit({ kind: 'logged', transactionId, type: record.type, isForced })
 }

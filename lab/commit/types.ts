@@ -38,9 +38,24 @@ export type CommitRequest =
   /** The disk of a participant becomes full, or has room again. */
   | { readonly kind: 'fill' | 'empty' }
 
+/** What a node answered to a DecisionRequest. Null: nothing. */
+export interface Answer {
+  readonly from: Name
+  readonly answer: DecisionAnswer | null
+}
+
 export type CommitEvent =
   | CoordinatorEvent
-  | ParticipantEvent
+  | Exclude<ParticipantEvent, { kind: 'stillInDoubt' }>
+  /** With the answers of the round of questions that has just ended. */
+  | (Extract<ParticipantEvent, { kind: 'stillInDoubt' }> & { readonly answers: readonly Answer[] })
+  /** A record of a transaction was appended to the log. If it was forced, it is durable now. */
+  | {
+      readonly kind: 'logged'
+      readonly transactionId: TransactionId
+      readonly type: string
+      readonly isForced: boolean
+    }
   /** A participant has voted no. This says why. */
   | {
       readonly kind: 'votedNo'
@@ -54,6 +69,8 @@ export type CommitEvent =
 export interface ShownRecord {
   readonly type: string
   readonly transactionId: TransactionId
+  /** Whether it would survive a crash. */
+  readonly isDurable: boolean
 }
 
 export interface CoordinatorView {
@@ -67,8 +84,8 @@ export interface CoordinatorView {
 export interface ParticipantView {
   readonly kind: 'participant'
   readonly pictures: readonly string[]
-  /** The pictures that are locked by a transaction. */
-  readonly locked: readonly string[]
+  /** The pictures that are locked, each with the transaction that holds it. */
+  readonly locks: readonly (readonly [filename: string, holder: TransactionId])[]
   readonly records: readonly ShownRecord[]
   /** Its disk has no room for another record. */
   readonly isFull: boolean

@@ -1,15 +1,14 @@
 import type { Refusal } from '../../picture-2pc/protocol/messages.ts'
 import { actionWords as commonWords } from '../run/action-words.ts'
-import type { Line, Pill, Rule } from '../run/line.ts'
+import { lastEvent } from '../run/details.ts'
+import type { Pill, Rule, Words } from '../run/line.ts'
 import type { Name } from '../world/process.ts'
 import type { Recording, TimedEvent } from '../world/recording.ts'
 import type { TimedAction } from '../world/world.ts'
 import { COORDINATOR } from './coordinator-driver.ts'
-import { eventsOf, receivedDecision, votesIn, type Watched } from './queries.ts'
+import { eventsOf, participants, receivedDecision, votesIn, type Watched } from './queries.ts'
 import { labelOf, type Transaction } from './transactions.ts'
-import type { CommitEvent, CommitMessage, CommitRequest } from './types.ts'
-
-type Words = Pick<Line, 'text' | 'weight' | 'rule'>
+import type { Answer, CommitEvent, CommitMessage, CommitRequest } from './types.ts'
 
 const PRESUMED_ABORT =
   '“Transaction Management in the R* Distributed Database Management System” (Mohan, Lindsay, Obermarck 1986)'
@@ -29,6 +28,8 @@ export const RULES = {
   decide: rule('commit point', 'coordinator.ts', '#decide'),
   told: rule('phase 2: decision', 'participant.ts', '#onDecision'),
   doubt: rule('in doubt', 'participant.ts', '#onAnswer'),
+  presumed: rule('presumed abort', 'coordinator.ts', '#answer'),
+  askedAgain: rule('decision request', 'coordinator.ts', '#answer'),
   asked: rule('cooperative termination', 'participant.ts', '#answer', TERMINATION),
 } as const
 
@@ -76,15 +77,24 @@ export function wordsOf(
     }
     case 'prepared': {
       const text = `${who} says yes and locks ${pictureWords(event.filename)}. From now on it must wait for the decision.`
-      return { text, weight: 'plain', rule: RULES.yes }
+      const why = `Yes: I can do it, and nobody else held the lock. ${writeWords({ at, node, event }, 'prepare', recording)}`
+      return { text, why, weight: 'plain', rule: RULES.yes }
     }
     case 'votedNo': {
       const text = `${who} says no: ${REASONS[event.reason] ?? 'it cannot'}.`
       return { text, weight: 'main', rule: RULES.no }
     }
     case 'stillInDoubt': {
-      const text = `${who} is in doubt. It asked, and nobody could tell the decision. It keeps ${pictureWords(event.filename)} locked and asks again.`
-      return { text, weight: 'main', rule: RULES.doubt }
+      const text = `${who} is in doubt: nobody could tell it the decision. It keeps ${pictureWords(event.filename)} locked and asks again.`
+      return { text, why: doubtWords(event.answers), weight: 'main', rule: RULES.doubt }
+    }
+    case 'logged': {
+      if (event.type !== 'end') return null
+      const text = `${who} has heard “done” (Ack) from all, and writes “end”.`
+      const why = event.isForced
+        ? 'It is forced.'
+        : 'Not forced: if it is lost, I only send the decision again.'
+      return { text, why, weight: 'main', rule: null }
     }
     default:
       return (
@@ -92,6 +102,40 @@ export function wordsOf(
         decisionWords(who, { at, node, event }, recording)
       )
   }
+}
+
+/** How the node wrote its record of this type: forced or not. Empty if it wrote none. */
+function writeWords(
+  { at, node, event }: TimedEvent<{ readonly transactionId: string }>,
+  type: string,
+  recording: Recording<Watched>,
+): string {
+  const logged = lastEvent(recording, node, at, (any) => {
+    const each = any as CommitEvent
+    return each.kind === 'logged' && each.transactionId === event.transactionId
+  }) as CommitEvent | null
+  if (logged?.kind !== 'logged' || logged.type !== type) return ''
+  return logged.isForced
+    ? `I forced “${type}” to my disk.`
+    : `I write “${type}”, but do not wait for the disk.`
+}
+
+/** Why each node that was asked could not end the doubt. */
+function doubtWords(answers: readonly Answer[]): string {
+  const reasons = answers
+    .toSorted((a, b) => a.from.localeCompare(b.from))
+    .map(({ from, answer }) => {
+      const who = nodeWords(from)
+      if (answer === null) return `${who} did not answer in time.`
+      if (answer === 'inDoubt') return `${who} is in doubt too.`
+      if (answer === 'pending') return `${who} has not decided yet.`
+      if (answer !== 'unknown')
+        return `${who} said ${answer}, but I have had no handshake with it yet.`
+      return from === COORDINATOR
+        ? `${who} has no record. It may presume abort only when a handshake (Hello) with all three shows that its disk lacks nothing.`
+        : `${who} does not know.`
+    })
+  return reasons.join(' ')
 }
 
 /** What the coordinator knows of a participant whose part is missing from a recording. */
@@ -127,24 +171,67 @@ function decisionWords(
       // Without the recording of its coordinator, a transaction counts as a delete.
       const began = events.find((each) => each.kind === 'began')
       const operation = OPERATIONS[began?.operation ?? 'delete']
-      if (!('by' in event)) {
-        const heard = `${who} heard ${votesIn(events)}.`
-        const text =
-          event.decision === 'commit'
-            ? `${heard} It writes “commit” to its disk: now it is decided.`
-            : `${heard} So nobody may ${operation.asks}.`
-        return { text, weight: 'main', rule: RULES.decide }
+      const written = writeWords({ at, node, event }, event.decision, recording)
+      if ('by' in event) {
+        const does = `${operation[event.decision]} ${pictureWords(event.filename)}`
+        const { text, why, weight, rule } = toldWords({ at, node, event }, recording)
+        return { text: `${who} ${text}${does}.`, why: `${why} ${written}`.trim(), weight, rule }
       }
-      const does = `${operation[event.decision]} ${pictureWords(event.filename)}`
-      if (!event.asked) return { text: `${who} ${does}.`, weight: 'plain', rule: RULES.told }
-      const asked = receivedDecision(recording, event.transactionId, node, at)
-        ? `asked ${nodeWords(event.by).toLowerCase()} and`
-        : 'got no decision, guesses, and'
-      return { text: `${who} ${asked} ${does}.`, weight: 'main', rule: RULES.asked }
+      const heard = `${who} heard ${votesIn(events)}.`
+      const all = participants(recording, at).length
+      const yes = events.filter((each) => each.kind === 'voted' && each.vote.vote === 'commit')
+      const count = `${yes.length} of ${all} said yes`
+      if (event.decision === 'commit') {
+        const text = `${heard} It writes “commit” to its disk: now it is decided.`
+        const verdict = yes.length < all ? `Commit, although only ${count}.` : `Commit: ${count}.`
+        const why = `${verdict} ${written} This is the point of no return.`
+        return { text, why, weight: 'main', rule: RULES.decide }
+      }
+      const verdict =
+        yes.length < all ? `Abort: ${count}, and it takes all.` : `Abort, although ${count}.`
+      const why = `${verdict} I write no record of that (presumed abort).`
+      return {
+        text: `${heard} So nobody may ${operation.asks}.`,
+        why,
+        weight: 'main',
+        rule: RULES.decide,
+      }
     }
     default:
       return null
   }
+}
+
+/** How a participant came to know the decision. `text` stands between its name and what it does. */
+function toldWords(
+  { at, node, event }: TimedEvent<Extract<CommitEvent, { by: string }>>,
+  recording: Recording<Watched>,
+): Required<Words> {
+  const { by, asked, decision, transactionId } = event
+  if (!asked) {
+    const why = `The coordinator said ${decision}.`
+    return { text: '', why, weight: 'plain', rule: RULES.told }
+  }
+  if (by !== COORDINATOR && !recording.moments.has(by)) {
+    const why = `A heuristic decision: ${by} said ${decision}.`
+    return { text: '', why, weight: 'main', rule: null }
+  }
+  if (!receivedDecision(recording, transactionId, node, at)) {
+    const why = `Decided on ${decision}, although nobody told me the decision.`
+    return { text: 'got no decision, guesses, and ', why, weight: 'main', rule: RULES.doubt }
+  }
+  const text = `asked ${nodeWords(by).toLowerCase()} and `
+  if (by !== COORDINATOR) {
+    const why = `The coordinator could not tell, but ${nodeWords(by).toLowerCase()} said ${decision}.`
+    return { text, why, weight: 'main', rule: RULES.asked }
+  }
+  const label = labelOf(recording, transactionId)
+  if (decision === 'commit') {
+    const why = `The coordinator has a commit record of ${label}.`
+    return { text, why, weight: 'main', rule: RULES.askedAgain }
+  }
+  const why = `The coordinator has no commit record of ${label}, and no record means abort (presumed abort).`
+  return { text, why, weight: 'main', rule: RULES.presumed }
 }
 
 /** Describes an action of the viewer in words. Null if an event of a node says the same. */
@@ -176,8 +263,8 @@ export function pillOf(message: CommitMessage): Pill {
       }
     case 'Vote':
       return message.vote.granted
-        ? { text: 'yes', tone: 'yes', title: 'Yes, I can (vote commit)' }
-        : { text: 'no', tone: 'no', title: 'No, I cannot (vote abort)' }
+        ? { text: 'yes', tone: 'yes', title: 'Yes, I can (VoteCommit)' }
+        : { text: 'no', tone: 'no', title: 'No, I cannot (VoteAbort)' }
     case 'GlobalCommit':
       return {
         text: 'do it!',
@@ -193,11 +280,14 @@ export function pillOf(message: CommitMessage): Pill {
     case 'Ack':
       return { text: 'done', tone: 'quiet', title: 'Done (Ack)' }
     case 'Refused':
-      return { text: '??', tone: 'no', title: `I cannot do that: ${message.reason}` }
+      return { text: '??', tone: 'no', title: `I cannot do that: ${message.reason} (Refused)` }
     case 'DecisionRequest':
       return { text: 'and now?', tone: 'ask', title: 'What was decided? (DecisionRequest)' }
     case 'DecisionReply':
-      return ANSWERS[message.answer]
+      return {
+        ...ANSWERS[message.answer],
+        title: `${ANSWERS[message.answer].title} (DecisionReply)`,
+      }
     case 'Hello':
       return message.supersedes === null
         ? { text: 'hello', tone: 'quiet', title: 'Whom have you listened to so far? (Hello)' }
@@ -205,7 +295,7 @@ export function pillOf(message: CommitMessage): Pill {
     case 'HelloReply':
       return { text: 'hello', tone: 'quiet', title: 'This is whom I listen to (HelloReply)' }
     case 'Started':
-      return { text: 'hello', tone: 'quiet', title: 'I am back' }
+      return { text: 'hello', tone: 'quiet', title: 'I am back (Started)' }
   }
 }
 

@@ -49,10 +49,10 @@ export const cutOffLeader: RaftLesson = {
   needs:
     'The leader must take your song while it is cut off and still leads, and three others must be able to elect a new one.',
   learned:
-    'Your song is worth nothing yet. It is on one disk of five, so its box stays dashed, and nobody called it safe. The others chose a leader of their own. The old one stops leading as soon as it has heard too few of the others for three seconds.',
+    'Your song is worth nothing yet. It is on one disk of five, so its box stays dashed, and nobody called it safe (committed). The others chose a leader of their own. The old one stops leading as soon as it has heard too few of the others for three seconds.',
   without: {
     bug: 'O1-commit-on-one-ack',
-    rule: 'A song is safe when more than half of the disks have it.',
+    rule: 'A song is safe (committed) when more than half of the disks have it.',
     steps: [
       {
         text: 'Click the lines from node 1 to the nodes 3, 4 and 5. That cuts them.',

@@ -1,6 +1,6 @@
 import { bringsTerm } from '../raft/cluster.ts'
 import type { RaftLesson } from '../raft/lesson.ts'
-import { asleep, isViolated, running } from '../raft/queries.ts'
+import { asleep, eventsOfKind, isViolated, running } from '../raft/queries.ts'
 import type { RaftTypes } from '../raft/raft-process.ts'
 import type { Seen, Step } from '../run/lesson.ts'
 import type { TimedAction } from '../world/world.ts'
@@ -16,8 +16,17 @@ function isGone({ recording, now }: Seen<RaftTypes>): boolean {
   return views.length > 2 && !views.some(({ log }) => log.some(({ song }) => song === 'B'))
 }
 
+const spread: Step<RaftTypes> = {
+  text: 'Press play, and watch song B reach a third disk.',
+  done: (seen) =>
+    eventsOfKind(seen, 'counted', 0).some(
+      ({ event: { entry, holders, quorum } }) => entry.song === 'B' && holders.length >= quorum,
+    ),
+  stops: true,
+}
+
 const turnOff: Step<RaftTypes> = {
-  text: 'Turn node 1 off.',
+  text: 'B is on three disks of five. Is it safe? Click node 1 to see what it thinks, and turn it off.',
   done: (seen) => running(seen, 'n1', seen.now) === null,
   stops: true,
   next: () => 'n1 crash',
@@ -29,13 +38,22 @@ const wake: Step<RaftTypes> = {
   next: (seen) => asleep(seen, ['n5']) ?? 'n5 timeout',
 }
 
-/** Figure 8 of the Raft paper. The lesson begins at its part (c). */
+const vote: Step<RaftTypes> = {
+  text: 'Press play. Who votes for node 5, which lacks song B?',
+  done: (seen) => eventsOfKind(seen, 'becameLeader', 0).some(({ node }) => node === 'n5'),
+  stops: true,
+}
+
+const WON =
+  'Node 5 wins: voters compare only the last entries, and its C of term 3 beats B of term 2. Click node 2 to see its vote.'
+
+/** Figure 8 of the Raft paper. The lesson begins just before its part (c). */
 export const figure8: RaftLesson = {
   id: 'figure-8',
   title: 'Try to erase a safe song',
   minutes: 4,
   situation:
-    'Song B is on four disks of five. It is an old song: node 1 took it in term 2, and leads again now, in term 4. What it writes in term 4 gets lost on the way. Node 5 sleeps, and has song C where the others have B.',
+    'Figure 8 of the Raft paper. Node 1 took song B in term 2. Node 5 took song C in term 3, and sleeps. Now node 1 leads term 4, but its new entry ★ gets lost on the way.',
   cluster: {
     size: 5,
     // As in the paper, there is no pre-vote. Each message has only one entry, so that the old entry arrives without a
@@ -73,33 +91,40 @@ export const figure8: RaftLesson = {
   seed: 9,
   down: ['n5'],
   script: [{ at: 0, kind: 'ask', node: 'n1', request: { kind: 'timeout' } }],
-  // The network loses the entries that node 1 writes in its new term.
-  loses: (message) => bringsTerm(message, 4),
-  begin: 3_000,
+  // The network loses the entries that node 1 writes in its new term. As in the paper, B does not reach node 4.
+  loses: (message) => bringsTerm(message, 4) || (message.to === 4 && bringsTerm(message, 2)),
+  begin: 1_000,
+  paused: true,
   steps: [
+    spread,
     turnOff,
     wake,
+    vote,
     {
-      text: 'Press play, and watch song B.',
+      text: `${WON} Then press play, and watch B.`,
       done: isGone,
+      stops: true,
     },
   ],
-  needs: 'Node 5 must win the next election with song C on its disk, before another node does.',
+  needs:
+    'Song B must reach a third disk. Then node 5 must win the next election with song C on its disk.',
   learned:
-    'No computer that runs has song B any more, and yet no promise is broken: look at its box, it was never safe. Being on most disks is not enough for a song of an old term. A leader calls it safe only after a song of its own term is on most disks too.',
+    'B was on three disks and is thrown away, yet no promise is broken. It was never safe (committed): it is of term 2, so node 5, whose last entry is of term 3, could still win. Had the ★ of term 4 reached three disks, B would be committed with it. Those three would have refused node 5, because its last term 3 is lower than their 4.',
   without: {
     bug: 'R1-commit-old-term',
     rule: 'A leader counts the disks only for songs of its own term.',
     steps: [
+      spread,
       turnOff,
       wake,
+      vote,
       {
-        text: 'Press play, and watch the lamps.',
+        text: `${WON} Then press play, and watch the lamps.`,
         done: (seen) => isViolated(seen, 'kept'),
       },
     ],
     needs: 'Node 5 must win the next election with song C on its disk, after B was called safe.',
     learned:
-      'Song B was called safe because it was on four disks. Then node 5 won without it. The others stop themselves before they delete a song that was called safe.',
+      'Song B was called safe (committed) because it was on three disks, although it is of an old term. Then node 5 won without it: its last term 3 is higher than 2. The others stop themselves before they delete a song that was called safe.',
   },
 }

@@ -41,5 +41,5 @@ export const loseNoSong: RaftLesson = {
   needs:
     'A song is safe, and a leader is elected, only with three computers that hear each other and have kept their disks.',
   learned:
-    'The leader called your song safe only when at least three of five disks had it. The next leader needed three votes, and nobody votes for a computer whose playlist is behind its own. So every winner has your song.',
+    'The leader called your song safe (committed) as soon as it knew of three disks with it, a majority. The next leader needed three votes, so at least one from those three. Nobody votes for a computer whose playlist is behind its own. So every winner has your song.',
 }

@@ -38,7 +38,7 @@ export const oneNo: CommitLesson = {
   needs:
     'Node 2 must be asked about a picture while its disk is full, and its no must reach the coordinator.',
   learned:
-    'Node 2 said no: a yes is a promise that must be on its disk, and the disk is full. So the coordinator told everybody to keep the picture: one no is enough. It writes no record of that, because no record means abort.',
+    'Node 2 said no: a yes is a promise that must be on its disk, and the disk is full. So the coordinator told everybody to keep the picture: one no is enough. It writes no record of that, because no record means abort (presumed abort).',
   without: {
     bug: 'P6-no-taken-for-yes',
     rule: 'The coordinator needs a yes from everybody.',

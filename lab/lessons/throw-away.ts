@@ -1,14 +1,26 @@
 import type { RaftLesson } from '../raft/lesson.ts'
-import { eventsOfKind, isCutOff } from '../raft/queries.ts'
+import { eventsOfKind, isCutOff, running } from '../raft/queries.ts'
+import type { RaftTypes } from '../raft/raft-process.ts'
+import type { Seen } from '../run/lesson.ts'
 
 const OTHERS = ['n2', 'n3', 'n4', 'n5']
+
+function hasTruncated(seen: Seen<RaftTypes>): boolean {
+  return eventsOfKind(seen, 'truncated', 0).some(({ node }) => node === 'n1')
+}
+
+/** Whether the nextIndex for node 1 has gone back during this step, or need not any more. */
+function goesBack(seen: Seen<RaftTypes>): boolean {
+  const steps = eventsOfKind(seen, 'backedUp', seen.since)
+  return hasTruncated(seen) || steps.some(({ event }) => event.response.from === 1)
+}
 
 export const throwAway: RaftLesson = {
   id: 'throw-away',
   title: 'Make a computer throw songs away',
-  minutes: 1,
+  minutes: 2,
   situation:
-    'Node 1 was cut off while it led. It holds two songs, C and D, that no other disk has. The others have a new leader and a new song.',
+    'Node 1 was cut off while it led. It holds two songs, C and D, that no other disk has. The others have had other leaders since, and two new songs.',
   cluster: { size: 5 },
   seed: 8,
   script: [
@@ -18,12 +30,17 @@ export const throwAway: RaftLesson = {
     ...OTHERS.map((b) => ({ at: 4_000, kind: 'cut', a: 'n1', b }) as const),
     { at: 4_100, kind: 'ask', node: 'n1', request: { kind: 'add', song: 'C' } },
     { at: 4_200, kind: 'ask', node: 'n1', request: { kind: 'add', song: 'D' } },
-    // The song is sent to all other nodes. The one that leads by then accepts it.
-    ...OTHERS.map(
-      (node) => ({ at: 9_500, kind: 'ask', node, request: { kind: 'add', song: 'E' } }) as const,
+    // Each song is sent to all other nodes. The one that leads by then accepts it.
+    ...['E', 'F'].flatMap((song) =>
+      OTHERS.map(
+        (node) => ({ at: 9_500, kind: 'ask', node, request: { kind: 'add', song } }) as const,
+      ),
     ),
+    // A new leader begins with nextIndex at the end of its own log, so it has a long way to go back.
+    { at: 11_000, kind: 'crash', node: 'n2' },
+    { at: 11_000, kind: 'start', node: 'n2' },
   ],
-  begin: 11_000,
+  begin: 17_000,
   steps: [
     {
       text: 'Click node 1 and connect it again.',
@@ -31,12 +48,24 @@ export const throwAway: RaftLesson = {
       next: () => 'n1 join',
     },
     {
-      text: 'Watch the playlist of node 1.',
-      done: (seen) => eventsOfKind(seen, 'truncated', 0).some(({ node }) => node === 'n1'),
+      text: 'Watch the arrow ▲ in the playlist of node 1. It is the leader’s nextIndex: the place that it sends next.',
+      done: goesBack,
+      stops: true,
+    },
+    {
+      text: 'Node 1 said no: it lacks the entry before the arrow. So the arrow went back. Press play.',
+      done: goesBack,
+      stops: true,
+    },
+    {
+      text: 'The entry before the arrow was of another term, so the arrow went back again. Press play, and watch C and D.',
+      done: (seen) =>
+        hasTruncated(seen) &&
+        running(seen, 'n1', seen.now)?.log.every(({ song }) => song !== 'C') === true,
     },
   ],
   needs:
     'Node 1 must still hold C and D when it hears a leader that has something else in their places.',
   learned:
-    'Where node 1 had C, the leader has the ★ that begins its own term. Only one playlist can be right, and it is the leader’s. So C and D were thrown away. Nobody was ever told that they are safe. A safe song is never thrown away.',
+    'The leader moved nextIndex back until both logs had the same entry before it: B. From there on, the leader’s playlist wins, so C and D were thrown away. They were never called safe. A safe (committed) song is never thrown away.',
 }

@@ -7,11 +7,13 @@ import type { Moment, Recording } from '../world/recording.ts'
 import type { Action } from '../world/world.ts'
 import { raftChapters } from './chapters.ts'
 import { raftCluster } from './cluster.ts'
+import { messageDetails, nodeDetails, ROLE_NAMES } from './details.ts'
 import type { RaftLesson } from './lesson.ts'
+import { pillOf } from './pills.ts'
 import { leaders } from './queries.ts'
 import type { RaftRequest, RaftTypes, RaftView } from './raft-process.ts'
 import { songName } from './songs.ts'
-import { actionWords, nodeWords, pillOf, wordsOf } from './words.ts'
+import { actionWords, nodeWords, wordsOf } from './words.ts'
 
 /** `buggyCores` has a version of the core for each known bug, by the id of the bug. */
 export function raftCourse(
@@ -30,13 +32,13 @@ export function raftCourse(
         id: 'kept',
         title: 'Safe songs stay',
         means:
-          'A song that was called safe is in the playlist of every later leader (Leader Completeness).',
+          'A song that was called safe (committed) is in the playlist of every later leader (Leader Completeness).',
       },
       {
         id: 'same',
         title: 'All play the same',
         means:
-          'No two computers play different songs at the same place (State Machine Safety, Log Matching).',
+          'No two computers play different songs at the same place, or index (State Machine Safety, Log Matching).',
       },
       {
         id: 'majority',
@@ -55,6 +57,8 @@ export function raftCourse(
     nameOf: nodeWords,
     look,
     pill: pillOf,
+    messageDetails,
+    nodeDetails,
     words: wordsOf,
     actionWords,
     chapters: raftChapters,
@@ -89,15 +93,15 @@ function layout(names: readonly Name[]): ReadonlyMap<Name, Coordinates> {
   )
 }
 
-const ROLES = {
-  leader: { mood: 'leading', role: 'Leader' },
-  candidate: { mood: 'asking', role: 'Candidate' },
-  preCandidate: { mood: 'asking', role: 'Asking' },
-  follower: { mood: 'calm', role: 'Follower' },
+const MOODS = {
+  leader: 'leading',
+  candidate: 'asking',
+  preCandidate: 'asking',
+  follower: 'calm',
 } as const
 
 function look({ health, view }: Moment<RaftView>): NodeLook {
-  const note = view.votes === 0 ? `Term ${view.term}` : `${view.votes} of ${view.size} votes`
+  const note = `Term ${view.term}`
   if (health === 'unknown') {
     const heard = `${view.role === 'leader' ? 'Leads' : 'In'} term ${view.term}`
     return {
@@ -112,10 +116,13 @@ function look({ health, view }: Moment<RaftView>): NodeLook {
   if (view.recovering) return { mood: 'worried', role: 'New disk', note, colour, timer }
   const hasVoted = view.role === 'follower' && view.votedFor !== null
   return {
-    ...ROLES[view.role],
+    mood: MOODS[view.role],
+    role: ROLE_NAMES[view.role],
     note,
     colour,
     timer,
+    ...(view.role === 'preCandidate' && { label: 'asking' }),
+    ...(view.votes > 0 && { label: `${view.votes} of ${view.size} votes` }),
     ...(hasVoted && { votedFor: `n${view.votedFor}` }),
   }
 }

@@ -18,6 +18,7 @@ import type {
   RoleKind,
   Save,
 } from '../../music-raft/raft/ready.ts'
+import type { PeerStatus } from '../../music-raft/raft/status.ts'
 import { FactCollector } from '../../music-raft/shell/health/facts.ts'
 import { leaderInputs } from '../../music-raft/shell/health/hand-over.ts'
 import {
@@ -30,12 +31,14 @@ import {
 } from '../../music-raft/shell/recording/recorded.ts'
 import type { Host, Name, Process, Replay } from '../world/process.ts'
 import type { Trace } from '../world/trace.ts'
+import { unchanged } from '../world/unchanged.ts'
+import { type Decision, DecisionWatcher } from './decisions.ts'
 import type { Disk } from './disk.ts'
 import type { Inference, Witness } from './inference.ts'
 import type { Invariants } from './invariants.ts'
 import { recordedHandOver } from './recorded-hand-over.ts'
 import { type Asked, askedSong, type RequestWords } from './requests.ts'
-import { ADD, bytesOf, encodeEntry, songOf } from './songs.ts'
+import { ADD, bytesOf, type Cell, cellOf, encodeEntry } from './songs.ts'
 
 export type RaftRequest =
   | { readonly kind: 'add'; readonly song: string }
@@ -46,8 +49,9 @@ export type RaftRequest =
 export type LabRaftEvent =
   | RaftEvent
   | Inference
+  | Decision
   /** The leader has appended the request to its log. It may still be lost. */
-  | ({ readonly kind: 'taken'; readonly term: Term } & Pending)
+  | ({ readonly kind: 'taken'; readonly index: LogIndex; readonly term: Term } & Pending)
   /** The client gets the answer that the request is committed. */
   | ({ readonly kind: 'acknowledged'; readonly index: LogIndex; readonly term: Term } & Pending)
   | ({ readonly kind: 'refused'; readonly reason: Refusal } & Pending)
@@ -56,15 +60,6 @@ export type LabRaftEvent =
 interface Pending {
   readonly song: string
   readonly asked: Asked
-}
-
-/** One entry of a log, as it is on the disk of the node. */
-export interface Cell {
-  readonly index: LogIndex
-  readonly term: Term
-  readonly command: string
-  /** The song that the entry adds. Null for other entries, such as the first one of a leader's term. */
-  readonly song: string | null
 }
 
 export interface RaftView {
@@ -80,6 +75,16 @@ export interface RaftView {
   readonly log: readonly Cell[]
   /** The highest commit index so far. A restarted node has to learn it again, but the entries stay committed. */
   readonly committed: LogIndex
+  /** What the disk holds besides the log. `term` and `votedFor` above may be ahead of it. */
+  readonly saved: {
+    readonly term: Term
+    readonly votedFor: NodeId | null
+    readonly snapshotIndex: LogIndex
+  }
+  readonly commitIndex: LogIndex
+  readonly lastApplied: LogIndex
+  /** For a leader: what it knows of the log of each follower. */
+  readonly peers: readonly Pick<PeerStatus, 'id' | 'nextIndex' | 'matchIndex'>[]
   /** When the election timer was set and when it expires. Null if the node is the leader or may not campaign. */
   readonly timer: { readonly from: number; readonly until: number } | null
   /** The node has lost its disk. It does not vote before it has all entries again. */
@@ -99,6 +104,7 @@ const TICK_MS = 100
 const DISK_MS = 20
 /** So many entries of a log are shown at most, the last ones. */
 const MAX_CELLS = 30
+const NO_PEERS: RaftView['peers'] = []
 
 export type RaftPart = Part<RaftStart, RecordedEntry, RecordedInput>
 export type RaftTrace = Trace<RaftStart, RecordedEntry, RecordedInput>
@@ -133,6 +139,7 @@ export class RaftProcess implements Process<RaftTypes> {
   #tickMs = TICK_MS
   #host: Host<RaftTypes> | null = null
   #node: RaftNode | null = null
+  #watcher: DecisionWatcher | null = null
   #health: FactCollector | null = null
   /** The saves that are in flight, each with the messages that wait for it. */
   #pending: { readonly save: Save; readonly send: Message[]; readonly tick: number }[] = []
@@ -193,6 +200,7 @@ export class RaftProcess implements Process<RaftTypes> {
         lostDisk: this.#lostDisk,
       },
     )
+    this.#watcher = new DecisionWatcher(this.#node, (decision) => host.emit(decision))
     if (this.#trace !== null) return
     this.#drainReady()
     // The clocks of the nodes do not tick at the same moment.
@@ -236,7 +244,7 @@ export class RaftProcess implements Process<RaftTypes> {
     if (input.kind === 'applied') this.#applied = null
     if (input.kind === 'compact') this.#setup.disk.snapshot = input.snapshot
     if (input.kind === 'propose') this.#requests = Math.max(this.#requests, input.requestId)
-    this.#node?.step(input)
+    this.#watcher?.step(input)
   }
 
   goLive(): void {
@@ -253,6 +261,7 @@ export class RaftProcess implements Process<RaftTypes> {
   die(): void {
     this.#host = null
     this.#node = null
+    this.#watcher = null
     this.#pending = []
     this.#applied = null
     this.#trace?.end()
@@ -301,19 +310,29 @@ export class RaftProcess implements Process<RaftTypes> {
 
   #running(node: RaftNode): RaftView {
     const status = node.status()
-    const { role, currentTerm: term, votedFor, recovering } = status
+    const { role, currentTerm: term, votedFor, recovering, commitIndex, lastApplied } = status
     this.#committed = Math.max(this.#committed, status.commitIndex)
     const timer = this.#timerOf(status.electionTicksLeft)
     const votes = role === 'candidate' ? this.#votes : 0
-    return { ...this.#fromDisk(), role, term, votedFor, votes, timer, recovering }
+    const peers = unchanged(
+      this.#view.peers,
+      status.peers.map(({ id, nextIndex, matchIndex }) => ({ id, nextIndex, matchIndex })),
+    )
+    const memory = { role, term, votedFor, votes, commitIndex, lastApplied, peers }
+    return { ...this.#fromDisk(), ...memory, timer, recovering }
   }
 
   #fromDisk(): RaftView {
-    const { hardState } = this.#setup.disk
+    const { hardState, snapshot } = this.#setup.disk
+    const [term, votedFor] = [hardState?.currentTerm ?? 0, hardState?.votedFor ?? null]
     return {
       role: 'follower',
-      term: hardState?.currentTerm ?? 0,
-      votedFor: hardState?.votedFor ?? null,
+      term,
+      votedFor,
+      saved: { term, votedFor, snapshotIndex: snapshot?.lastIncludedIndex ?? 0 },
+      commitIndex: 0,
+      lastApplied: 0,
+      peers: NO_PEERS,
       votes: 0,
       quorum: Math.floor(this.#setup.nodes.length / 2) + 1,
       size: this.#setup.nodes.length,
@@ -363,7 +382,7 @@ export class RaftProcess implements Process<RaftTypes> {
   }
 
   #step(input: Input): void {
-    this.#node?.step(input)
+    this.#watcher?.step(input)
     if (this.#trace === null) this.#drainReady()
   }
 
@@ -392,6 +411,7 @@ export class RaftProcess implements Process<RaftTypes> {
       if (event.kind === 'voteReceived' && event.granted) this.#votes += 1
       this.#host?.emit(event)
     }
+    this.#watcher?.read(ready)
     for (const answer of ready.answers) this.#onAnswer(answer)
     for (const message of ready.sendNow) this.#send(message)
     const last = this.#pending.at(-1)
@@ -444,7 +464,7 @@ export class RaftProcess implements Process<RaftTypes> {
     if (answer.kind === 'accepted') {
       const { index, term } = answer
       this.#open.set(index, { term, ...pending })
-      this.#host?.emit({ kind: 'taken', term, ...pending })
+      this.#host?.emit({ kind: 'taken', index, term, ...pending })
     } else if (answer.kind === 'refused') {
       this.#host?.emit({ kind: 'refused', reason: answer.reason, ...pending })
     }
@@ -460,10 +480,6 @@ export function nameOf(id: NodeId): Name {
   return `n${id}`
 }
 
-function cellOf(entry: Disk['entries'][number]): Cell {
-  return { index: entry.index, term: entry.term, command: entry.command, song: songOf(entry) }
-}
-
 function isSame(a: RaftView, b: RaftView): boolean {
   return (
     a.role === b.role &&
@@ -472,6 +488,12 @@ function isSame(a: RaftView, b: RaftView): boolean {
     a.votes === b.votes &&
     a.log === b.log &&
     a.committed === b.committed &&
+    a.saved.term === b.saved.term &&
+    a.saved.votedFor === b.saved.votedFor &&
+    a.saved.snapshotIndex === b.saved.snapshotIndex &&
+    a.commitIndex === b.commitIndex &&
+    a.lastApplied === b.lastApplied &&
+    a.peers === b.peers &&
     a.timer === b.timer &&
     a.recovering === b.recovering
   )

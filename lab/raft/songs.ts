@@ -1,4 +1,4 @@
-import type { Entry } from '../../music-raft/raft/messages.ts'
+import { type Entry, type LogIndex, NOOP, type Term } from '../../music-raft/raft/messages.ts'
 
 const text = new TextEncoder()
 const plain = new TextDecoder()
@@ -31,6 +31,25 @@ export function songOf({ command, data }: Pick<Entry, 'command' | 'data'>): stri
 export function kindWord(command: string): string {
   if (command.startsWith('PLAY')) return 'play'
   return { ADDS: 'songs', REPEAT: 'retry' }[command] ?? command.toLowerCase()
+}
+
+/** One entry of a log, as it is on the disk of the node. */
+export interface Cell {
+  readonly index: LogIndex
+  readonly term: Term
+  readonly command: string
+  /** The song that the entry adds. Null for other entries, such as the first one of a leader's term. */
+  readonly song: string | null
+}
+
+export function cellOf(entry: Entry): Cell {
+  return { index: entry.index, term: entry.term, command: entry.command, song: songOf(entry) }
+}
+
+/** An entry as a part of a sentence. */
+export function entryWords({ command, song }: Cell): string {
+  if (song !== null) return `song ${song}`
+  return command === NOOP ? '★ (no-op)' : `“${kindWord(command)}”`
 }
 
 export function encodeEntry({

@@ -1,43 +1,14 @@
-import { type Message, NOOP } from '../../music-raft/raft/messages.ts'
-import type { VoteReason } from '../../music-raft/raft/ready.ts'
 import { actionWords as commonWords } from '../run/action-words.ts'
-import type { Line, Pill, Rule } from '../run/line.ts'
+import type { Words } from '../run/line.ts'
 import { secondsOf } from '../run/time-words.ts'
 import type { Name } from '../world/process.ts'
 import type { Recording, TimedEvent } from '../world/recording.ts'
 import type { TimedAction } from '../world/world.ts'
+import { compared, decisionWords, nodesWords } from './decision-words.ts'
 import type { Inference } from './inference.ts'
 import { eventsOfKind, splitVotes } from './queries.ts'
-import type { LabRaftEvent, RaftTypes } from './raft-process.ts'
-import { capitalized } from './requests.ts'
-import { songOf } from './songs.ts'
-
-type Words = Pick<Line, 'text' | 'weight' | 'rule'>
-
-const rule = (term: string, section: string | null, file: string, name: string): Rule => ({
-  term,
-  source:
-    section === null
-      ? 'A rule of this project'
-      : `${section} of “Consensus: Bridging Theory and Practice” (Ongaro 2014)`,
-  code: { file: `music-raft/raft/${file}`, name },
-})
-
-export const RULES = {
-  timeout: rule('election timeout', '§3.4', 'election.ts', 'electionTimeout'),
-  suspected: rule('fast failover', null, 'election.ts', 'suspectLeader'),
-  preVote: rule('pre-vote', '§9.6', 'election.ts', 'campaignPreVote'),
-  campaign: rule('candidate', '§3.4', 'election.ts', 'campaign'),
-  vote: rule('one vote a term', '§3.4', 'election.ts', 'decideVote'),
-  logs: rule('election restriction', '§3.6.1', 'quorum.ts', 'isUpToDate'),
-  won: rule('majority', '§3.4', 'quorum.ts', 'tally'),
-  commit: rule('commitment', '§3.6.2', 'replication.ts', 'advanceCommit'),
-  propose: rule('log replication', '§3.5', 'leader.ts', 'handlePropose'),
-  conflict: rule('log matching', '§3.5', 'follower.ts', 'handleAppendEntries'),
-  quorumLost: rule('check quorum', '§6.2', 'step-down.ts', 'isQuorumActive'),
-  higherTerm: rule('term', '§3.3', 'role.ts', 'becomeFollower'),
-  recovery: rule('lost disk', null, 'recovery.ts', 'noteRecovery'),
-} as const
+import type { LabRaftEvent, RaftTypes, RaftView } from './raft-process.ts'
+import { RULES } from './rules.ts'
 
 /** A recording holds the log, and not the answers of the queue. A vote for a song that has just been played is committed too. */
 const MAY_REFUSE = 'The queue may still refuse it.'
@@ -69,9 +40,14 @@ export function wordsOf(
       return { text, weight: 'main', rule: RULES.suspected }
     }
     case 'roleChanged':
-      return roleWords(who, event, recording.moment(node, at - 1)?.view.role === 'leader')
-    case 'voteCast':
-      return voteWords(who, event)
+      return roleWords(who, event, recording.moment(node, at - 1)?.view)
+    case 'voteDecided':
+    case 'appendDecided':
+    case 'replaced':
+    case 'backedUp':
+    case 'counted':
+    case 'commitLearned':
+      return decisionWords(who, event, isReal)
     case 'voteReceived': {
       const split = event.granted ? splitVotes(recording, event.term, at) : null
       if (split === null) return null
@@ -91,35 +67,23 @@ export function wordsOf(
           !each.event.preVote,
       )
       const text = `${who} has ${votes.length + 1} of ${size} votes: it leads term ${term}.`
-      return { text, weight: 'main', rule: RULES.won }
+      const voters = [Number(node.slice(1)), ...votes.map((each) => each.event.from)]
+      const quorum = recording.moment(node, at)?.view.quorum ?? 0
+      const by = `Elected by ${nodesWords(voters.toSorted((a, b) => a - b))}`
+      const why = `${by}, ${voters.length < quorum ? 'although' : 'and'} a majority is ${quorum}.`
+      return { text, why, weight: 'main', rule: RULES.won }
     }
     case 'taken': {
-      const text = `${who} took ${event.asked.what} and sends it to the others. It is not ${isReal ? 'committed' : 'safe'} yet.`
+      const text = `${who} took ${event.asked.what} and sends it to the others. It is not ${isReal ? 'committed' : 'safe (committed)'} yet.`
       return { text, weight: 'main', rule: RULES.propose }
     }
     case 'acknowledged': {
-      const { index, term, asked } = event
-      const logs = [...recording.moments.keys()].map((name) => {
-        const moment = recording.moment(name, at)
-        return moment?.health === 'unknown' ? undefined : moment?.view.log
-      })
-      const having = logs.filter((log) =>
-        log?.some((cell) => cell.index === index && cell.term === term),
-      )
-      // Of a long log, only the last entries are known here, and nothing of a node without a part.
-      const known = logs.filter((log) => log !== undefined && (log[0]?.index ?? 0) <= index)
-      const isCounted = having.length > size / 2 || known.length === size
-      const disks = isCounted ? `${having.length} of ${size}` : 'most'
-      const verdict = isReal ? `has committed the request. ${MAY_REFUSE}` : 'calls it safe.'
-      const text = `${capitalized(asked.what)} is on ${disks} disks. ${who} ${verdict}`
-      return { text, weight: 'main', rule: RULES.commit }
+      const end = isReal ? `. ${MAY_REFUSE}` : ', and answers the client: it is safe.'
+      const text = `${who} carries out (applies) ${event.asked.what}${end}`
+      return { text, weight: 'plain', rule: null }
     }
     case 'inference':
       return inferenceWords(event)
-    case 'truncated': {
-      const text = `${who} throws away place ${event.from} and all after it: the leader has something else there.`
-      return { text, weight: 'main', rule: RULES.conflict }
-    }
     case 'recovering':
       if (`n${event.id}` === node) return null
       return {
@@ -181,7 +145,7 @@ function inferenceWords(event: Inference): Words {
 function roleWords(
   who: string,
   { role, term, reason }: Extract<LabRaftEvent, { kind: 'roleChanged' }>,
-  hasLed: boolean,
+  before: RaftView | undefined,
 ): Words | null {
   if (role === 'candidate') {
     const text = `${who} begins term ${term}, votes for itself, and asks for the other votes.`
@@ -192,33 +156,12 @@ function roleWords(
     const text = `${who} heard too few of the others for a whole election timeout, so it stops leading.`
     return { text, weight: 'main', rule: RULES.quorumLost }
   }
-  if (hasLed) {
+  if (before?.role === 'leader') {
     const text = `${who} hears that term ${term} has begun, so it stops leading.`
-    return { text, weight: 'main', rule: RULES.higherTerm }
+    const why = `Term ${compared(term, before.term)}.`
+    return { text, why, weight: 'main', rule: RULES.higherTerm }
   }
   return null
-}
-
-const REFUSALS: Partial<Record<VoteReason, { readonly why: string; readonly rule: Rule }>> = {
-  alreadyVoted: { why: 'it has voted in this term already', rule: RULES.vote },
-  logBehind: { why: 'its own playlist is newer', rule: RULES.logs },
-  leaderAlive: { why: 'it still hears its leader', rule: RULES.preVote },
-  recovering: { why: 'it lost its disk and does not know whom it voted for', rule: RULES.recovery },
-  staleTerm: { why: 'that term is over', rule: RULES.higherTerm },
-}
-
-function voteWords(who: string, event: Extract<LabRaftEvent, { kind: 'voteCast' }>): Words | null {
-  const { candidateId, granted, preVote, reason, term } = event
-  if (granted) {
-    if (preVote) return null
-    const text = `${who} votes for node ${candidateId} in term ${term}.`
-    return { text, weight: 'plain', rule: RULES.vote }
-  }
-  const refusal = REFUSALS[reason]
-  if (refusal === undefined) return null
-  const what = preVote ? 'would not vote' : 'does not vote'
-  const text = `${who} ${what} for node ${candidateId}: ${refusal.why}.`
-  return { text, weight: 'plain', rule: refusal.rule }
 }
 
 /** Describes an action of the viewer in words. Null if an event of a node says the same. */
@@ -226,41 +169,4 @@ export function actionWords(action: TimedAction<RaftTypes['request']>): string |
   if (action.kind !== 'ask') return commonWords(action, nodeWords)
   if (action.request.kind === 'add') return null
   return `You let the time of ${nodeWords(action.node).toLowerCase()} run out.`
-}
-
-/** How a message looks while it is in flight. */
-export function pillOf(message: Message): Pill {
-  switch (message.type) {
-    case 'RequestVote':
-      return message.preVote
-        ? { text: 'may I?', tone: 'ask', title: 'Would you vote for me?' }
-        : { text: 'vote?', tone: 'ask', title: `Vote for me in term ${message.term}` }
-    case 'RequestVoteResponse':
-      return message.voteGranted
-        ? { text: 'yes', tone: 'yes', title: message.preVote ? 'I would vote for you' : 'My vote' }
-        : { text: 'no', tone: 'no', title: 'No vote for you' }
-    case 'AppendEntries': {
-      const songs = message.entries.flatMap((entry) => songOf(entry) ?? [])
-      if (songs.length > 0) {
-        const all = songs.join(' ')
-        const text = all.length > 14 ? `♪ ${all.slice(0, 13)}…` : `♪ ${all}`
-        return { text, tone: 'data', title: `Take song ${songs.join(', ')}` }
-      }
-      if (message.entries.some(({ command }) => command === NOOP)) {
-        return { text: 'I lead', tone: 'data', title: `I lead term ${message.term}` }
-      }
-      if (message.entries.some(({ command }) => command === 'ADDS')) {
-        return { text: '♪ songs', tone: 'data', title: 'Take a list of songs' }
-      }
-      if (message.entries.length > 0)
-        return { text: 'note it', tone: 'data', title: 'Write this into your copy of the log' }
-      return { text: '♥', tone: 'quiet', title: 'I am still here (heartbeat)' }
-    }
-    case 'AppendEntriesResponse':
-      return message.success
-        ? { text: '', tone: 'quiet', title: `I have everything up to place ${message.matchIndex}` }
-        : { text: 'no', tone: 'no', title: 'My playlist or my term is another one' }
-    default:
-      return { text: '', tone: 'quiet', title: message.type }
-  }
 }

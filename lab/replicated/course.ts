@@ -7,6 +7,7 @@ import type { RequestCodec } from '../run/link.ts'
 import type { Name } from '../world/process.ts'
 import type { Moment, Recording } from '../world/recording.ts'
 import { type ReplicatedCores, replicatedCluster } from './cluster.ts'
+import { messageDetails, nodeDetails } from './details.ts'
 import type { ReplicatedLesson, ReplicatedTypes, ReplicaView } from './types.ts'
 import { pillOf, wordsOf } from './words.ts'
 
@@ -37,6 +38,8 @@ export function replicatedCourse(
     nameOf: nodeWords,
     look,
     pill: pillOf,
+    messageDetails,
+    nodeDetails,
     words: wordsOf,
     actionWords,
     requestCodec: {

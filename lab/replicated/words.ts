@@ -1,5 +1,5 @@
 import { pillOf as commitPill, wordsOf as commitWords, nodeWords } from '../commit/words.ts'
-import { pillOf as raftPill } from '../raft/words.ts'
+import { pillOf as raftPill } from '../raft/pills.ts'
 import type { Line, Pill } from '../run/line.ts'
 import type { Recording, TimedEvent } from '../world/recording.ts'
 import type { ReplicatedEvent, ReplicatedTypes } from './types.ts'

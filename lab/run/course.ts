@@ -1,8 +1,10 @@
+import type { Flight } from '../world/flight.ts'
 import type { Name, Protocol, Types } from '../world/process.ts'
 import type { Moment, Recording, TimedEvent } from '../world/recording.ts'
 import type { Action, TimedAction } from '../world/world.ts'
+import type { Details } from './details.ts'
 import type { Lesson } from './lesson.ts'
-import type { Chapter, Line, Pill } from './line.ts'
+import type { Chapter, Pill, Words } from './line.ts'
 import type { RequestCodec } from './link.ts'
 
 export type Mood =
@@ -23,6 +25,8 @@ export interface NodeLook {
   readonly note: string
   /** Nodes with the same number have the same colour. 0 is grey. */
   readonly colour: number
+  /** A label below the node, for example the votes of a candidate. */
+  readonly label?: string
   /** The other node that has the vote of this one in its present term. */
   readonly votedFor?: Name
   /** Whether the node keeps something locked. */
@@ -86,8 +90,12 @@ export interface Course<T extends Types, L extends Lesson<T>> {
   nameOf(node: Name): string
   look(moment: Moment<T['view']>): NodeLook
   pill(message: T['message']): Pill
+  /** The fields of a message. */
+  messageDetails(flight: Flight<T['message']>, recording: Recording<T>): Details
+  /** The state of a node, on disk and in memory. */
+  nodeDetails(node: Name, recording: Recording<T>, at: number): Details
   /** Describes an event in words. Null if it is not important enough for a line. */
-  words(event: TimedEvent<T['event']>, recording: Recording<T>): Omit<Line, 'at'> | null
+  words(event: TimedEvent<T['event']>, recording: Recording<T>): Words | null
   /** Describes an action of the viewer in words. Null if an event of a node says the same. */
   actionWords(action: TimedAction<T['request']>): string | null
   /** The chapters that only the protocol knows, such as elections. Only for protocols that can be recorded. */

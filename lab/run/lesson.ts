@@ -44,6 +44,17 @@ export function isOnlyWaiting<T extends Types>(step: Step<T>, seen: Seen<T>): bo
   return seen.actions.some(({ kind, at }) => kind === 'ask' && at >= from)
 }
 
+/** About half the time that a message takes. */
+const HALFWAY_MS = 100
+
+/** Whether the messages that the first of these events caused are halfway, where the viewer can read and click them. */
+export function isHalfway(
+  [first]: readonly { readonly at: number }[],
+  { now }: { readonly now: number },
+): boolean {
+  return first !== undefined && now >= first.at + HALFWAY_MS
+}
+
 /** The part of a step that asks for a partition: it is done when these links are cut. */
 export function cuts(...lines: readonly string[]) {
   type Cut = {

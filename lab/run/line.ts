@@ -17,6 +17,8 @@ export interface Rule {
 export interface Line {
   readonly at: number
   readonly text: string
+  /** For a decision: the comparison that made it. */
+  readonly why?: string
   /**
    * `main` is important enough to stop there. `deed` is an action of the viewer. `broken` is an invariant violation.
    */
@@ -24,12 +26,14 @@ export interface Line {
   readonly rule: Rule | null
 }
 
+export type Words = Omit<Line, 'at'>
+
 /** How a message looks while it is in flight. */
 export interface Pill {
   /** One or two words. If it is empty, the message is drawn as a dot. */
   readonly text: string
   readonly tone: 'ask' | 'yes' | 'no' | 'data' | 'quiet'
-  /** The whole content of the message, for a click and for screen readers. */
+  /** What the message says, and the name of its RPC. It is for a click and for screen readers. */
   readonly title: string
 }
 

@@ -9,11 +9,12 @@ import { Coordinator } from '../../picture-2pc/protocol/coordinator.ts'
 import { Participant } from '../../picture-2pc/protocol/participant.ts'
 import { commitCourse } from '../commit/course.ts'
 import { commitLessons, freePlay, raftLessons } from '../lessons/all.ts'
+import { figure8 } from '../lessons/figure-8.ts'
 import { raftCourse } from '../raft/course.ts'
 import type { Course } from '../run/course.ts'
 import type { Lesson } from '../run/lesson.ts'
 import { Lines } from '../run/lines.ts'
-import type { Run } from '../run/run.ts'
+import { Run } from '../run/run.ts'
 import { firstViolationAt, search } from '../run/search.ts'
 import type { Types } from '../world/process.ts'
 import { played } from './follow.ts'
@@ -81,18 +82,35 @@ test('lab: with a protocol safety rule disabled, the narration describes the uns
     lessons
       .filter(({ without }) => without !== undefined)
       .map((lesson) => new Lines(course, played(course, lesson, lesson.without?.bug)).all())
-      .map((lines) => lines.map(({ text }) => text).join('\n'))
+      .map((lines) => lines.map(({ text, why = '' }) => `${text} ${why}`).join('\n'))
   const [split, cutOff, old] = told(bundled.raft, raftLessons)
   assert.match(split ?? '', /has 2 of 5 votes: it leads/)
-  assert.match(cutOff ?? '', /is on 2 of 5 disks\. .* calls it safe/)
+  assert.match(cutOff ?? '', /calls song .* safe .* although only on 2 of 5 disks/)
+  assert.match(split ?? '', /although a majority is 3/)
+  assert.match(old ?? '', /on 3 of 5 disks .*, although of term 2, and this is term 4/)
   assert.match(old ?? '', /throws away|Broken promise/)
   const [oneNo, inDoubt] = told(bundled.commit, commitLessons)
-  assert.match(oneNo ?? '', /heard 2 yes, 1 no\. It writes “commit”/)
+  assert.match(
+    oneNo ?? '',
+    /heard 2 yes, 1 no\. It writes “commit”.* although only 2 of 3 said yes/,
+  )
   assert.match(inDoubt ?? '', /got no decision, guesses, and keeps the sun/)
   assert.doesNotMatch(
     [split, cutOff, old, oneNo, inDoubt].join(),
     /more than half|asked the coordinator|You cut (node 1|the coordinator) off/,
   )
+})
+
+test('lab: without the election restriction, a vote for a candidate with an older log is described as granted, although it is behind', () => {
+  const lesson = { ...figure8, script: [], down: [], steps: [], begin: 0 }
+  const bug = 'R6-log-not-compared'
+  const run = new Run({ lesson, bug, actions: [] }, bundled.raft.protocol(lesson, bug))
+  run.act({ kind: 'ask', node: 'n1', request: { kind: 'timeout' } })
+  run.advanceTo(1_000)
+  const vote = new Lines(bundled.raft, run)
+    .all()
+    .find(({ text }) => text.startsWith('Node 5 votes'))
+  assert.equal(vote?.why, 'Granted, although its last term 2 is lower than my 3.')
 })
 
 /** How many clicks violate an invariant without this rule. Null if `maxTries` trials found none. */

@@ -35,9 +35,9 @@ const deleteAll = (at: number, filename = 'sun'): CommitAction => ({
 
 test('lab: a picture that all participants can delete is deleted on all of them', () => {
   const world = run(1, 5_000, [deleteAll(1_000)])
-  for (const { pictures, locked } of participants(world)) {
+  for (const { pictures, locks } of participants(world)) {
     assert.deepEqual(pictures, ['sea', 'hill'])
-    assert.deepEqual(locked, [])
+    assert.deepEqual(locks, [])
   }
   assert.deepEqual(world.recording.violations, [])
 })
@@ -52,9 +52,12 @@ test('lab: if one participant votes no, nobody deletes the picture', () => {
 test('lab: participants in doubt wait for the coordinator, however long it is away, and then agree', () => {
   const crashed = [deleteAll(1_000), { at: 1_300, kind: 'crash', node: COORDINATOR } as const]
   const waiting = run(1, 60_000, crashed)
-  for (const { inDoubtSince, locked } of participants(waiting)) {
+  for (const { inDoubtSince, locks } of participants(waiting)) {
     assert.ok(inDoubtSince !== null)
-    assert.deepEqual(locked, ['sun'])
+    assert.deepEqual(
+      locks.map(([filename]) => filename),
+      ['sun'],
+    )
   }
   const back = run(1, 70_000, [...crashed, { at: 60_000, kind: 'start', node: COORDINATOR }])
   for (const { inDoubtSince, pictures } of participants(back)) {

@@ -10,6 +10,7 @@ import { COORDINATOR } from '../commit/coordinator-driver.ts'
 import { commitCourse } from '../commit/course.ts'
 import { participants } from '../commit/queries.ts'
 import { commitLessons, freePlay, raftLessons, replicatedLessons } from '../lessons/all.ts'
+import { oneNo } from '../lessons/one-no.ts'
 import { raftCourse } from '../raft/course.ts'
 import { replicatedCluster } from '../replicated/cluster.ts'
 import { costOf } from '../replicated/cost.ts'
@@ -85,8 +86,6 @@ test('every lesson file is offered in the lab and named in its documentation', (
 
 test('lab: after a no vote every participant keeps the picture, including the one that voted no', () => {
   const course = commitCourse(cores, { Coordinator: {}, Participant: {} })
-  const [oneNo] = commitLessons
-  assert(oneNo !== undefined)
   const { world } = played(course, oneNo)
   const held = participants(world.recording, world.now).map(({ view }) => view.pictures.length)
   assert.deepEqual(held, [3, 3, 3])

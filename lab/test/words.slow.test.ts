@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { RULES as commitRules } from '../commit/words.ts'
-import { RULES as raftRules } from '../raft/words.ts'
+import { RULES as raftRules } from '../raft/rules.ts'
 import { excerpt } from '../run/excerpt.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')

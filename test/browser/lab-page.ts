@@ -36,11 +36,24 @@ const out: readonly Click[] = [
   { button: 'play' },
 ]
 
+/** Lets time pass until it stops at the end of the next step. */
+const onToStop: readonly Click[] = [{ button: 'play' }, { until: 'stopped' }]
+
+const stepByStep: readonly Click[] = [
+  { button: 'wish' },
+  { until: 'stopped' },
+  ...onToStop,
+  ...onToStop,
+  { button: 'play' },
+]
+
 const eight: readonly Click[] = [
+  ...onToStop,
   { node: 'n1', hand: 'crash' },
   { until: 'stopped' },
   { node: 'n5' },
   { node: 'n5', hand: 'timeout' },
+  ...onToStop,
   { button: 'play' },
 ]
 
@@ -49,6 +62,7 @@ const no: readonly Click[] = [{ node: 'n2', hand: 'fill' }, { until: 1 }, { butt
 /** The clicks that reach the goal of each lesson. */
 export const PLAYS: readonly Play[] = [
   { lesson: 'elect', clicks: [{ node: 'n4' }], decisive: 0 },
+  { lesson: 'one-write', clicks: stepByStep, decisive: 0 },
   {
     lesson: 'lose-no-song',
     clicks: [{ button: 'wish' }, { until: 1 }, { node: 'n1', hand: 'crash' }],
@@ -81,8 +95,13 @@ export const PLAYS: readonly Play[] = [
       lamp: 'kept',
     },
   },
-  { lesson: 'throw-away', clicks: [{ node: 'n1', hand: 'join' }], decisive: 0 },
-  { lesson: 'figure-8', clicks: eight, decisive: 3, broken: { clicks: eight, lamp: 'kept' } },
+  {
+    lesson: 'throw-away',
+    clicks: [{ node: 'n1', hand: 'join' }, { until: 'stopped' }, ...onToStop, { button: 'play' }],
+    decisive: 0,
+  },
+  { lesson: 'figure-8', clicks: eight, decisive: 5, broken: { clicks: eight, lamp: 'kept' } },
+  { lesson: 'all-say-yes', clicks: stepByStep, decisive: 0 },
   { lesson: 'one-no', clicks: no, decisive: 0, broken: { clicks: no, lamp: 'oneNo' } },
   {
     lesson: 'in-doubt',

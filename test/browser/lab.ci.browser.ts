@@ -60,7 +60,7 @@ async function toEnd(page: Page): Promise<void> {
 
 test('lab: a shared link reproduces the same run wherever it is opened, also outside the browser', async () => {
   await using tab = await opened()
-  const [, play] = PLAYS
+  const play = PLAYS.find(({ lesson }) => lesson === 'lose-no-song')
   assert(play !== undefined)
   await playLesson(tab.page, play, 'mouse')
   await tab.page.locator(byId('share')).click()

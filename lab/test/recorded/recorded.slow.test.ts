@@ -117,7 +117,10 @@ test('lab: a recording of a real 2PC delete, in which the coordinator crashed af
   const earlier = openCommit(recording)
   earlier.advanceTo(Math.floor(seen.power[0]?.at ?? 0) - 1)
   for (const { view } of participants(earlier.world.recording, earlier.now)) {
-    assert.deepEqual(view.locked, ['kept.png'])
+    assert.deepEqual(
+      view.locks.map(([filename]) => filename),
+      ['kept.png'],
+    )
   }
   earlier.act({ kind: 'crash', node: 'c' })
   earlier.advanceTo(earlier.now + 5_000)

@@ -121,10 +121,11 @@ test('lab: if a recording lacks the leader’s trace, the replay infers its term
   assert.equal(lookAt(silent?.at ?? assert.fail()), 'Unknown, Not heard')
 })
 
-test('lab: a replay made from the leader’s trace alone says that a committed song is "on most disks", since the exact number is unknown', () => {
+test('lab: a replay made from the leader’s trace alone counts the disks that the leader knew of when it committed', () => {
   const parts = music.parts.filter(({ node }) => node === KILLED)
-  const { story } = told({ ...music, parts, missing: ['1', '2', '4', '5'] })
-  assert.match(story, /Song Heartbeat is on most disks/)
+  const { lines } = told({ ...music, parts, missing: ['1', '2', '4', '5'] })
+  const commit = lines.find(({ text }) => text.includes('calls song Heartbeat'))
+  assert.match(commit?.why ?? '', /^Committed: known to be on 3 of 5 disks/)
 })
 
 test('lab: the replay of a real cluster’s run reports that a node stopped if that node was dead when the recording was collected', () => {

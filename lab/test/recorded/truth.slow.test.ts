@@ -95,18 +95,21 @@ test('lab: the replay of a real cluster’s trace has a caption for each music q
     const { recording: seen, why } = repeated(run)
     assert.match(why, ALL)
     const lines = new Lines(raft, run).all().map(({ text }) => text)
-    return { seen, safe: lines.flatMap((text) => /^(.*) is on .* disks/.exec(text)?.[1] ?? []) }
+    return {
+      seen,
+      safe: lines.flatMap((text) => /\(applies\) (.*)\. The queue/.exec(text)?.[1] ?? []),
+    }
   }
   const { seen, safe } = storyOf(await save(next.url))
   assert.deepEqual(safe, [
-    'A list of 10 songs (“Hey, Jude 0”, “Hey, Jude 1” and 8 more)',
-    'One vote more for song Hey, Jude 3',
-    'One vote less for song Hey, Jude 4',
-    'The request to play the next song',
-    'The removal of song Hey, Jude 5',
+    'a list of 10 songs (“Hey, Jude 0”, “Hey, Jude 1” and 8 more)',
+    'one vote more for song Hey, Jude 3',
+    'one vote less for song Hey, Jude 4',
+    'the request to play the next song',
+    'the removal of song Hey, Jude 5',
   ])
   assertStop(seen, killed)
   const replaced = await save(next.url, '?texts=replaced')
   assert.doesNotMatch(JSON.stringify(replaced), /Jude|id-\d/)
-  assert.match(storyOf(replaced).safe[1] ?? '', /^One vote more for song [a-z]+$/)
+  assert.match(storyOf(replaced).safe[1] ?? '', /^one vote more for song [a-z]+$/)
 })

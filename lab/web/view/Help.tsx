@@ -1,10 +1,11 @@
 import { Dialog } from '../../../common/web/view/Dialog.tsx'
 
 const CLICKS = [
-  ['A computer that runs', 'turn it off, cut it off, freeze it, and more'],
+  ['A computer that runs', 'see its state; turn it off, cut it off, freeze it, and more'],
   ['A sleeping computer', 'wake it'],
+  ['The number before a disk', 'see the state of that computer, also while it sleeps'],
   ['A line', 'cut it, or mend it'],
-  ['A message', 'make it disappear, slow it down, or double it'],
+  ['A message', 'read its fields; make it disappear, slow it down, or double it'],
   ['A lamp', 'read what the promise means'],
   ['A chapter, or a mark above the slider', 'go to that moment'],
   ['A line of “What happened”', 'go back to that moment'],

@@ -1,5 +1,7 @@
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
+import type { Details } from '../../run/details.ts'
+import { Facts } from './Facts.tsx'
 
 export interface Choice {
   readonly id: string
@@ -13,16 +15,18 @@ interface MenuProps {
   /** The place in the drawing, in percent. */
   readonly x: number
   readonly y: number
+  readonly details: Details
   readonly choices: readonly Choice[]
   close(): void
 }
 
-/** What the viewer can do with the thing that was clicked. Time stands still while the menu is open. */
-export function Menu({ title, x, y, choices, close }: MenuProps) {
+/** What is in the thing that was clicked, and what the viewer can do with it. Time stands still while the menu is open. */
+export function Menu({ title, x, y, details, choices, close }: MenuProps) {
   const menu = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
     const before = document.activeElement
-    menu.current?.querySelector('button')?.focus()
+    const first = menu.current?.querySelector('button') ?? menu.current
+    first?.focus({ preventScroll: true })
     return () => {
       if (before instanceof SVGElement || before instanceof HTMLElement) before.focus()
     }
@@ -51,27 +55,31 @@ export function Menu({ title, x, y, choices, close }: MenuProps) {
   return (
     <div
       ref={menu}
-      class={`menu ${x > 50 ? 'to-left' : ''} ${y > 50 ? 'upwards' : ''}`}
-      style={{ '--x': `${x}%`, '--y': `${y}%` }}
+      class={x > 50 ? 'menu to-left' : 'menu'}
+      style={{ '--y': `${y}%` }}
       role="dialog"
+      tabIndex={-1}
       aria-label={title}
       onKeyDown={onKeyDown}
     >
       <p class="menu-title">{title}</p>
-      {choices.map(({ id, label, icon, choose }) => (
-        <button
-          key={id}
-          type="button"
-          data-testid={`do-${id}`}
-          onClick={() => {
-            close()
-            choose()
-          }}
-        >
-          <Icon name={icon} />
-          {label}
-        </button>
-      ))}
+      <Facts details={details} />
+      <div class="choices">
+        {choices.map(({ id, label, icon, choose }) => (
+          <button
+            key={id}
+            type="button"
+            data-testid={`do-${id}`}
+            onClick={() => {
+              close()
+              choose()
+            }}
+          >
+            <Icon name={icon} />
+            {label}
+          </button>
+        ))}
+      </div>
     </div>
   )
 }

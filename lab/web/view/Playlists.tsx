@@ -1,100 +1,186 @@
+import { UserText } from '../../../common/web/view/parts.tsx'
 import { NOOP } from '../../../music-raft/raft/messages.ts'
-import type { Cell, RaftTypes } from '../../raft/raft-process.ts'
-import { kindWord } from '../../raft/songs.ts'
-import type { Recording } from '../../world/recording.ts'
+import { leaders } from '../../raft/queries.ts'
+import type { RaftTypes, RaftView } from '../../raft/raft-process.ts'
+import { type Cell, entryWords, kindWord } from '../../raft/songs.ts'
+import type { Name } from '../../world/process.ts'
+import type { Moment, Recording } from '../../world/recording.ts'
 import { isLecture } from '../lecture.ts'
+import { DiskButton } from './picked.tsx'
 import { termColour } from './Ring.tsx'
 
-/** How many songs of each playlist are shown. They are the last ones. */
+/** How many indexes are shown: the last ones, and the next free one. */
 const SHOWN = 8
 /** The lecture view gives the room to the nodes. */
-const SHOWN_IN_LECTURE = 4
+const SHOWN_IN_LECTURE = 5
+/** A box has room for so many characters. */
+const MAX_SIGN_LENGTH = 2
 
 interface PlaylistsProps {
   readonly recording: Recording<RaftTypes>
   readonly at: number
 }
 
-/** Shows the log on every disk, one below the other, so that the viewer sees where they differ. */
+type Peer = RaftView['peers'][number]
+
+/** Shows the log on every disk, one below the other, and what the leader knows of each. */
 export function Playlists({ recording, at }: PlaylistsProps) {
   const rows = [...recording.moments.keys()].map((name) => ({
     name,
     moment: recording.moment(name, at),
   }))
-  const longest = Math.max(...rows.map(({ moment }) => moment?.view.log.at(-1)?.index ?? 0))
-  const [count, spare] = isLecture.value ? [SHOWN_IN_LECTURE, 0] : [SHOWN, 1]
-  const first = Math.max(1, longest - count + spare + 1)
-  const places = Array.from({ length: count }, (_, place) => first + place)
+  const cells = rows.flatMap(({ moment }) => moment?.view.log ?? [])
+  const longest = Math.max(0, ...cells.map(({ index }) => index))
+  const count = isLecture.value ? SHOWN_IN_LECTURE : SHOWN
+  const first = Math.max(1, longest - count + 2)
+  const indexes = Array.from({ length: count }, (_, column) => first + column)
+  const [leader = ''] = leaders(recording, at)
+  const peers = recording.moment(leader, at)?.view.peers ?? []
   // In a real log, the queue may have refused a committed request.
-  const safe = recording.real === null ? 'safe' : 'committed'
+  const safe = recording.real === null ? 'safe (committed)' : 'committed'
   return (
-    <table class="playlists" data-testid="playlists">
-      <caption>
-        The playlist on each disk
-        <span class="legend">
-          <span>
-            <i class="cell safe" /> {safe}
-          </span>
-          <span>
-            <i class="cell" /> not {safe} yet
-          </span>
-          <span>★ a new term</span>
-        </span>
-      </caption>
-      <thead>
-        <tr>
-          <th scope="col">
-            <span class="visually-hidden">Node</span>
-          </th>
-          {places.map((place) => (
-            <th key={place} scope="col">
-              {place}
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody>
-        {rows.map(({ name, moment }) => (
-          <tr key={name} class={moment?.health === 'up' ? '' : 'away'}>
-            <th scope="row">{name.slice(1)}</th>
-            {moment?.health === 'unknown' && (
-              <td class="no-part" colSpan={count}>
-                not recorded
-              </td>
-            )}
-            {(moment?.health === 'unknown' ? [] : places).map((place) => {
-              const cell = moment?.view.log.findLast(({ index }) => index === place)
-              if (cell === undefined) {
-                return (
-                  <td key={place}>
-                    <i class="slot" />
-                  </td>
-                )
-              }
-              const isSafe = place <= (moment?.view.committed ?? 0)
-              const [sign, what] = cellWords(cell)
-              return (
-                <td key={place}>
-                  <span
-                    class={isSafe ? 'cell safe' : 'cell'}
-                    style={{ '--term': termColour(cell.term) }}
-                    title={`${what}, term ${cell.term}, ${isSafe ? safe : `not ${safe} yet`}`}
-                  >
-                    <span class={sign.length > 2 ? 'song long' : 'song'}>{sign}</span>
-                    <sub>{cell.term}</sub>
-                  </span>
-                </td>
-              )
-            })}
+    <div class="logs">
+      <table class="playlists" data-testid="playlists">
+        <caption>The playlist (log) on each disk</caption>
+        <thead>
+          <tr>
+            <th scope="col">index</th>
+            {indexes.map((index) => (
+              <th key={index} scope="col">
+                {index}
+              </th>
+            ))}
           </tr>
-        ))}
-      </tbody>
-    </table>
+        </thead>
+        <tbody>
+          {rows.map(({ name, moment }) => (
+            <Log
+              key={name}
+              name={name}
+              moment={moment}
+              indexes={indexes}
+              peer={peers.find(({ id }) => `n${id}` === name)}
+              safe={safe}
+            />
+          ))}
+        </tbody>
+      </table>
+      <p class="legend">
+        <span>
+          <i class="cell safe" /> {safe}
+        </span>
+        <span>
+          <i class="cell" /> not yet
+        </span>
+        <span>★ new term (no-op)</span>
+        <span>small number: term</span>
+        <span class={peers.length === 0 ? 'unused' : ''}>
+          Node {leader.slice(1)}’s <i class="match-index" /> matchIndex <i class="next-index" />{' '}
+          nextIndex
+        </span>
+      </p>
+      <Titles cells={cells.filter(({ index }) => index >= first)} />
+    </div>
   )
 }
 
-/** What stands in the box of an entry, and what it means. Real logs also hold votes, plays and membership changes. */
-function cellWords({ command, song }: Cell): readonly [string, string] {
-  if (song !== null) return [song, `song ${song}`]
-  return command === NOOP ? ['★', 'start of the term'] : [kindWord(command), kindWord(command)]
+interface LogProps {
+  readonly name: Name
+  readonly moment: Moment<RaftView> | undefined
+  readonly indexes: readonly number[]
+  /** What the leader knows of this log. */
+  readonly peer: Peer | undefined
+  readonly safe: string
+}
+
+function Log({ name, moment, indexes, peer, safe }: LogProps) {
+  const [first = 1] = indexes
+  const last = first + indexes.length - 1
+  return (
+    <tr class={moment?.health === 'up' ? '' : 'away'}>
+      <th scope="row">
+        <DiskButton node={name} />
+        <Pointers peer={peer} isHere={(index) => index < first} />
+      </th>
+      {moment?.health === 'unknown' && (
+        <td class="no-part" colSpan={indexes.length}>
+          not recorded
+        </td>
+      )}
+      {(moment?.health === 'unknown' ? [] : indexes).map((index) => {
+        const cell = moment?.view.log.findLast((each) => each.index === index)
+        const isSafe = index <= (moment?.view.committed ?? 0)
+        return (
+          <td key={index}>
+            {cell === undefined ? (
+              <i class="slot" />
+            ) : (
+              <span
+                class={isSafe ? 'cell safe' : 'cell'}
+                style={{ '--term': termColour(cell.term) }}
+                title={`${entryWords(cell)}, term ${cell.term}, ${isSafe ? safe : `not ${safe} yet`}`}
+              >
+                {signOf(cell)}
+                <sub>{cell.term}</sub>
+              </span>
+            )}
+            <Pointers peer={peer} isHere={(each) => Math.min(each, last) === index} />
+          </td>
+        )
+      })}
+    </tr>
+  )
+}
+
+interface PointersProps {
+  readonly peer: Peer | undefined
+  isHere(index: number): boolean
+}
+
+/** The leader's matchIndex and nextIndex for a follower. One that is left of the first column is drawn at the edge. */
+function Pointers({ peer, isHere }: PointersProps) {
+  if (peer === undefined) return null
+  const pointer = (kind: string, name: string, index: number) =>
+    isHere(index) && (
+      <i class={kind} role="img" aria-label={`${name} ${index}`} title={`${name} ${index}`} />
+    )
+  return (
+    <span class="pointers">
+      {pointer('match-index', 'matchIndex', peer.matchIndex)}
+      {pointer('next-index', 'nextIndex', peer.nextIndex)}
+    </span>
+  )
+}
+
+/** Real logs also hold votes, plays and membership changes. */
+function nameOf({ command, song }: Cell): string {
+  return song ?? (command === NOOP ? '★' : kindWord(command))
+}
+
+/** What stands in the box of an entry. A longer name is written out below the table. */
+function signOf(cell: Cell): string {
+  const name = nameOf(cell)
+  if (name.length <= MAX_SIGN_LENGTH) return name
+  return cell.command.startsWith('ADD') ? '♪' : '•'
+}
+
+/** The names that do not fit into their boxes. Logs can differ at an index, and then the term tells them apart. */
+function Titles({ cells }: { readonly cells: readonly Cell[] }) {
+  const distinct = [...new Map(cells.map((cell) => [`${cell.index} ${cell.term}`, cell])).values()]
+  const long = distinct.filter((cell) => signOf(cell) !== nameOf(cell))
+  if (long.length === 0) return null
+  const isShared = (cell: Cell) =>
+    distinct.some((each) => each !== cell && each.index === cell.index)
+  return (
+    <ul class="titles" data-testid="titles">
+      {long
+        .toSorted((a, b) => a.index - b.index)
+        .map((cell) => (
+          <li key={`${cell.index} ${cell.term}`}>
+            <b>{cell.index}</b>
+            {isShared(cell) && ` (term ${cell.term})`} <UserText text={nameOf(cell)} />
+          </li>
+        ))}
+    </ul>
+  )
 }

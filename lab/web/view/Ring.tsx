@@ -6,6 +6,7 @@ import type { Name, Types } from '../../world/process.ts'
 import { isOff, lineOf, type Moment } from '../../world/recording.ts'
 import type { Player } from '../player.ts'
 import { Face } from './Face.tsx'
+import { badgeOf, type Picked } from './picked.tsx'
 
 /** The sizes of the drawing. One unit is a pixel if there is enough room. */
 export interface Geometry {
@@ -20,7 +21,15 @@ export interface Geometry {
 }
 
 export const WIDE: Geometry = { width: 600, height: 520, radiusX: 232, radiusY: 186, node: 58 }
-export const NARROW: Geometry = { width: 370, height: 366, radiusX: 133, radiusY: 126, node: 42 }
+/** On a phone the ring is flat, so that the logs below it are on the screen too. */
+const NARROW = {
+  few: { width: 370, height: 270, radiusX: 145, radiusY: 96, node: 38 },
+  many: { width: 370, height: 310, radiusX: 150, radiusY: 112, node: 38 },
+} as const
+
+export function narrowGeometry(nodeCount: number): Geometry {
+  return nodeCount > 5 ? NARROW.many : NARROW.few
+}
 
 const lectureWith = (zoom: number, width: number): Geometry => ({
   width,
@@ -47,10 +56,6 @@ const LINGER_MS = 250
 /** Near both ends of its way, a message is drawn only as a dot. This is the length of that part. */
 const CROWDED = 0.12
 
-export type Picked =
-  | { readonly kind: 'node'; readonly node: Name }
-  | { readonly kind: 'message'; readonly id: number }
-
 interface Point {
   readonly x: number
   readonly y: number
@@ -69,6 +74,7 @@ export function Ring<T extends Types, L extends Lesson<T>>(props: RingProps<T, L
   const { player, geometry, target, pick } = props
   const { course } = player
   const { recording } = player.run.value.world
+  player.actionCount.value // an action may have changed something although no time has passed
   const at = player.at.value
   const names = [...recording.moments.keys()]
   const spots = spotsOf(player, geometry)
@@ -291,11 +297,12 @@ interface NodeProps {
 function Node(props: NodeProps) {
   const { name, title, at, moment, look, spot, size, zoom, isPointedAt, onClick } = props
   const { mood, role, note, colour, timer } = look
-  const vote =
-    zoom === undefined || look.votedFor === undefined ? '' : `voted for ${badgeOf(look.votedFor)} `
+  const votedFor =
+    zoom === undefined || look.votedFor === undefined ? '' : `voted for ${badgeOf(look.votedFor)}`
+  const vote = look.label ?? votedFor
   const left = timer === null ? 0 : (timer.until - at) / (timer.until - timer.from)
   // It begins with the words that are seen, so that people who use their voice can say them.
-  const label = `${role} ${note} ${vote}${badgeOf(name)}: ${title}, ${moment.health === 'up' ? 'on' : AWAY[moment.health].note.toLowerCase()}`
+  const label = `${role} ${note} ${vote === '' ? '' : `${vote} `}${badgeOf(name)}: ${title}, ${moment.health === 'up' ? 'on' : AWAY[moment.health].note.toLowerCase()}`
   // Between two moments only the timer changes.
   const drawn = useMemo(
     () => (
@@ -304,16 +311,16 @@ function Node(props: NodeProps) {
         <g transform={`translate(0 ${size * -0.32})`}>
           <Face mood={mood} />
         </g>
-        <text class={role.length > 9 ? 'role long' : 'role'} y={size * 0.3}>
+        <text class={roleClass(role)} y={size * 0.3}>
           {role}
         </text>{' '}
-        <text class="note" y={size * 0.3 + 16}>
+        <text class="note" y={size * 0.58}>
           {note}
         </text>{' '}
         {vote !== '' && (
-          <g class="vote" transform={`translate(0 ${size * 0.92})`}>
-            <rect x={-60} y={-12} width={120} height={24} rx={12} />
-            <text y={6}>{vote}</text>
+          <g class="vote" transform={`translate(0 ${size * 0.94}) scale(${size / WIDE.node})`}>
+            <rect x={-64} y={-12} width={128} height={24} rx={12} />
+            <text y={6}>{vote}</text>{' '}
           </g>
         )}
         {look.isLocked === true && (
@@ -361,6 +368,12 @@ function Node(props: NodeProps) {
       {drawn}
     </g>
   )
+}
+
+/** Longer words get smaller type, so that they stay inside the node. */
+function roleClass({ length }: string): string {
+  if (length > 11) return 'role longest'
+  return length > 9 ? 'role long' : 'role'
 }
 
 interface MessageProps<T extends Types, L extends Lesson<T>> {
@@ -415,11 +428,6 @@ function Pill({ text }: { readonly text: string }) {
       </text>
     </>
   )
-}
-
-/** The short name of a node: `1` for a node, `C` or `C1` for a coordinator. */
-export function badgeOf(name: Name): string {
-  return name.startsWith('c') ? name.toUpperCase() : name.slice(1)
 }
 
 /** Nodes in the same term have the same colour. */

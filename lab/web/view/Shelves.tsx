@@ -3,7 +3,7 @@ import { lastTransactions, logLines, shownPictures } from '../../commit/shelves.
 import type { ParticipantView } from '../../commit/types.ts'
 import { transactionWords } from '../../commit/words.ts'
 import type { Recording } from '../../world/recording.ts'
-import { badgeOf } from './Ring.tsx'
+import { DiskButton } from './picked.tsx'
 
 /** The pictures, each drawn on 40 by 30. */
 const PICTURES: Readonly<Record<string, { readonly sky: string; readonly shapes: string }>> = {
@@ -91,7 +91,9 @@ function Shelf({ recording, at, name, shown }: ShelfProps) {
   const words = lines.length === 0 ? 'no record' : 'its decisions'
   return (
     <tr class={health === 'up' ? '' : 'away'} data-testid={`shelf-${name}`}>
-      <th scope="row">{badgeOf(name)}</th>
+      <th scope="row">
+        <DiskButton node={name} />
+      </th>
       <td>
         {view.kind === 'participant' && health !== 'unknown' ? (
           shown.map((picture, index) => (
@@ -100,7 +102,7 @@ function Shelf({ recording, at, name, shown }: ShelfProps) {
               name={picture}
               letter={LETTERS[index] ?? ''}
               isHere={view.pictures.includes(picture)}
-              isLocked={view.locked.includes(picture)}
+              isLocked={view.locks.some(([filename]) => filename === picture)}
             />
           ))
         ) : (

@@ -1,17 +1,18 @@
 import type { ComponentChildren } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useCallback, useEffect, useState } from 'preact/hooks'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { targetOf } from '../../run/click.ts'
 import type { Lesson } from '../../run/lesson.ts'
 import { progressOf } from '../../world/flight.ts'
 import type { Types } from '../../world/process.ts'
-import { lineOf } from '../../world/recording.ts'
+import { isOff, lineOf } from '../../world/recording.ts'
 import { isLecture } from '../lecture.ts'
 import type { Player } from '../player.ts'
 import { Lamps } from './Lamps.tsx'
 import { type Choice, Menu } from './Menu.tsx'
+import { type Picked, Picker } from './picked.tsx'
 import { RunKind } from './RecordingCard.tsx'
-import { lectureGeometry, NARROW, type Picked, Ring, spotOf, spotsOf, WIDE } from './Ring.tsx'
+import { lectureGeometry, narrowGeometry, Ring, spotOf, spotsOf, WIDE } from './Ring.tsx'
 import { type Mark, TimeBar } from './TimeBar.tsx'
 
 interface StageProps<T extends Types, L extends Lesson<T>> {
@@ -34,12 +35,16 @@ export function Stage<T extends Types, L extends Lesson<T>>({
     narrow.addEventListener('change', change)
     return () => narrow.removeEventListener('change', change)
   }, [])
-  const pick = (next: Picked | null) => {
-    player.holds.value = next !== null
-    setPicked(next)
-  }
-  const wide = isLecture.value ? lectureGeometry(player.run.value.world.names.length) : WIDE
-  const geometry = isNarrow ? NARROW : wide
+  const pick = useCallback(
+    (next: Picked | null) => {
+      player.holds.value = next !== null
+      setPicked(next)
+    },
+    [player],
+  )
+  const nodeCount = player.run.value.world.names.length
+  const wide = isLecture.value ? lectureGeometry(nodeCount) : WIDE
+  const geometry = isNarrow ? narrowGeometry(nodeCount) : wide
   const target = targetNow(player)
   return (
     <section class="stage card" aria-label="The cluster">
@@ -57,7 +62,7 @@ export function Stage<T extends Types, L extends Lesson<T>>({
           )}
         </div>
         <div class="disks">
-          {children}
+          <Picker.Provider value={pick}>{children}</Picker.Provider>
           <ClientRequestButton player={player} isPointedAt={target === 'add'} />
         </div>
       </div>
@@ -116,7 +121,8 @@ function Caption<T extends Types, L extends Lesson<T>>({ player }: { player: Pla
   const line = player.story().findLast(({ weight }) => weight !== 'plain')
   return (
     <p class={`caption ${line?.weight ?? ''}`} role="status" data-testid="caption">
-      {line?.text ?? (player.real === null ? player.course.hello : 'The nodes start.')}
+      {line?.text ?? (player.real === null ? player.course.hello : 'The nodes start.')}{' '}
+      {line?.why !== undefined && <span class="because">{line.why}</span>}
     </p>
   )
 }
@@ -166,12 +172,22 @@ function PickedMenu<T extends Types, L extends Lesson<T>>(props: PickedMenuProps
   if (picked.kind === 'node') {
     const { node } = picked
     const spot = spots.get(node) ?? { x: 0, y: 0 }
-    const choices = player.course
-      .controls(node, recording, at)
-      .map((control): Choice => ({ ...control, choose: () => player.act(control.actions) }))
+    const wake = {
+      id: 'start',
+      label: 'Wake it',
+      icon: 'power',
+      actions: [{ kind: 'start', node }],
+    } as const
+    const controls = isOff(recording.moment(node, at)?.health)
+      ? [wake]
+      : player.course.controls(node, recording, at)
+    const choices = controls.map(
+      (control): Choice => ({ ...control, choose: () => player.act(control.actions) }),
+    )
     return (
       <Menu
         title={player.course.nameOf(node)}
+        details={player.course.nodeDetails(node, recording, at)}
         choices={choices}
         close={close}
         {...percent(spot, geometry)}
@@ -193,7 +209,16 @@ function PickedMenu<T extends Types, L extends Lesson<T>>(props: PickedMenuProps
   ]
   const spot = spotOf(flight, progressOf(flight, at), spots, geometry.node)
   const { title } = player.course.pill(flight.message)
-  return <Menu title={title} choices={choices} close={close} {...percent(spot, geometry)} />
+  const details = player.course.messageDetails(flight, recording)
+  return (
+    <Menu
+      title={title}
+      details={details}
+      choices={choices}
+      close={close}
+      {...percent(spot, geometry)}
+    />
+  )
 }
 
 function percent({ x, y }: { x: number; y: number }, { width, height }: typeof WIDE) {

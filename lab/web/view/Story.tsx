@@ -23,7 +23,10 @@ export function Story({ lines, timeWords, seek }: StoryProps) {
             onClick={() => seek(Math.ceil(line.at))}
             title="Go back to this moment"
           >
-            <span class="when">{timeWords(line.at)}</span> {line.text}
+            <span class="when">{timeWords(line.at)}</span>{' '}
+            <span>
+              {line.text} {line.why !== undefined && <span class="because">{line.why}</span>}
+            </span>
           </button>
           {line.rule !== null && <Why rule={line.rule} />}
         </li>
