@@ -88,8 +88,8 @@ export class ParticipantProcess implements Process<CommitTypes> {
   #calls = 0
   #view: ParticipantView | null = null
   #open = new Map<number, Call>()
-  /** The nodes that were asked for a decision and have not answered yet. Each is written as `node transaction`. */
-  #asked = new Set<string>()
+  /** The decision requests that are not answered yet, by `node transaction`. */
+  #asked = new Map<string, DecisionRequest>()
   /** The answers of the present round of questions about each transaction. */
   #answers = new Map<TransactionId, readonly Answer[]>()
 
@@ -201,7 +201,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
   goLive(): void {
     this.#trace = null
     if (this.#host === null) return
-    for (const question of this.#asked) this.#startReplyTimer(question)
+    for (const question of this.#asked.keys()) this.#startReplyTimer(question)
     this.#loop?.goLive()
     this.#tick()
   }
@@ -211,7 +211,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
     this.#core = null
     this.#loop = null
     this.#open = new Map()
-    this.#asked = new Set()
+    this.#asked = new Map()
     this.#answers = new Map()
     this.#log.crash()
     this.#trace?.end()
@@ -366,7 +366,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
 
   #ask(to: Name, decisionRequest: DecisionRequest): void {
     const question = `${to} ${decisionRequest.transactionId}`
-    this.#asked.add(question)
+    this.#asked.set(question, decisionRequest)
     const processes = to === COORDINATOR ? this.#setup.coordinators : [to]
     for (const process of processes)
       this.#host?.send(process, { kind: 'DecisionRequest', decisionRequest })
@@ -376,7 +376,11 @@ export class ParticipantProcess implements Process<CommitTypes> {
   /** Starts the timeout of a decision request. */
   #startReplyTimer(question: string): void {
     const [to = '', transactionId = ''] = question.split(' ')
-    this.#host?.after(ANSWER_TIMEOUT_MS, () => this.#onAnswer(to, transactionId, null))
+    const request = this.#asked.get(question)
+    this.#host?.after(ANSWER_TIMEOUT_MS, () => {
+      // The next round may have asked the same node again. That request has its own timeout.
+      if (this.#asked.get(question) === request) this.#onAnswer(to, transactionId, null)
+    })
   }
 
   #onAnswer(process: Name, transactionId: TransactionId, answer: DecisionAnswer | null): void {

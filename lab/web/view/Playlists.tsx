@@ -172,7 +172,8 @@ function Titles({ cells }: { readonly cells: readonly Cell[] }) {
   const isShared = (cell: Cell) =>
     distinct.some((each) => each !== cell && each.index === cell.index)
   return (
-    <ul class="titles" data-testid="titles">
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reached by keyboard.
+    <ul class="titles" tabIndex={0} data-testid="titles">
       {long
         .toSorted((a, b) => a.index - b.index)
         .map((cell) => (

@@ -24,7 +24,7 @@ export const WIDE: Geometry = { width: 600, height: 520, radiusX: 232, radiusY: 
 /** On a phone the ring is flat, so that the logs below it are on the screen too. */
 const NARROW = {
   few: { width: 370, height: 270, radiusX: 145, radiusY: 96, node: 38 },
-  many: { width: 370, height: 310, radiusX: 150, radiusY: 112, node: 38 },
+  many: { width: 370, height: 336, radiusX: 150, radiusY: 124, node: 38 },
 } as const
 
 export function narrowGeometry(nodeCount: number): Geometry {
