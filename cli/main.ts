@@ -111,7 +111,9 @@ for (const command of [program, ...program.commands]) {
 program.hook('preAction', (_, command) => {
   const isForHost = ['start', 'nodes', 'reset', 'lab', 'certificates'].includes(command.name())
   if (isForHost && containerCommands(environment) !== null) {
-    program.error('error: a container has the commands doctor, backup, restore, repair and client')
+    program.error(
+      'error: a container has the commands doctor, backup, restore, repair, diagram and client',
+    )
   }
 })
 

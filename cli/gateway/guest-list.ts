@@ -20,6 +20,8 @@ export interface GuestRoute {
 const PAGE: readonly GuestRoute[] = [
   { method: 'GET', path: '/about', kind: 'about' },
   { method: 'GET', path: '/events', kind: 'events' },
+  { method: 'GET', path: '/trace', kind: 'read', parameters: ['of', 'which'] },
+  { method: 'GET', path: '/faults', kind: 'read' },
 ]
 
 const CALL = { method: 'POST', always: { 'x-node': 'guest' } } as const
@@ -34,6 +36,7 @@ const BYTES = { ...READ, headers: ['if-none-match', 'if-match', 'range', 'if-ran
 export const GUEST_LIST: Readonly<Record<HalfName, readonly GuestRoute[]>> = {
   music: [
     ...PAGE,
+    { ...READ, path: '/writes' },
     { ...READ_CALL, path: '/api/queue/GetQueue' },
     { ...READ_CALL, path: '/api/queue/GetHistory' },
     { ...READ_CALL, path: '/api/queue/GetMetadata' },

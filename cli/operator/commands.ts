@@ -1,6 +1,8 @@
-import { type Command, Option } from 'commander'
+import { Argument, type Command, Option } from 'commander'
+import { checkWhich, SUBJECTS, type Subject } from '../../common/sequence/trace.ts'
 import { npmTookDryRun } from '../npm-options.ts'
 import type { Context, Deployment, Selection } from './deployment.ts'
+import type { DiagramRequest } from './diagram.ts'
 import type { Terminal } from './terminal.ts'
 
 export function clusterOption(): Option {
@@ -20,7 +22,7 @@ interface Options extends Selection {
   readonly from?: string
 }
 
-/** Adds `doctor`, `backup`, `restore` and `repair`. Their code is loaded only when one of them runs. */
+/** Adds `doctor`, `backup`, `restore`, `repair` and `diagram`. Their code is loaded only when one of them runs. */
 export function addOperatorCommands(program: Command, context: () => Context): void {
   const run = async (
     options: Options,
@@ -74,5 +76,19 @@ export function addOperatorCommands(program: Command, context: () => Context): v
       const { from = null, yes = false, iUnderstand = false } = options
       const request = { node, from, yes, iUnderstand, dryRun: isDry(options) }
       await run(options, (...given) => repair(...given, request))
+    })
+  const diagramCommand: Command = program
+    .command('diagram')
+    .description('draw the latest election, write or transaction as a sequence diagram')
+    .addArgument(new Argument('<subject>').choices(SUBJECTS))
+    .argument('[which]', 'an earlier one: its term, its index, or the beginning of its id')
+    .addOption(new Option('--format <format>').choices(['text', 'mermaid', 'svg']).default('text'))
+    .action(async (subject: Subject, given = '', { format }: Pick<DiagramRequest, 'format'>) => {
+      const which = String(given)
+      const wrong = checkWhich(subject, which)
+      if (wrong !== null) diagramCommand.error(`error: the word after ${subject} ${wrong}`)
+      const { diagram } = await import('./diagram.ts')
+      const cluster = subject === 'transaction' ? '2pc' : 'raft'
+      await run({ cluster }, (...found) => diagram(...found, { subject, which, format }))
     })
 }

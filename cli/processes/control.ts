@@ -33,6 +33,8 @@ export interface NodeStatus {
   readonly name: string
   readonly state: NodeProcess['state']
   readonly failure?: Failure
+  /** An earlier release does not send them. */
+  readonly faults?: NodeProcess['faults']
   readonly host: string
 }
 
@@ -133,10 +135,11 @@ async function answer(
     }
     return {
       status: 200,
-      body: nodes.map(({ name, state, failure }) => ({
+      body: nodes.map(({ name, state, failure, faults }) => ({
         name,
         state,
         host,
+        faults,
         ...(failure && { failure }),
       })),
     }

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { MAX_FAULTS, type ProcessFault } from '../../common/faults/supervised.ts'
 
 /** What can be done to a node while the others run. */
 export const COMMANDS = ['start', 'stop', 'kill', 'pause', 'resume'] as const
@@ -43,6 +44,8 @@ export class NodeProcess {
   readonly name: string
   /** Null: it runs, or was stopped or killed. */
   failure: Failure | null = null
+  /** The latest things that were done to it, for diagrams. */
+  readonly faults: ProcessFault[] = []
   readonly #options: NodeProcessOptions
   #child: ChildProcess | null = null
   /** Resolves when the child has ended. True if it stopped without an error. */
@@ -74,6 +77,7 @@ export class NodeProcess {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     })
     this.#child = child
+    this.#note('start')
     this.failure = null
     this.#paused = false
     this.#serves = false
@@ -94,6 +98,7 @@ export class NodeProcess {
     const child = this.#running()
     // Another program may have paused it too.
     if (process.platform !== 'win32') this.#resume(child)
+    this.#note('stop')
     if (child.connected) child.disconnect()
     const late = setTimeout(() => {
       this.#options.print(`does not stop within ${STOP_TIMEOUT_MS} ms and is killed`)
@@ -107,6 +112,7 @@ export class NodeProcess {
   /** Ends it at once, as a power failure would. */
   async kill(): Promise<void> {
     this.#running().kill('SIGKILL')
+    this.#note('kill')
     await this.#end
   }
 
@@ -114,6 +120,7 @@ export class NodeProcess {
     const child = this.#running()
     if (process.platform === 'win32') throw new Error('Windows cannot pause a process')
     child.kill('SIGSTOP')
+    this.#note('pause')
     this.#paused = true
   }
 
@@ -151,8 +158,14 @@ export class NodeProcess {
   }
 
   #resume(child: ChildProcess): void {
+    if (this.#paused) this.#note('resume')
     child.kill('SIGCONT')
     this.#paused = false
+  }
+
+  #note(fault: ProcessFault['fault']): void {
+    this.faults.push({ fault, time: Date.now() })
+    if (this.faults.length > MAX_FAULTS) this.faults.shift()
   }
 
   #running(): ChildProcess {

@@ -81,7 +81,8 @@ test('npm start: a crashed node is reported in one line and not restarted, and t
     /^--> second is dead: exit code 74\. To start it: npm(\.cmd)? run nodes -- start second$/,
   )
   const [one, second] = (await askControl(control, 'GET', '/nodes')) ?? []
-  assert.deepEqual(one, { name: 'one', state: 'running', host: '127.0.0.1' })
+  const faults = [{ fault: 'start', time: one?.faults?.[0]?.time }]
+  assert.deepEqual(one, { name: 'one', state: 'running', host: '127.0.0.1', faults })
   assert.deepEqual([second?.state, second?.failure?.exitCode], ['dead', 74])
   await askControl(control, 'POST', '/stop')
   assert.deepEqual(await runner.exit, { code: 0, signal: null })

@@ -63,7 +63,12 @@ export function serializeEvent(
   event: { readonly kind: string },
 ): string {
   const { node, start, sequence, time } = head
-  return JSON.stringify({ node, start, sequence, time, ...event }).replace(
+  return serializeJson({ node, start, sequence, time, ...event })
+}
+
+/** JSON with the same escapes. */
+export function serializeJson(value: object): string {
+  return JSON.stringify(value).replace(
     UNSAFE_CHARACTERS,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   )

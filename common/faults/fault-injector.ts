@@ -2,7 +2,9 @@ import type { FaultServiceDefinition } from '../../protos/types/faults/FaultServ
 import { CodedError } from '../errors.ts'
 import { loadService } from '../rpc/proto.ts'
 import { type BoundService, bindService } from '../rpc/server.ts'
+import type { FaultEvent } from '../sequence/trace.ts'
 import { partition } from './partition.ts'
+import { MAX_FAULTS } from './supervised.ts'
 
 export const faultService = loadService<FaultServiceDefinition>(
   'faults.proto',
@@ -18,9 +20,13 @@ export interface Fault {
 export const PAUSE_MS = 6000
 /** A node ends or pauses itself only after this time, so that its response has been sent. */
 const REPLY_GRACE_MS = 100
+/** More nodes than a cluster has. */
+const MAX_NAMED = 16
 
 /** Injects faults into this node on request. */
 export class FaultInjector {
+  /** The latest faults, for diagrams. Those without a `node` were injected into this one. */
+  readonly history: (FaultEvent & { readonly node?: string; readonly time: number })[] = []
   readonly #elect: (() => void) | null
 
   /** Must be created before any channel or server. `elect` makes a Raft node campaign. */
@@ -31,11 +37,30 @@ export class FaultInjector {
 
   /** Throws CodedError NO_ROUTE, or the reason why there can be no election now. */
   inject({ kind, nodes }: Fault): void {
-    if (kind === 'kill') setTimeout(() => process.kill(process.pid, 'SIGKILL'), REPLY_GRACE_MS)
-    else if (kind === 'pause') setTimeout(blockProcess, REPLY_GRACE_MS)
-    else if (kind === 'cut') partition.set(nodes)
-    else if (kind === 'elect' && this.#elect !== null) this.#elect()
-    else throw new CodedError('NO_ROUTE')
+    if (kind === 'kill') {
+      setTimeout(() => process.kill(process.pid, 'SIGKILL'), REPLY_GRACE_MS)
+    } else if (kind === 'pause') {
+      setTimeout(() => {
+        this.#note({ fault: kind, forMs: PAUSE_MS })
+        blockProcess()
+      }, REPLY_GRACE_MS)
+    } else if (kind === 'cut') {
+      partition.set(nodes)
+      this.#note({ fault: kind, from: nodes.slice(0, MAX_NAMED).map((name) => name.slice(0, 64)) })
+    } else if (kind === 'elect' && this.#elect !== null) {
+      this.#elect()
+      this.#note({ fault: kind })
+    } else throw new CodedError('NO_ROUTE')
+  }
+
+  /** This node has told another to kill itself. That one will not remember it. */
+  killed(node: string): void {
+    this.#note({ fault: 'kill', node })
+  }
+
+  #note(fault: Omit<FaultEvent, 'kind'> & { readonly node?: string }): void {
+    this.history.push({ kind: 'fault', time: Date.now(), ...fault })
+    if (this.history.length > MAX_FAULTS) this.history.shift()
   }
 
   get service(): BoundService {

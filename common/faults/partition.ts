@@ -47,7 +47,7 @@ export const partition = new Partition()
 
 /** The pages still show a partitioned node, and can heal the partition. */
 function isExempt(path: string): boolean {
-  return path.endsWith('/Watch') || /^\/(faults|recording)\./.test(path)
+  return path.endsWith('/Watch') || /^\/(faults|recording|traces)\./.test(path)
 }
 
 /** Ends the calls that this process sends to `peer` while the two are partitioned. */

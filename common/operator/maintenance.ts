@@ -1,4 +1,7 @@
 import type { Readable } from 'node:stream'
+import type { ProcessFault } from '../faults/supervised.ts'
+import type { Sequence } from '../sequence/sequence.ts'
+import type { Subject } from '../sequence/trace.ts'
 
 /**
  * What the commands `backup`, `restore`, `repair` and `doctor` need from each half. A half knows its protocol and its
@@ -24,6 +27,8 @@ export interface Maintenance {
   restore(inventory: Inventory, backup: Readable): Promise<string>
   /** Changes nothing, and also works while `node` runs. Rejects with `Refusal` if no repair is possible now. */
   planRepair(inventory: Inventory, node: LocalNode, options: RepairOptions): Promise<RepairPlan>
+  /** `which`: a term, an index or an id; '': the latest. Rejects with `Refusal`, which says what there is instead. */
+  diagram(inventory: Inventory, which: string, subject: Subject): Promise<Sequence>
 }
 
 export interface Verified {
@@ -73,6 +78,8 @@ export interface InventoryNode {
    * asked there. Absent: unknown.
    */
   readonly hasProcess?: boolean
+  /** What `votelab start` has done to its process. Absent: unknown. */
+  readonly faults?: readonly ProcessFault[]
 }
 
 export interface LocalNode extends InventoryNode {

@@ -36,7 +36,15 @@ export interface LogFormatter {
    * and is logged once.
    */
   unpack?(rpc: string, message: unknown): readonly EmbeddedRpc[] | null
+  readonly tap?: RpcTap
 }
+
+/** Gets every RPC, at any log level. It gets replies only if the formatter has `replies`. */
+export type RpcTap = (
+  direction: 'sent' | 'received' | 'replied',
+  seen: RpcInfo,
+  reply?: unknown,
+) => void
 
 /** An RPC, or the reply to one, inside a message. */
 export interface EmbeddedRpc {
@@ -68,6 +76,7 @@ export function logSent(
     const level = levelOf(path)
     const logRpc = (seen: RpcInfo) => {
       countRpc()
+      formatter.tap?.('sent', seen)
       if (!log.isLevelEnabled(level)) return
       const { text, fields } = formatter.sends(seen)
       log[level]({ peer, rpc: seen.rpc, direction: 'out', ...fields }, text)
@@ -198,6 +207,7 @@ class LoggedCall implements RpcInfo {
 
   #receive(seen: RpcInfo): void {
     countRpc()
+    this.#formatter.tap?.('received', seen)
     if (!this.#log.isLevelEnabled(this.#level)) return
     const others = this.others()
     if (others === null) return
@@ -215,6 +225,7 @@ class LoggedCall implements RpcInfo {
   }
 
   #reply(seen: RpcInfo, reply: unknown): void {
+    this.#formatter.tap?.('replied', seen, reply)
     const line = this.#formatter.replies?.(seen, reply) ?? null
     if (line === null) return
     const { peer, rpc } = seen

@@ -48,8 +48,10 @@ class CausalOrder {
       .sort((a, b) => timeOf(a) - timeOf(b))
     const sent = fronts.filter((step) => !this.#waitsForSender(step))
     const caused = sent.filter(({ after }) => after === undefined || !this.#awaited.has(after))
-    // An arrow is level, so it stands best where its receiver is ready for it. That is impossible if messages cross.
-    const level = caused.find((step) => step.kind !== 'sent' || this.#arrivesNext(step))
+    // An arrow is level, so it waits until its receiver is ready for it. That is impossible if messages cross.
+    const level = caused.find(
+      (step) => step.kind !== 'sent' || this.#arrivesNext(step) || this.#crosses(step),
+    )
     return level ?? caused[0] ?? sent[0] ?? fronts[0]
   }
 
@@ -60,6 +62,19 @@ class CausalOrder {
   #arrivesNext(sent: Step): boolean {
     const received = this.#otherEnd.get(sent)
     return received === undefined || this.#lanes.get(received.lane)?.at(-1) === received
+  }
+
+  /** Whether its receiver waits, perhaps through others, for the lane of this very step. */
+  #crosses(sent: Step): boolean {
+    let step: Step | undefined = sent
+    for (let hops = 0; hops < this.#lanes.size && step !== undefined; hops += 1) {
+      const waits: boolean =
+        step.kind === 'sent' ? !this.#arrivesNext(step) : this.#waitsForSender(step)
+      const lane: string | undefined = waits ? this.#otherEnd.get(step)?.lane : undefined
+      if (lane === sent.lane) return true
+      step = lane === undefined ? undefined : this.#lanes.get(lane)?.at(-1)
+    }
+    return false
   }
 
   #take(step: Step): void {

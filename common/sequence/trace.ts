@@ -5,6 +5,15 @@ import type { Lane, NoteStep } from './sequence.ts'
 export const SUBJECTS = ['election', 'write', 'transaction'] as const
 export type Subject = (typeof SUBJECTS)[number]
 
+/** Null: `which` can name such a subject. '' names the latest. Otherwise the end of a sentence that says what it must be. */
+export function checkWhich(subject: Subject, which: string): string | null {
+  if (subject === 'transaction') {
+    return which.length <= 256 ? null : 'must be the id of a transaction, or its beginning'
+  }
+  if (/^\d{0,15}$/.test(which)) return null
+  return `must be a number: ${subject === 'election' ? 'a term' : 'the index of an entry'}`
+}
+
 /** The events of each node stand in the order in which they happened there. */
 export interface TraceHead {
   readonly node: string
@@ -79,6 +88,12 @@ export function eventsOf<Event extends TraceHead>(
 /** The trace that was asked for, or else a sentence that says which ones there are. */
 export type Found<Event extends TraceHead> = Trace<Event> | { readonly missing: string }
 
+/** That sentence, if this is the body of an error that says so. Each half has its own form of errors. */
+export function missingIn(body: unknown): string | null {
+  const { code, message, error } = (body ?? {}) as Readonly<Record<string, unknown>>
+  return code === 'TRACE_NOT_FOUND' ? String(message ?? error) : null
+}
+
 export function aheadMsOf(nodes: readonly Witness[]): (node: string) => number {
   return (node) => nodes.find((each) => each.node === node)?.aheadMs ?? 0
 }
@@ -103,15 +118,19 @@ export function withFaults<Event extends TraceHead>(
   const known = [...faults].sort((a, b) => a.time - b.time)
   const events = [...trace.events]
   for (const fault of known) {
-    const isOver = known.some(
-      (later) => later.node === fault.node && later.time > fault.time && timeOf(later) < begin,
-    )
+    const isOver = known.some((later) => ends(later, fault) && timeOf(later) < begin)
     const lasts = !isOver && timeOf(fault) + lastsMs(fault) >= begin
     if (timeOf(fault) > end || (timeOf(fault) < begin && !lasts)) continue
     const next = events.findIndex(({ node, time }) => node === fault.node && time >= fault.time)
     events.splice(next < 0 ? events.length : next, 0, fault)
   }
   return { ...trace, events }
+}
+
+function ends(later: TraceHead & FaultEvent, earlier: TraceHead & FaultEvent): boolean {
+  if (later.node !== earlier.node || later.time <= earlier.time) return false
+  const end = earlier.fault === 'pause' ? 'resume' : earlier.fault
+  return [end, 'start', 'kill'].includes(later.fault)
 }
 
 function isFault(event: TraceHead): boolean {

@@ -37,7 +37,12 @@ export type CallEvent = {
       readonly index?: LogIndex
       readonly term?: Term
     }
-  | { readonly kind: 'forwardFailed'; readonly peer: NodeId; readonly code: string }
+  | {
+      readonly kind: 'forwardFailed'
+      readonly peer: NodeId
+      readonly attempt: number
+      readonly code: string
+    }
 )
 
 /** What happens to an entry. */
@@ -51,6 +56,13 @@ export type EntryEvent = {
   /** `text`: the song, if the command has one. */
   | { readonly kind: 'applied'; readonly command: string; readonly text?: string }
 )
+
+/** An item of `GET /writes`. */
+export interface AppliedWrite extends TraceHead {
+  readonly index: LogIndex
+  readonly command: string
+  readonly text: string
+}
 
 export type RaftTraceBody = RaftEvent | MessageEnd | CallEvent | EntryEvent
 export type RaftTraceEvent = TraceHead & RaftTraceBody

@@ -36,7 +36,7 @@ export function findElection(kept: Kept<RaftTraceEvent>, which: string): Found<R
     if (elections.length === 0) return { missing: `No election is kept. ${ONLY_IN_MEMORY}` }
     const terms = listRanges(elections.map(({ term }) => term))
     return {
-      missing: `No election for term ${which} is kept. There are those for the terms ${terms}.`,
+      missing: `No election for term ${which} is kept. The terms of those that are kept: ${terms}.`,
     }
   }
   const { term, isWon } = election

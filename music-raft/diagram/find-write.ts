@@ -33,7 +33,7 @@ export function findWrite(kept: Kept<RaftTraceEvent>, which: string): Found<Raft
     const indexes = listRanges(writes.flatMap((each) => each.indexes))
     if (indexes === '') return { missing: `No write is kept. ${ONLY_IN_MEMORY}` }
     return {
-      missing: `No write of log[${which}] is kept. There are those of the indexes ${indexes}.`,
+      missing: `No write of log[${which}] is kept. The indexes of those that are kept: ${indexes}.`,
     }
   }
   const index = which === '' ? (write.indexes.at(-1) ?? '') : Number(which)

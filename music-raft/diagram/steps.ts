@@ -29,6 +29,13 @@ export function nodeName(node: string | number): string {
 export function raftSteps(events: readonly Event[]): readonly Step[] {
   const heartbeats = new Set(events.filter(isMessage).filter(isHeartbeat).map(exchangeOf))
   const commits = events.flatMap((event) => (isLeadersCommit(event) ? event.index : []))
+  // These writes were to be forwarded, but there was no connection.
+  const unsent = new Set(
+    events
+      .filter((event) => event.kind === 'forwardFailed')
+      .filter(({ code }) => code !== 'OUTCOME_UNKNOWN')
+      .map(({ call, attempt }) => `${call} ${attempt}`),
+  )
   const refusals = new Map<string, string[]>()
   const refusalsOf = (node: string, candidate: number, preVote = false) => {
     const key = `${node} ${candidate} ${preVote}`
@@ -60,9 +67,10 @@ export function raftSteps(events: readonly Event[]): readonly Step[] {
           refusalsOf(event.node, event.candidateId, event.preVote).push(WHY_VOTE[event.reason])
         }
         return []
+      case 'forwarded':
+        return unsent.has(`${event.call} ${event.attempt}`) ? [] : [callStep(event)]
       case 'called':
       case 'answered':
-      case 'forwarded':
       case 'forwardFailed':
         return [callStep(event)]
       case 'appended':
@@ -192,7 +200,7 @@ function commitStep(
   event: TraceHead & { readonly index: number },
   storedOn: readonly number[],
 ): NoteStep {
-  const text = `commits log[${event.index}]: a majority has it (${listNodes(storedOn)})`
+  const text = `commits log[${event.index}]: stored on ${listNodes(storedOn)}, a majority`
   return { ...note(event, 'main', text), mark: `committed ${event.index}` }
 }
 

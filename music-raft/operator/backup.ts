@@ -1,14 +1,11 @@
-import { once } from 'node:events'
-import { get, type IncomingMessage } from 'node:http'
-import { get as getSecurely } from 'node:https'
 import type { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf } from '../../common/errors.ts'
 import { type Inventory, Refusal } from '../../common/operator/maintenance.ts'
-import { ownCertificates } from '../../common/tls/own.ts'
 import { assess, type Holder } from './assessment.ts'
-import { askNodes, nodeNamed, sharedSettings } from './survey.ts'
+import { httpGet } from './http-get.ts'
+import { askNodes } from './survey.ts'
 
 /** A backup waits this long for an election. */
 const ELECTION_TIMEOUT_MS = 10_000
@@ -19,19 +16,12 @@ const IDLE_TIMEOUT_MS = 30_000
 /** See `Maintenance.backup`. The leader first confirms that its state holds all that was acknowledged. */
 export async function backup(inventory: Inventory): Promise<Readable> {
   const { name } = await findLeader(inventory)
-  const node = nodeNamed(inventory, name)
-  const token = sharedSettings(inventory)?.API_TOKEN
-  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
-  const options = { headers, agent: false, timeout: IDLE_TIMEOUT_MS }
-  const tls = ownCertificates()?.contents
-  const url = `${node.http}/backup`
-  const request = tls === undefined ? get(url, options) : getSecurely(url, { ...options, ...tls })
-  request.on('timeout', () => request.destroy(new Error('no answer in time')))
   const failed = (why: string) => new Refusal(`${name} gives no backup: ${why}`)
-  const [response] = (await once(request, 'response').catch((error: unknown) => {
-    throw failed(`${messageOf(error)}.`)
-  })) as [IncomingMessage]
-  request.on('error', (error) => response.destroy(error))
+  const response = await httpGet(inventory, name, '/backup', IDLE_TIMEOUT_MS).catch(
+    (error: unknown) => {
+      throw failed(`${messageOf(error)}.`)
+    },
+  )
   if (response.statusCode === 200) return response
   const body = await text(response)
   throw failed(/"message": ?"([^"]*)"/.exec(body)?.[1] ?? `HTTP status ${response.statusCode}.`)

@@ -15,6 +15,7 @@ import { backup } from './backup.ts'
 import { BackupCheck } from './backup-check.ts'
 import type { Description } from './description.ts'
 import { findingsOf } from './diagnosis.ts'
+import { diagram } from './diagram.ts'
 import { replaceDisk, saveStates } from './execute.ts'
 import { mayPass } from './findings.ts'
 import { planOf, replacedIn } from './plan.ts'
@@ -28,10 +29,11 @@ const POLL_MS = 500
 /** A log takes a segment of this size at once. */
 const SEGMENT_BYTES = 8 * 1024 * 1024
 
-/** The music's side of `doctor`, `backup`, `restore` and `repair`. */
+/** The music's side of `doctor`, `backup`, `restore`, `repair` and `diagram`. */
 export const maintenance: Maintenance = {
   diagnose,
   backup,
+  diagram,
   async verify(file) {
     const check = new BackupCheck()
     let bytes = SEGMENT_BYTES

@@ -8,7 +8,7 @@ import { type FileSender, fileSender } from '../../common/http/file-sender.ts'
 import { refuseMisspelled } from '../../common/http/misspelled.ts'
 import type { Pages } from '../../common/http/pages.ts'
 import { type HttpResponse, refuseMethod, send } from '../../common/http/response.ts'
-import { checkHost, checkSameOrigin } from '../../common/http/same-origin.ts'
+import { checkHost, checkSameOrigin, checkSameOriginOrLink } from '../../common/http/same-origin.ts'
 import { startHttpServer } from '../../common/http/server.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import { answerPreflight, shareWith } from './http/cors.ts'
@@ -16,6 +16,7 @@ import { problem, refusal } from './http/error-response.ts'
 import type { JsonApi } from './http/json-api.ts'
 import type { Metrics } from './metrics.ts'
 import type { NodeStatus } from './status.ts'
+import type { TraceRoute } from './traces/routes.ts'
 
 export interface HttpDependencies {
   readonly host: string
@@ -39,6 +40,8 @@ export interface HttpDependencies {
   backup(): Promise<Iterable<Uint8Array>>
   /** Sends what the nodes have recorded. */
   readonly sendRecording: FileSender
+  /** What the nodes keep for diagrams, by path. */
+  readonly traceRoutes: Readonly<Record<string, TraceRoute>>
   /** The events of this node, or of all nodes that it can reach. */
   events(cluster: boolean): Feed
 }
@@ -95,8 +98,9 @@ async function respond(
   checkHost(request.headers)
   const route = ROUTES[path]
   const file = files[path]
+  const traceRoute = deps.traceRoutes[path]
   if (!isRead(request)) {
-    if (route === undefined && file === undefined && !['/events', '/'].includes(path)) {
+    if ((route ?? file ?? traceRoute) === undefined && !['/events', '/'].includes(path)) {
       throw new CodedError('NO_ROUTE')
     }
     refuseMethod(response, 'GET, HEAD')
@@ -105,6 +109,10 @@ async function respond(
     serveEvents(request, response, deps.events(query.get('cluster') === '1'), isShared)
   } else if (file !== undefined) {
     await file(request, response)
+  } else if (traceRoute !== undefined) {
+    // The page of another website could not read the answer, but it could make all nodes work.
+    if (!isShared) checkSameOriginOrLink(request)
+    send(request, response, await traceRoute(new URLSearchParams(request.url?.split('?')[1])))
   } else if (route !== undefined) {
     send(request, response, await route(deps))
   } else {

@@ -16,6 +16,7 @@ import {
 } from '../../common/recording/download.ts'
 import { Recorder } from '../../common/recording/recorder.ts'
 import { startServer } from '../../common/rpc/server.ts'
+import { bindTraceService } from '../../common/traces/service.ts'
 import { openNode, type ReplicatedNode } from '../shell/assembly.ts'
 import type { Observer } from '../shell/observer.ts'
 import { grpcNetwork } from '../shell/peers/grpc-network.ts'
@@ -39,6 +40,8 @@ import type { Metrics } from './metrics.ts'
 import { bindQueueService } from './queue-service.ts'
 import { Replica } from './replica.ts'
 import { EventCounts, type NodeStatus, statusOf } from './status.ts'
+import { traceRoutes } from './traces/routes.ts'
+import { Tracers } from './traces/tracers.ts'
 import { detailsOf, textOf } from './wire/queue-command.ts'
 
 /** On shutdown, in-flight calls have this long to finish. */
@@ -65,6 +68,7 @@ export async function openRaftNode(
   const sender = () => node.member.membership
   const eventStreams = new EventStreams({ config, log, status, sender })
   const { formatter } = eventStreams
+  const tracers = new Tracers({ node: String(id), faults: () => faults?.history ?? [] })
   const recording: { recorder: Recorder | null } = { recorder: null }
   const network = grpcNetwork({
     host,
@@ -73,6 +77,7 @@ export async function openRaftNode(
     services: () => [
       ...(faults === null ? [] : [faults.service]),
       bindRecordingService(recording.recorder),
+      bindTraceService(tracers.store),
     ],
     watch: (call) => eventStreams.servePeer(call),
   })
@@ -81,6 +86,7 @@ export async function openRaftNode(
     platform: systemPlatform(data, network),
     settings: config,
     log,
+    tracer: tracers.calls,
     openRecording: async () => {
       const recorder = await Recorder.open({
         directory: data.path,
@@ -102,7 +108,7 @@ export async function openRaftNode(
   const counts = new EventCounts()
   const applied = new AppliedTimes()
   const appliedFile = await keepInFile(applied, data, () => member.membership.clusterId())
-  node.observe(counts, eventStreams.events, applied, appliedFile)
+  node.observe(counts, eventStreams.events, applied, appliedFile, ...tracers.observers)
   if (config.GATEWAY_PAGE !== undefined) node.observe(pageHint(config.GATEWAY_PAGE, log))
   const verifyDisk = () => findDamage(disk.directory, () => member.raft.savedIndex, fileSystem)
   const saver = await StateSaver.open(data, disk.directory, {
@@ -128,7 +134,7 @@ export async function openRaftNode(
     bindQueueService({
       limits: config.limits,
       requestTimeoutMs: config.requestTimeoutMs,
-      node,
+      node: { ...node, write: tracers.calls.around(node.write) },
       replica,
       applied,
       describe,
@@ -190,6 +196,7 @@ export async function openRaftNode(
         return remoteSource(String(peer), address, caller)
       }),
     ),
+    traceRoutes: traceRoutes(tracers, () => eventStreams.peers(), config, log),
     events: (cluster) => eventStreams.feed(cluster),
   })
 

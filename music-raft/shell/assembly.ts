@@ -25,6 +25,7 @@ import type { Platform } from './platform.ts'
 import type { Recording } from './recording/recorded-core.ts'
 import { Proposer } from './requests/proposer.ts'
 import { Router, type Write } from './requests/router.ts'
+import { tracedForwarding, type WriteTracer } from './requests/write-tracer.ts'
 import { electionTimeoutMs, type NodeSettings } from './settings.ts'
 import { Startup } from './startup.ts'
 import type { StateMachine } from './state-machine.ts'
@@ -42,6 +43,7 @@ export interface NodeOptions<Outcome> {
   readonly log: Logger
   /** Called when the disk has been accepted. null: what happens is not recorded. */
   readonly openRecording?: () => Promise<Recording | null>
+  readonly tracer?: WriteTracer
 }
 
 /**
@@ -125,7 +127,7 @@ async function assemble<Outcome>(
   options: NodeOptions<Outcome>,
   disk: Disk,
 ): Promise<ReplicatedNode> {
-  const { machine, platform, settings, log } = options
+  const { machine, platform, settings, log, tracer } = options
   const recording = (await options.openRecording?.()) ?? null
   const { clock } = platform
   const { storage } = disk
@@ -150,13 +152,21 @@ async function assemble<Outcome>(
   const check = new DivergenceGuard({ member, machine, identity, log })
 
   // The requests of clients, of other nodes and of operators.
-  const proposer = new Proposer({ member, machine, diskSpace, log })
+  const proposer = new Proposer({ member, machine, diskSpace, log, tracer })
+  const forwarding = tracedForwarding(tracer, transport, proposer)
   const forwardFailed = (): void => readiness.ticked()
-  const router = new Router({ member, proposer, transport, settings, clock, forwardFailed })
+  const router = new Router({
+    member,
+    proposer,
+    transport: forwarding,
+    settings,
+    clock,
+    forwardFailed,
+  })
   const endpoint = new NodeEndpoint({
     member,
     disk,
-    proposer,
+    proposer: forwarding,
     rollback,
     lostWrites,
     diskSpace,

@@ -334,7 +334,7 @@ export class ReadyLoop<Outcome> {
 
   #handleReady(ready: Ready): void {
     for (const event of ready.events) this.#notify(event) // so that it is logged before the messages that follow from it
-    if (ready.save !== null && this.#leaderTerm !== null) this.#notifyAppended(ready.save)
+    if (ready.save !== null && this.#leaderTerm !== null) this.#notifyAppended(ready.save, ready)
     this.#send(ready.sendNow)
     this.#queueSave(ready)
     // The file is opened now, because a newer snapshot may replace it before it is read.
@@ -410,6 +410,8 @@ export class ReadyLoop<Outcome> {
 
   #saved(group: readonly PendingSave[]): void {
     this.#saving = null
+    const saves = group.map(({ save }) => save)
+    for (const observer of this.#observers) observer.saved?.(saves)
     for (const { send, releaseTo } of group) {
       this.#send(send)
       this.#release(releaseTo)
@@ -487,9 +489,9 @@ export class ReadyLoop<Outcome> {
     if (this.#hasNotifiedLeading) this.#notifyLeading(null)
   }
 
-  #notifyAppended({ entries }: Save): void {
+  #notifyAppended({ entries }: Save, { answers }: Ready): void {
     const own = entries.filter(({ term }) => term === this.#leaderTerm)
-    if (own.length > 0) for (const observer of this.#observers) observer.appended?.(own)
+    if (own.length > 0) for (const observer of this.#observers) observer.appended?.(own, answers)
   }
 
   #notifyLeading(term: Term | null): void {

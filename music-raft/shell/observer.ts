@@ -1,5 +1,5 @@
 import type { Entry, Message, Term } from '../raft/messages.ts'
-import type { RaftEvent } from '../raft/ready.ts'
+import type { RaftEvent, RequestResult, Save } from '../raft/ready.ts'
 
 /** The role of this node, or the leader that it knows, has changed. */
 export type LeaderEvent = Extract<RaftEvent, { kind: 'roleChanged' | 'leaderChanged' }>
@@ -13,8 +13,10 @@ export interface Observer {
   event?(event: RaftEvent): void
   /** This node leads `term` and has applied an entry of it. null: it no longer leads. */
   leadershipChanged?(term: Term | null): void
-  /** This node leads, and has appended these entries to its log. They are neither sent nor on disk yet. */
-  appended?(entries: readonly Entry[]): void
+  /** This node leads, and has appended these entries to its log. They are neither sent nor on disk yet. `answers` say which request became which entry. */
+  appended?(entries: readonly Entry[], answers: readonly RequestResult[]): void
+  /** These saves are on disk. The messages that have waited for them are not sent yet. */
+  saved?(saves: readonly Save[]): void
   sent?(message: Message): void
   received?(message: Message): void
   /** This entry is applied: by the state machine, if it is of one of its kinds. */

@@ -15,6 +15,8 @@ export interface Proposal extends Command {
   readonly method: string
   /** For `respond`: the client asked for a short response. */
   readonly brief: boolean
+  /** Not empty: the nodes keep the events of this write under this name (requests/write-tracer.ts). */
+  readonly trace?: string
 }
 
 /**

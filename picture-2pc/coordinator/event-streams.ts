@@ -9,6 +9,7 @@ import type { Logger } from '../../common/process/logger.ts'
 import { createClient } from '../../common/rpc/client.ts'
 import type { CoordinatorEvent, CoordinatorRecord } from '../protocol/coordinator-io.ts'
 import { forcedEvent, type Reply, replyReceived } from '../shell/event-stream/events.ts'
+import type { TransactionTracer } from '../shell/event-stream/tracer.ts'
 import type {
   CoordinatorNodeEvent,
   CoordinatorState,
@@ -23,6 +24,7 @@ export interface EventStreamsDependencies {
   readonly log: Logger
   readonly addresses: readonly NamedAddress[]
   readonly history: History
+  readonly tracer: TransactionTracer
   /** The parts of the state that are not in the history. */
   state(): Omit<CoordinatorState, 'role' | 'transactions' | 'cutOff'>
 }
@@ -50,20 +52,16 @@ export class EventStreams {
 
   observe(event: CoordinatorEvent): void {
     if (this.log.active) this.log.emit(withShortReason(event))
+    this.#deps.tracer.observe(event)
   }
 
   saved(records: readonly CoordinatorRecord[], tookMs: number): void {
-    if (this.log.active) {
-      this.log.emit(
-        forcedEvent(records, tookMs, (record) =>
-          'transactionId' in record ? record.transactionId : '',
-        ),
-      )
-    }
+    if (this.log.active) this.log.emit(forcedEvent(records, tookMs, transactionOf))
+    this.#deps.tracer.saved(records, tookMs, transactionOf)
   }
 
   answered(reply: Reply): void {
-    if (this.log.active) this.log.emit(replyReceived(this.log.node, reply))
+    replyReceived(this.log, this.#deps.tracer, reply)
   }
 
   feed(cluster: boolean): Feed {
@@ -105,6 +103,10 @@ export class EventStreams {
       },
     }
   }
+}
+
+function transactionOf(record: CoordinatorRecord): string {
+  return 'transactionId' in record ? record.transactionId : ''
 }
 
 /** The same event with a short reason. Other nodes write the reasons, and they can be long. */

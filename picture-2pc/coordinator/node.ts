@@ -1,7 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
 import { freeSpace } from '../../common/disk/free-space.ts'
-import { withTap } from '../../common/event-stream/rpc-tap.ts'
 import { FaultInjector } from '../../common/faults/fault-injector.ts'
 import { NodeCommands } from '../../common/faults/node-commands.ts'
 import { tokenAuthenticator } from '../../common/http/api-token.ts'
@@ -12,6 +11,7 @@ import type { Logger } from '../../common/process/logger.ts'
 import { recordingSender, remoteSource } from '../../common/recording/download.ts'
 import { Recorder } from '../../common/recording/recorder.ts'
 import { bindService, startServer } from '../../common/rpc/server.ts'
+import { bindTraceService } from '../../common/traces/service.ts'
 import {
   COORDINATOR_RECORDS,
   type CoordinatorEvent,
@@ -19,6 +19,7 @@ import {
 } from '../protocol/coordinator-io.ts'
 import type { DeliveryTiming } from '../protocol/delivery.ts'
 import { messageTap } from '../shell/event-stream/events.ts'
+import { TransactionTracer } from '../shell/event-stream/tracer.ts'
 import { coordinatorLogFormatter } from '../shell/log-formatter.ts'
 import { coordinatorCore } from '../shell/recorded-core.ts'
 import { protocolSenders } from '../shell/senders.ts'
@@ -38,6 +39,7 @@ import { IdempotencyCache } from './idempotency-cache.ts'
 import { logEvent } from './log-lines.ts'
 import { Metrics } from './metrics.ts'
 import { Participants } from './participants.ts'
+import { traceRoutes } from './traces.ts'
 
 /** The write-ahead log always has space for the records of this many transactions, even on a full disk. */
 const MAX_OPEN = 512
@@ -85,8 +87,10 @@ export async function openCoordinator(
     (id) => driver.confirmed(id),
   )
   const { wal } = opened
+  const tracer = new TransactionTracer({ node, faults: () => faults?.history ?? [] })
   const eventStreams = new EventStreams({
     node,
+    tracer,
     log,
     history,
     addresses: config.PARTICIPANTS,
@@ -101,7 +105,7 @@ export async function openCoordinator(
       forcedWrites: wal.forcedWrites,
     }),
   })
-  const formatter = withTap(coordinatorLogFormatter, messageTap(eventStreams.log))
+  const formatter = { ...coordinatorLogFormatter, tap: messageTap(eventStreams.log, tracer) }
   const participants = new Participants(node, config.PARTICIPANTS, log, formatter)
   const metrics: Metrics = new Metrics(node, {
     open: () => core.open,
@@ -150,6 +154,7 @@ export async function openCoordinator(
     formatter,
     senders: protocolSenders(config.PARTICIPANTS.map(({ name }) => name)),
     services: [
+      bindTraceService(tracer.store),
       bindService(decisionService, {
         unary: {
           DecisionRequest: async (args) => {
@@ -177,6 +182,8 @@ export async function openCoordinator(
     keys,
     metrics,
     eventStreams,
+    tracer,
+    traceRoutes: traceRoutes(tracer, config, log),
     maxPictureBytes: config.MAX_PICTURE_BYTES,
     pages: pages('pictures'),
     commands: new NodeCommands({ node, addresses: config.PARTICIPANTS, log, faults, config }),

@@ -18,12 +18,13 @@ export function pictureSequence(trace: Trace<PictureTraceEvent>): Sequence {
     trace,
   )
   const { operation, filename } = factsOf(events).get(which) ?? {}
+  const hasBeginning = events.some(({ kind }) => kind === 'began')
   const what = [operation, filename].filter(Boolean).join(' ')
   return {
     title: `Transaction ${shortId(which)}: ${what === '' ? '' : `${what}, `}${outcomeOf(events)}`,
     lanes: withClient(lanes, events),
     rows: rowsOf(pictureSteps(events), aheadMsOf(nodes)),
-    remarks,
+    remarks: hasBeginning ? remarks : [...remarks, "The client's request is unknown."],
     clock: 'utc',
   }
 }

@@ -37,6 +37,7 @@ export function factsOf(events: readonly Event[]): ReadonlyMap<string, Facts> {
 /** The steps of these events, of one transaction or of a whole run. */
 export function pictureSteps(events: readonly Event[]): readonly Step[] {
   const facts = factsOf(events)
+  const told = new Set(events.flatMap(forcedRecordOf))
   return events.flatMap((event): readonly Step[] => {
     switch (event.kind) {
       case 'fault':
@@ -45,7 +46,7 @@ export function pictureSteps(events: readonly Event[]): readonly Step[] {
       case 'message':
         return [messageStep(event, facts.get(event.transactionId))]
       case 'forced':
-        return forcedSteps(event)
+        return forcedSteps(event, told)
       case 'began': {
         const label = { name: 'Request', fields: `${event.operation} ${shortName(event.filename)}` }
         return [clientStep(event, { ...label, isReply: false, tone: 'plain' })]
@@ -109,28 +110,41 @@ function messageStep(event: TraceHead & MessageEvent, facts: Facts = {}): Messag
   return { kind, lane, time, id: `${type} ${from} ${to} ${number} ${transactionId}`, arrow }
 }
 
-/** Nobody waits for the other records, so they decide nothing. */
-function forcedSteps(event: TraceHead & ForcedEvent): readonly NoteStep[] {
+/** The record that must have been forced before this event. */
+function forcedRecordOf(event: Event): readonly string[] {
+  if (event.kind === 'prepared') return [`${event.node} prepare ${event.transactionId}`]
+  const isCommit = event.kind === 'decided' && event.decision === 'commit'
+  return isCommit ? [`${event.node} commit ${event.transactionId}`] : []
+}
+
+/** `told`: the records of which another note tells. Only `prepare` and `commit` are drawn: nobody waits for the others. */
+function forcedSteps(
+  event: TraceHead & ForcedEvent,
+  told: ReadonlySet<string>,
+): readonly NoteStep[] {
   return event.records
     .filter(({ type }) => type === 'prepare' || type === 'commit')
+    .filter(({ type, transactionId }) => !told.has(`${event.node} ${type} ${transactionId}`))
     .map(({ type }) => note(event, 'plain', `forces “${type}” to disk`))
 }
 
 function noteSteps(event: PictureTraceEvent): readonly NoteStep[] {
   switch (event.kind) {
     case 'prepared':
-      return [note(event, 'plain', 'prepared: the picture is locked')]
+      return [note(event, 'plain', 'forces “prepare” to disk, locks the picture')]
     case 'voted':
       if (event.vote.vote !== 'none') return []
       return [note(event, 'bad', `has no vote of ${event.from}: ${event.vote.reason}`)]
     case 'decided': {
       const isCommit = event.decision === 'commit'
       if (!('by' in event)) {
-        const text = isCommit ? 'decides: commit' : 'decides: abort, which needs no record'
+        const text = isCommit
+          ? 'decides commit: forces “commit” to disk'
+          : 'decides abort, which needs no record'
         return [{ ...note(event, 'main', text), mark: `decided ${event.transactionId}` }]
       }
-      const told = event.asked ? `, as ${event.by} says` : ''
-      const text = `${isCommit ? 'commits' : 'aborts'}${told}, and unlocks`
+      const done = isCommit ? 'forces “commit” to disk, applies it, unlocks' : 'aborts, unlocks'
+      const text = event.asked ? `no longer in doubt: ${done}` : done
       return [note(event, isCommit ? 'good' : 'bad', text)]
     }
     case 'deliveryFailed':

@@ -2,6 +2,7 @@ import type { Maintenance } from '../../common/operator/maintenance.ts'
 import { assess } from './assessment.ts'
 import { backup } from './backup.ts'
 import { diagnose } from './diagnosis.ts'
+import { diagram } from './diagram.ts'
 import { executable } from './execute.ts'
 import { planRepair } from './plan.ts'
 import { BLOCK_BYTES, ENTRY_BYTES } from './plan-participant.ts'
@@ -13,9 +14,10 @@ import { survey } from './survey.ts'
 /** A log takes a segment of this size at once. */
 const SEGMENT_BYTES = 1024 * 1024
 
-/** The pictures' side of `doctor`, `backup`, `restore` and `repair`. */
+/** The pictures' side of `doctor`, `backup`, `restore`, `repair` and `diagram`. */
 export const maintenance: Maintenance = {
   backup,
+  diagram,
   checkRestore,
   restore: restoreDisks,
 

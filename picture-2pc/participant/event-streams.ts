@@ -9,35 +9,41 @@ import type { Participant } from '../protocol/participant.ts'
 import type { ParticipantEvent } from '../protocol/participant-io.ts'
 import type { ParticipantRecord } from '../protocol/participant-records.ts'
 import { forcedEvent, type Reply, replyReceived } from '../shell/event-stream/events.ts'
+import type { TransactionTracer } from '../shell/event-stream/tracer.ts'
 import type { ParticipantNodeEvent, ParticipantState } from '../shell/event-stream/types.ts'
 
 export interface EventStreamsDependencies {
   readonly node: string
   readonly core: Participant
+  readonly tracer: TransactionTracer
   space(): Space
   forcedWrites(): number
 }
 
 const MAX_LOCKS = 100
 
-/** The events of a participant, for pages that show them. While there are none, this costs nothing. */
+/** The events of a participant, for the pages that show them and for its tracer. */
 export class EventStreams {
   readonly log: EventLog<ParticipantNodeEvent, ParticipantState>
+  readonly #tracer: TransactionTracer
 
   constructor(deps: EventStreamsDependencies) {
+    this.#tracer = deps.tracer
     this.log = new EventLog({ node: deps.node, state: () => stateOf(deps) })
   }
 
   observe(event: ParticipantEvent): void {
     if (this.log.active) this.log.emit(event)
+    this.#tracer.observe(event)
   }
 
   saved(records: readonly ParticipantRecord[], tookMs: number): void {
     if (this.log.active) this.log.emit(forcedEvent(records, tookMs, transactionOf))
+    this.#tracer.saved(records, tookMs, transactionOf)
   }
 
   answered(reply: Reply): void {
-    if (this.log.active) this.log.emit(replyReceived(this.log.node, reply))
+    replyReceived(this.log, this.#tracer, reply)
   }
 
   serve(call: ServerWritableStream<WatchRequest__Output, WatchReply>): Promise<void> {

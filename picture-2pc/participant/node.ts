@@ -2,17 +2,18 @@ import { stat } from 'node:fs/promises'
 import { systemClock } from '../../common/clock.ts'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
 import { CorruptLog } from '../../common/disk/storage-errors.ts'
-import { withTap } from '../../common/event-stream/rpc-tap.ts'
 import { FaultInjector } from '../../common/faults/fault-injector.ts'
 import type { FatalHandler, RunningNode } from '../../common/process/lifecycle.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import { bindRecordingService } from '../../common/recording/download.ts'
 import { Recorder } from '../../common/recording/recorder.ts'
 import { startServer } from '../../common/rpc/server.ts'
+import { bindTraceService } from '../../common/traces/service.ts'
 import { PARTICIPANT_RECORDS, type ParticipantRecord } from '../protocol/participant-records.ts'
 import type { ParticipantSnapshot, ParticipantState } from '../protocol/participant-state.ts'
 import type { Picture } from '../protocol/pictures.ts'
 import { messageTap } from '../shell/event-stream/events.ts'
+import { TransactionTracer } from '../shell/event-stream/tracer.ts'
 import { participantLogFormatter } from '../shell/log-formatter.ts'
 import { participantCore } from '../shell/recorded-core.ts'
 import { protocolSenders } from '../shell/senders.ts'
@@ -106,13 +107,15 @@ export async function openParticipant(
   }
   await removeOrphans(core.state, blobs, log)
   const staging = new Staging(blobs)
+  const tracer = new TransactionTracer({ node, faults: () => faults?.history ?? [] })
   const eventStreams = new EventStreams({
     node,
+    tracer,
     core,
     space: () => driver.space,
     forcedWrites: () => wal.forcedWrites,
   })
-  const formatter = withTap(participantLogFormatter, messageTap(eventStreams.log))
+  const formatter = { ...participantLogFormatter, tap: messageTap(eventStreams.log, tracer) }
   const others = [...config.COORDINATORS, ...peers]
   const decisions = new DecisionClients({
     node,
@@ -151,6 +154,7 @@ export async function openParticipant(
     services: [
       ...(faults === null ? [] : [faults.service]),
       bindRecordingService(recorder),
+      bindTraceService(tracer.store),
       ...participantServices({
         node,
         coordinators,

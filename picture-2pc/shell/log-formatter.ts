@@ -10,6 +10,8 @@ import {
 } from '../../common/rpc/logging.ts'
 import { describeMessage } from './message-words.ts'
 
+type Formatter = Required<Omit<LogFormatter, 'tap'>>
+
 /** The phase of two-phase commit to which an RPC belongs. Other RPCs belong to none. */
 const PHASE: Readonly<Record<string, 'Voting' | 'Decision'>> = {
   VoteRequest: 'Voting',
@@ -19,7 +21,7 @@ const PHASE: Readonly<Record<string, 'Voting' | 'Decision'>> = {
 }
 
 /** The log lines of a participant, in the words of the original system. */
-export const participantLogFormatter: Required<LogFormatter> = {
+export const participantLogFormatter: Formatter = {
   unpack,
   sends: (seen) => phased(seen, 'sends', 'to') ?? defaultFormatter.sends(seen),
   receives: (seen) => phased(seen, 'received', 'from') ?? defaultFormatter.receives(seen),
@@ -38,7 +40,7 @@ export const participantLogFormatter: Required<LogFormatter> = {
 }
 
 /** The log lines of a coordinator, in the words of the original system. */
-export const coordinatorLogFormatter: Required<LogFormatter> = {
+export const coordinatorLogFormatter: Formatter = {
   ...defaultFormatter,
   unpack,
   sends: (seen) => ({
@@ -118,7 +120,7 @@ function peerOf({ peer, request }: RpcInfo): string {
   return typeof named === 'string' && named !== '' && peer === 'unknown' ? named : peer
 }
 
-function replyName(rpc: string, reply: unknown): string {
+export function replyName(rpc: string, reply: unknown): string {
   const fields = fieldsOf(reply)
   if (rpc === 'VoteRequest') return fields['voteGranted'] === true ? 'VoteCommit' : 'VoteAbort'
   if (rpc === 'DecisionRequest') return `DecisionReply ${String(fields['decision'])}`
@@ -134,8 +136,8 @@ function aboutOf({ rpc, request }: RpcInfo): string {
 /** A VoteRequest also says what is to be done. Otherwise the lines of a delete would be those of an upload. */
 function requestFields({ rpc, request }: RpcInfo): Record<string, unknown> {
   if (rpc !== 'VoteRequest') return transactionOf(request)
-  const { transactionId, filename, operation: onWire = 'DELETE' } = fieldsOf(request)
-  const [operation] = String(onWire).toLowerCase().split('_')
+  const { transactionId, filename, operation: onWire } = fieldsOf(request)
+  const operation = operationName(onWire)
   // The request is not checked yet, so its name can have any length.
   const details = describeMessage({
     type: rpc,
@@ -143,6 +145,11 @@ function requestFields({ rpc, request }: RpcInfo): Record<string, unknown> {
     filename: truncate(String(filename ?? '')),
   })
   return { transactionId, filename, operation, details }
+}
+
+/** `delete`, `like` or `upload`. A VoteRequest without an operation is a delete. */
+export function operationName(onWire: unknown = 'DELETE'): string {
+  return String(onWire).toLowerCase().split('_')[0] ?? ''
 }
 
 function transactionOf(request: unknown): Record<string, unknown> {

@@ -2,7 +2,6 @@ import type { ServerWritableStream } from '@grpc/grpc-js'
 import { CodedError } from '../../../common/errors.ts'
 import { ClusterFeed, type PeerSource } from '../../../common/event-stream/cluster.ts'
 import type { Feed } from '../../../common/event-stream/feed.ts'
-import { withTap } from '../../../common/event-stream/rpc-tap.ts'
 import { WatchClient } from '../../../common/event-stream/watch-client.ts'
 import { serveWatch } from '../../../common/event-stream/watch-server.ts'
 import type { Logger } from '../../../common/process/logger.ts'
@@ -43,14 +42,12 @@ export class EventStreams {
     this.#deps = deps
     const events = new RaftEvents({ node: String(deps.config.id), status: () => deps.status() })
     this.events = events
-    this.formatter = withTap(raftFormatter, {
-      get active() {
-        return events.log.active
-      },
-      onRpc: (direction, { rpc, peer }) => {
+    this.formatter = {
+      ...raftFormatter,
+      tap: (direction, { rpc, peer }) => {
         if (direction !== 'replied' && CALLS.has(rpc)) events.call({ direction, rpc, peer })
       },
-    })
+    }
     this.#cluster = new ClusterFeed({
       own: events.log,
       peers: () => this.peers().map((member) => this.#source(member)),

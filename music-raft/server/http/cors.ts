@@ -3,7 +3,7 @@ import { checkHost } from '../../../common/http/same-origin.ts'
 import type { RaftConfig } from '../config.ts'
 
 /** What the page of another node may ask for, so that it can go on when its own node dies. */
-const SHARED = /^\/(events|api\/queue\/[A-Za-z]+)$/
+const SHARED = /^\/(events|trace|faults|writes|api\/queue\/[A-Za-z]+)$/
 
 /** No header that carries a token is allowed, and neither are the credentials that a browser keeps. */
 const PREFLIGHT = {
@@ -20,7 +20,7 @@ export function pageOrigins({ PAGES }: Pick<RaftConfig, 'PAGES'>): readonly stri
 }
 
 /**
- * Cross-origin resource sharing (CORS). If one of these origins asks for the queue or the events, this lets it read the
+ * Cross-origin resource sharing (CORS). If one of these origins asks for the queue, the events or a trace, this lets it read the
  * response, and returns true. It may also read a refusal: from a 401 it learns that this node is alive.
  */
 export function shareWith(

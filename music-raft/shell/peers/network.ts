@@ -85,6 +85,9 @@ export interface ForwardResult {
   readonly code: string
   readonly detail: string
   readonly response: Uint8Array
+  /** Of a write with a `trace`: the entry that it has become. 0: none. */
+  readonly index?: LogIndex
+  readonly term?: Term
 }
 
 /** What a node answers about its log. See raft.PositionReply. */

@@ -77,8 +77,9 @@ export class Peers {
   }
 
   forward(leader: NodeId, write: Proposal, timeoutMs: number): Promise<ForwardResult> {
-    const { method, command, data, brief, triedFrom } = write
-    const sent = this.find(leader)?.forward({ method, command, data, brief, triedFrom }, timeoutMs)
+    const { method, command, data, brief, triedFrom, trace } = write
+    const fields = { method, command, data, brief, triedFrom }
+    const sent = this.find(leader)?.forward(trace ? { ...fields, trace } : fields, timeoutMs)
     return sent ?? Promise.reject(new Refused('notLeader', null))
   }
 

@@ -7,6 +7,7 @@ import type { Proposal, StateMachine } from '../state-machine.ts'
 import type { DiskSpaceMonitor } from '../storage/disk-space-monitor.ts'
 import { codedError, FORGOTTEN, SessionExpired } from './errors.ts'
 import { Refused } from './pending-requests.ts'
+import type { WriteTracer } from './write-tracer.ts'
 
 export interface ProposerDependencies<Outcome> {
   readonly member: Pick<LocalMember<Outcome>, 'request' | 'isDisplaced'> & {
@@ -16,6 +17,7 @@ export interface ProposerDependencies<Outcome> {
   readonly machine: Pick<StateMachine<Outcome>, 'kinds' | 'check' | 'asRetry' | 'respond'>
   readonly diskSpace: Pick<DiskSpaceMonitor, 'admit'>
   readonly log: Pick<Logger, 'error'>
+  readonly tracer?: Pick<WriteTracer, 'proposed'> | undefined
 }
 
 const NO_RESPONSE = new Uint8Array()
@@ -30,7 +32,7 @@ export class Proposer<Outcome> {
 
   /** Resolves with the encoded response when the state machine has applied the write. Rejects with Refused or CodedError. */
   async propose(write: Proposal): Promise<Uint8Array> {
-    const { member, machine, diskSpace } = this.#deps
+    const { member, machine, diskSpace, tracer } = this.#deps
     const { membership, leadership } = member
     // No write is acknowledged before the cluster has an id. discover-cluster.ts relies on that.
     if (membership.clusterId() === '') throw new Refused('starting', null)
@@ -45,7 +47,11 @@ export class Proposer<Outcome> {
     // Checks the kind of the write itself, even if a retry entry wraps it.
     if (isLeader && !membership.allSupport(write.command))
       throw new CodedError('UPGRADE_UNFINISHED')
-    const run = () => member.request((requestId) => ({ kind: 'propose', requestId, command, data }))
+    const run = () =>
+      member.request((requestId) => {
+        if (write.trace) tracer?.proposed(write.trace, requestId)
+        return { kind: 'propose', requestId, command, data }
+      })
     const { outcome } = await (isLeader ? diskSpace.admit(data.length, run) : run())
     // The entry is of one of the machine's kinds, so this is what `apply` has returned.
     return machine.respond(outcome as Outcome, write)

@@ -21,7 +21,7 @@ import {
   showTransaction,
 } from './operations.ts'
 import { showOwnState } from './own-state.ts'
-import { about, command, events, page } from './page.ts'
+import { about, command, events, faults, page, trace } from './page.ts'
 import { downloadPicture, showPicture } from './picture-bytes.ts'
 import { deletePicture, listPictures, searchPicture } from './pictures.ts'
 import { showThumbnail } from './thumbnail.ts'
@@ -71,6 +71,8 @@ function routes(deps: HttpDependencies): readonly (readonly [Method, string, Req
     ['get', '/backup', limitConcurrency(semaphore(MAX_BACKUPS), sendBackup(deps))],
     ['get', '/recording', (request, response) => deps.sendRecording(request, response)],
     ['get', '/events', events(deps)],
+    ['get', '/trace', trace(deps)],
+    ['get', '/faults', faults(deps)],
     ['get', '/about', about(deps)],
     ['post', '/nodes/:name/:command', command(deps)],
     ['get', '/picture/:file', large(showPicture(deps))],

@@ -3,6 +3,9 @@ import type { Authenticator } from '../../../common/http/api-token.ts'
 import type { FileSender } from '../../../common/http/file-sender.ts'
 import type { Pages } from '../../../common/http/pages.ts'
 import type { Logger } from '../../../common/process/logger.ts'
+import type { TraceRoutes } from '../../../common/traces/routes.ts'
+import type { PictureTraceEvent } from '../../diagram/events.ts'
+import type { TransactionTracer } from '../../shell/event-stream/tracer.ts'
 import type { DiskChecker } from '../../shell/storage/disk-check.ts'
 import type { Driver } from '../driver.ts'
 import type { EventStreams } from '../event-streams.ts'
@@ -23,6 +26,8 @@ export interface HttpDependencies {
   readonly keys: IdempotencyCache
   readonly metrics: Metrics
   readonly eventStreams: EventStreams
+  readonly tracer: TransactionTracer
+  readonly traceRoutes: TraceRoutes<PictureTraceEvent>
   readonly pages: Pages
   readonly commands: NodeCommands
   readonly maxPictureBytes: number

@@ -2,6 +2,7 @@ import { availableParallelism, cpus } from 'node:os'
 import type { Request, RequestHandler, Response } from 'express'
 import { serveEvents } from '../../../common/event-stream/sse.ts'
 import { refuseMisspelled } from '../../../common/http/misspelled.ts'
+import { send } from '../../../common/http/response.ts'
 import { single } from './answers.ts'
 import type { HttpDependencies } from './context.ts'
 
@@ -38,6 +39,20 @@ export function events({ eventStreams }: HttpDependencies) {
   return (request: Request, response: Response) => {
     const cluster = single('cluster', request.query['cluster']) === '1'
     serveEvents(request, response, eventStreams.feed(cluster))
+  }
+}
+
+/** `GET /trace?of=transaction&which=ID`: the events that the nodes keep of one transaction. */
+export function trace({ traceRoutes }: HttpDependencies) {
+  return async (request: Request, response: Response) => {
+    send(request, response, await traceRoutes.trace(new URLSearchParams(request.url.split('?')[1])))
+  }
+}
+
+/** `GET /faults`: what was done to the nodes. */
+export function faults({ traceRoutes }: HttpDependencies) {
+  return async (request: Request, response: Response) => {
+    send(request, response, await traceRoutes.faults())
   }
 }
 

@@ -41,13 +41,28 @@ export function runTransaction(
     const operation: Operation = { kind, ...(ifMatch && { ifMatch }) }
     const fingerprint = `${kind} ${filename}${fingerprintOf(ifMatch)}`
     const outcome = await transactOnce(deps, idempotencyKey(request), fingerprint, (requestKey) =>
-      deps.driver.transact(deps.driver.newTransactionId(), filename, operation, requestKey),
+      transact(deps, deps.driver.newTransactionId(), filename, operation, requestKey),
     )
     answerOutcome(response, outcome, {
       ...added(outcome),
       ...lateVotes(outcome, deps.voteTimeoutMs),
     })
   }
+}
+
+/** Runs a transaction, and tells the tracer what its client is answered. */
+function transact(
+  { driver, tracer }: HttpDependencies,
+  ...request: Parameters<HttpDependencies['driver']['transact']>
+): Promise<Outcome> {
+  const [transactionId] = request
+  const answered = (outcome: string) => tracer.observe({ kind: 'answered', transactionId, outcome })
+  const running = driver.transact(...request)
+  running.then(
+    ({ decision }) => answered(decision),
+    (error: unknown) => answered(error instanceof CodedError ? error.code : 'INTERNAL'),
+  )
+  return running
 }
 
 /** If the disk stalls, only the client stops waiting. Its key stays in flight, so that a retry begins nothing. */
@@ -129,7 +144,7 @@ async function uploadToAll(deps: HttpDependencies, file: FileRequest): Promise<v
     }
     const fingerprint = `upload ${filename} ${sha256}${onlyNew ? ' new' : ''}${fingerprintOf(ifMatch)}`
     const outcome = await transactOnce(deps, key, fingerprint, (requestKey) =>
-      driver.transact(id, filename, operation, requestKey),
+      transact(deps, id, filename, operation, requestKey),
     )
     const { decision, replaced = false } = outcome
     const success = decision === 'commit'

@@ -74,10 +74,10 @@ export interface MessageEvent extends MessageEnd {
   readonly from: string
   readonly to: string
   readonly transactionId: string
-  /** Of a VoteRequest. */
+  /** Only in a trace: of a VoteRequest. */
   readonly operation?: string
   readonly filename?: string
-  /** Of a VoteAbort, at its sender. */
+  /** Only in a trace: of a VoteAbort, at its sender. */
   readonly reason?: string
 }
 

@@ -1,6 +1,6 @@
 import { fieldsOf, textOf } from '../../../common/web/model/json.ts'
+import { reasonWords } from '../../shell/reason-words.ts'
 import type { Vote } from './moment.ts'
-import { reasonWords } from './words.ts'
 
 /** The vote of one participant, from an answer of the coordinator. */
 export interface AnsweredVote {

@@ -1,3 +1,4 @@
+import { reasonWords } from '../../shell/reason-words.ts'
 import {
   type AnsweredVote,
   isSettled,
@@ -6,7 +7,7 @@ import {
   type Result,
   wouldReplace,
 } from './answers.ts'
-import { bytesText, reasonWords } from './words.ts'
+import { bytesText } from './words.ts'
 
 /** Whether a request has ended, and certainly has not done all that it was to do. */
 export function hasFailed(state: RequestState): boolean {

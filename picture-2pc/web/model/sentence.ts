@@ -1,4 +1,5 @@
 import { clockText } from '../../../common/web/model/time-format.ts'
+import { reasonWords } from '../../shell/reason-words.ts'
 import type { Board } from './board.ts'
 import {
   inDoubt,
@@ -7,7 +8,6 @@ import {
   phaseOf,
   type Transaction,
 } from './transaction.ts'
-import { reasonWords } from './words.ts'
 
 /**
  * The most important thing about a transaction, in one or two sentences. `isConnected`: the coordinator answers this page.

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { reasonWords } from '../../shell/reason-words.ts'
 import type { Moment } from './moment.ts'
 import { newTransaction } from './transaction.ts'
-import { lineOf, reasonWords } from './words.ts'
+import { lineOf } from './words.ts'
 
 const transaction = { ...newTransaction('f47ac10b', 0), filename: 'a.png' }
 

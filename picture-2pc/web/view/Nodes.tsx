@@ -5,9 +5,9 @@ import { Icon } from '../../../common/web/view/Icon.tsx'
 import { NodeCommands } from '../../../common/web/view/NodeCommands.tsx'
 import { Badge, Fact, NodeTag, UserText } from '../../../common/web/view/parts.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
+import { reasonWords } from '../../shell/reason-words.ts'
 import { connection, facts, heard, participantNames, toHere } from '../cluster.ts'
 import type { Lock, NodeView } from '../model/node-view.ts'
-import { reasonWords } from '../model/words.ts'
 import { DoubtDialog } from './DoubtDialog.tsx'
 
 /** Shows for each process whether it responds, and which pictures it keeps locked because it is in doubt. */

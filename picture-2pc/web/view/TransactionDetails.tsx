@@ -1,6 +1,7 @@
 import { durationText, preciseClockText } from '../../../common/web/model/time-format.ts'
 import { Dialog } from '../../../common/web/view/Dialog.tsx'
 import { Badge, Notice, UserText } from '../../../common/web/view/parts.tsx'
+import { reasonWords } from '../../shell/reason-words.ts'
 import { connection, heard, participantNames } from '../cluster.ts'
 import { sceneOf } from '../model/scene.ts'
 import { sentenceOf } from '../model/sentence.ts'
@@ -11,7 +12,7 @@ import {
   phaseOf,
   type Transaction,
 } from '../model/transaction.ts'
-import { lineOf, reasonWords, voteWords } from '../model/words.ts'
+import { lineOf, voteWords } from '../model/words.ts'
 import { SignIcon } from './glyphs.tsx'
 import { Swimlane } from './Swimlane.tsx'
 import { operationOf, PHASES, voteSign } from './transaction-words.ts'

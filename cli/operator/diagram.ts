@@ -1,0 +1,35 @@
+import { Refusal } from '../../common/operator/maintenance.ts'
+import { toMermaid } from '../../common/sequence/mermaid.ts'
+import { toSvg } from '../../common/sequence/svg.ts'
+import { toText } from '../../common/sequence/text.ts'
+import type { Subject } from '../../common/sequence/trace.ts'
+import { advised, runsElsewhere } from './advice.ts'
+import { type Deployment, enter } from './deployment.ts'
+import type { Terminal } from './terminal.ts'
+
+export interface DiagramRequest {
+  readonly subject: Subject
+  /** '': the latest. */
+  readonly which: string
+  readonly format: 'text' | 'mermaid' | 'svg'
+}
+
+/** Prints an election, a write or a transaction of the one cluster of this deployment. */
+export async function diagram(
+  { clusters: [cluster] }: Deployment,
+  terminal: Terminal,
+  { subject, which, format }: DiagramRequest,
+): Promise<number> {
+  if (cluster === undefined) throw new Refusal('There is no such cluster.')
+  const elsewhere = runsElsewhere(cluster, `diagram ${subject}`)
+  if (elsewhere !== null) throw elsewhere
+  const { maintenance, inventory } = await enter(cluster, terminal)
+  const sequence = await maintenance.diagram(inventory, which, subject).catch((error: unknown) => {
+    throw advised(cluster, error, [])
+  })
+  const { stdout } = terminal
+  if (format === 'text')
+    stdout.write(toText(sequence, (stdout.isTTY && stdout.columns) || undefined))
+  else stdout.write(format === 'svg' ? toSvg(sequence) : toMermaid(sequence))
+  return 0
+}
