@@ -212,7 +212,8 @@ export function handleRequestVoteResponse(state: State, message: RequestVoteResp
  */
 export function handleTimeoutNow(state: State, message: TimeoutNow): void {
   const { role } = state
-  const ours = role.kind === 'follower' && (role.leaderId ?? message.from) === message.from
+  const isFromLeader = role.kind === 'follower' && (role.leaderId ?? message.from) === message.from
+  const ours = message.onRequest ? role.kind !== 'leader' : isFromLeader
   if (!ours || !isVoter(state.configurations.current, state.id) || !isPromotable(state)) return
   campaign(state, true)
 }

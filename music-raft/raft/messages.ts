@@ -148,6 +148,8 @@ export interface InstallSnapshotResponse extends Envelope {
 /** Start an election at once (§3.10). Has no response. */
 export interface TimeoutNow extends Envelope {
   readonly type: 'TimeoutNow'
+  /** No leader has sent it. The shell has made it, because somebody has asked this node to campaign. */
+  readonly onRequest?: true
 }
 
 /** A follower asks the leader which entry it must have applied before it answers a read (§6.4). */

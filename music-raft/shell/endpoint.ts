@@ -113,7 +113,8 @@ export class NodeEndpoint implements Endpoint {
   campaign(): void {
     const { id, currentTerm: term, leaderId, configuration } = this.#deps.member.raft
     const from = leaderId ?? configuration.voters.find((voter) => voter.id !== id)?.id
-    if (from !== undefined) this.#admit({ type: 'TimeoutNow', from, to: id, term, sequence: 0 })
+    if (from === undefined) return
+    this.#admit({ type: 'TimeoutNow', from, to: id, term, sequence: 0, onRequest: true })
   }
 
   /** What a node has acknowledged. If its disk is empty now: on the last disk that is known here. */

@@ -87,8 +87,8 @@ test('a user of the library gets none of the lines about single entries', () => 
 test('only an election that a leader has asked for is logged as a leadership transfer', () => {
   const printed = written('pretty', (log) => {
     const logger = new EventLogger(log, 5)
-    for (const sequence of [0, 9]) {
-      logger.received({ type: 'TimeoutNow', from: 1, to: 5, term: 2, sequence })
+    for (const asked of [{ onRequest: true }, {}] as const) {
+      logger.received({ type: 'TimeoutNow', from: 1, to: 5, term: 2, sequence: 0, ...asked })
       logger.event({
         kind: 'roleChanged',
         role: 'candidate',

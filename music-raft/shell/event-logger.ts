@@ -65,8 +65,8 @@ export class EventLogger implements Observer {
     )
   }
 
-  received({ type, sequence }: Message): void {
-    if (type === 'TimeoutNow') this.#isOwnTimeoutNow = sequence === 0
+  received(message: Message): void {
+    if (message.type === 'TimeoutNow') this.#isOwnTimeoutNow = message.onRequest === true
   }
 
   /** Responses have no log lines, except those that reject entries. */

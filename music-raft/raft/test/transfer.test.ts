@@ -219,3 +219,14 @@ test('a server that is shutting down does not campaign, but can still transfer i
   candidate.node.step({ kind: 'retire' })
   assert.equal(candidate.status.role, 'follower')
 })
+
+test('a pre-candidate campaigns when somebody asks it to, but not for the late TimeoutNow of a leader', () => {
+  const server = new SingleNode({ voters: [1, 2, 3] })
+  server.node.step({ kind: 'campaign' })
+  const { currentTerm: term } = server.status
+  const message = { type: 'TimeoutNow', from: 2, to: 1, term, sequence: 0 } as const
+  server.node.step({ kind: 'receive', message })
+  assert.equal(server.status.role, 'preCandidate')
+  server.node.step({ kind: 'receive', message: { ...message, onRequest: true } })
+  assert.deepEqual([server.status.role, server.status.currentTerm], ['candidate', term + 1])
+})
