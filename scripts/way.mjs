@@ -108,8 +108,10 @@ async function count(build) {
 
 function asked(child, order) {
   return new Promise((resolve) => {
-    // A node also says by itself when it serves.
-    child.on('message', (answer) => answer === 'serves' || resolve(answer))
+    // A node also says by itself when it serves, and when it leads.
+    child.on('message', (answer) => {
+      if (answer !== 'serves' && answer?.ledTerm === undefined) resolve(answer)
+    })
     child.send(order)
   })
 }

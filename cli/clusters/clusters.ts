@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ControlAddress } from '../processes/control.ts'
 import type { TlsSetup } from '../tls/tls-setup.ts'
@@ -17,6 +18,8 @@ export interface Member {
 
 export interface Cluster {
   readonly members: readonly Member[]
+  /** The node that can join later. It is among the members while its folder exists. */
+  readonly joiner?: Member
   /** The port where `start` accepts commands for these nodes. */
   readonly control: ControlAddress
 }
@@ -38,9 +41,13 @@ export function clusters(
   const protect = (member: Member): Member => {
     return { ...member, env: { ...member.env, ...tlsSetup?.env(member.name) } }
   }
+  const hasSixth = dataFolder !== '' && existsSync(join(dataFolder, `raft-node${SIXTH_ID}`))
+  const ids = hasSixth ? [...RAFT_IDS, SIXTH_ID] : RAFT_IDS
+  const raftNode = (id: number) => protect(musicNode(id, ids, dataFolder, web, host, port))
   return {
     raft: {
-      members: musicRaft(dataFolder, web, host, port).map(protect),
+      members: ids.map(raftNode),
+      joiner: raftNode(SIXTH_ID),
       control: { cluster: 'raft', port: port(15161), dataFolder },
     },
     '2pc': {
@@ -112,37 +119,56 @@ function picture2pc(dataFolder: string, web: Web, at: string, portFor: PortMap):
 }
 
 const RAFT_IDS = [1, 2, 3, 4, 5]
+const SIXTH_ID = 6
 const RAFT_CLIENT_PORT = 50050
 const RAFT_HTTP_PORT = 18080
 const RAFT_PEER_PORT = 15150
 
-/** Each port is one of these numbers plus the number of the node. */
-function musicRaft(
+/** Each port is one of these numbers plus the number of the node. `ids`: the nodes that have a page now. */
+function musicNode(
+  id: number,
+  ids: readonly number[],
   dataFolder: string,
   web: Web,
   host: string,
   portFor: PortMap,
-): readonly Member[] {
+): Member {
   const [at, site] = [reachable(host), siteOf(host)]
-  const peers = RAFT_IDS.map((id) => `${id}=${at}:${portFor(RAFT_PEER_PORT + id)}`).join(',')
+  // PEERS is also the first configuration, so only the sixth node itself has its own address there.
+  const peers = [...new Set([...RAFT_IDS, id])].map(
+    (each) => `${each}=${at}:${portFor(RAFT_PEER_PORT + each)}`,
+  )
   const scheme = web.toLowerCase()
-  const pages = RAFT_IDS.map((id) => `${id}=${scheme}://${site}:${portFor(RAFT_HTTP_PORT + id)}/`)
-  return RAFT_IDS.map((id) => {
-    const name = `raft-node${id}`
-    const [client, http] = [portFor(RAFT_CLIENT_PORT + id), portFor(RAFT_HTTP_PORT + id)]
-    return {
-      name,
-      main: 'music-raft/server/main.js',
-      ...(id === 1 ? { page: 'the music' } : {}),
-      ports: { [web]: http, gRPC: client, peers: portFor(RAFT_PEER_PORT + id) },
-      env: {
-        NODE_ID: String(id),
-        PEERS: peers,
-        PAGES: pages.join(','),
-        PORT: String(client),
-        HTTP_PORT: String(http),
-        DATA_DIR: join(dataFolder, name),
-      },
-    }
-  })
+  const pages = [...new Set([...ids, id])].map(
+    (each) => `${each}=${scheme}://${site}:${portFor(RAFT_HTTP_PORT + each)}/`,
+  )
+  const name = `raft-node${id}`
+  const [client, http] = [portFor(RAFT_CLIENT_PORT + id), portFor(RAFT_HTTP_PORT + id)]
+  return {
+    name,
+    main: 'music-raft/server/main.js',
+    ...(id === 1 ? { page: 'the music' } : {}),
+    ports: { [web]: http, gRPC: client, peers: portFor(RAFT_PEER_PORT + id) },
+    env: {
+      NODE_ID: String(id),
+      ...(id === SIXTH_ID ? { JOIN: 'true' } : {}),
+      PEERS: peers.join(','),
+      PAGES: pages.join(','),
+      PORT: String(client),
+      HTTP_PORT: String(http),
+      DATA_DIR: join(dataFolder, name),
+    },
+  }
+}
+
+/** The members of a cluster, and the node that can join it. */
+export function possibleMembers({ members, joiner }: Cluster): readonly Member[] {
+  return joiner === undefined || members.some(({ name }) => name === joiner.name)
+    ? members
+    : [...members, joiner]
+}
+
+/** The value of QUEUE_ENDPOINTS for these music nodes. */
+export function endpointsOf(members: readonly Member[], host: string): string {
+  return members.map(({ ports }) => `${reachable(host)}:${ports['gRPC']}`).join(',')
 }

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises'
 import { join } from 'node:path'
 import { messageOf } from '../../common/errors.ts'
 import { addressUnavailableText } from '../../common/process/listen-error.ts'
-import { type Cluster, clusters } from './clusters.ts'
+import { type Cluster, clusters, possibleMembers } from './clusters.ts'
 import { answers, type Listener, listenError, portsFree, ReservedPorts } from './ports.ts'
 
 /**
@@ -22,7 +22,12 @@ export async function preflight(
     return host
   } catch (error) {
     if (error instanceof ReservedPorts) {
-      const usual = portsOf(listenersOf(chosenOf(names, clusters(''))))
+      // The same nodes at their usual ports.
+      const isChosen = ({ name }: Listener) => listeners.some((each) => each.name === name)
+      const possible = chosenOf(names, clusters('')).map(
+        ([name, cluster]) => [name, { ...cluster, members: possibleMembers(cluster) }] as const,
+      )
+      const usual = portsOf(listenersOf(possible).filter(isChosen))
       const used = portsOf(listeners)
       const reserved = usual.filter((_, at) => error.ports.includes(used[at] ?? 0))
       throw new Error(`${error.message}.\n${reservationAdvice(reserved, data)}`)

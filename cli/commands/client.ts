@@ -1,5 +1,5 @@
 import { main } from '../../music-raft/client/main.ts'
-import { clusters, reachable } from '../clusters/clusters.ts'
+import { clusters, endpointsOf } from '../clusters/clusters.ts'
 import type { Directories } from '../clusters/directories.ts'
 import { hasPortMap } from '../clusters/port-map.ts'
 import { askControl } from '../processes/control.ts'
@@ -18,12 +18,12 @@ export async function client(
   if (environment['TLS_CERT'] === undefined) {
     Object.assign(environment, readTlsSetup(certificates)?.env('client'))
   }
-  const { control, members } = clusters(data)['raft'] ?? {}
+  const { control, members = [], joiner } = clusters(data)['raft'] ?? {}
   const running = control && (await askControl(control, 'GET', '/nodes'))
   const host = running?.[0]?.host ?? '127.0.0.1'
-  if (host !== '127.0.0.1' || hasPortMap(data)) {
-    const endpoints = members?.map(({ ports }) => `${reachable(host)}:${ports['gRPC']}`)
-    environment['QUEUE_ENDPOINTS'] ||= endpoints?.join(',')
+  const hasSixth = members.some((member) => member.name === joiner?.name)
+  if (host !== '127.0.0.1' || hasPortMap(data) || hasSixth) {
+    environment['QUEUE_ENDPOINTS'] ||= endpointsOf(members, host)
   }
   await main(words, environment, name)
 }

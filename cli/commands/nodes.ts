@@ -1,4 +1,4 @@
-import { type Cluster, clusters } from '../clusters/clusters.ts'
+import { type Cluster, clusters, possibleMembers } from '../clusters/clusters.ts'
 import { listens } from '../clusters/ports.ts'
 import type { CommandFormatter } from '../command-formatter.ts'
 import { askControl, findStart, whereItRuns } from '../processes/control.ts'
@@ -18,8 +18,8 @@ export async function nodes(
     for (const cluster of all) await show(cluster, called)
     return 0
   }
-  const known = all.flatMap(({ members, control }) =>
-    members.map(({ name }) => ({ name, control })),
+  const known = all.flatMap((cluster) =>
+    possibleMembers(cluster).map(({ name }) => ({ name, control: cluster.control })),
   )
   // The music nodes call each other by their numbers.
   const chosen = new Set(

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { tryLock } from '../../common/disk/file-lock.ts'
 import { RESTORE_MARKER } from '../../common/operator/maintenance.ts'
-import { type Cluster, clusters } from '../clusters/clusters.ts'
+import { type Cluster, clusters, possibleMembers } from '../clusters/clusters.ts'
 import { listens } from '../clusters/ports.ts'
 import { chosenOf } from '../clusters/preflight.ts'
 import {
@@ -15,6 +15,7 @@ import {
   stopNodes,
   whereItRuns,
 } from '../processes/control.ts'
+import { deleteLogs } from '../start/log-files.ts'
 
 /** Nodes that do not stop within 9.5 s are killed, so all have ended within this time. */
 const STOP_TIMEOUT_MS = 20_000
@@ -26,7 +27,7 @@ export interface ResetOptions {
 }
 
 /**
- * Stops the clusters with these data, and deletes what their nodes wrote. The folder can hold files of others, and the
+ * Stops the clusters with these data, and deletes what their nodes wrote, and their logs. The folder can hold files of others, and the
  * certificates. They stay.
  */
 export async function reset(data: string, { names, dryRun }: ResetOptions): Promise<void> {
@@ -69,6 +70,10 @@ async function deleteData(data: string, chosen: readonly Cluster[], isAll: boole
   // All folders are checked before any is deleted, so that a refusal leaves no cluster half deleted.
   const nodes = await nodeFolders(data, chosen, { mayRun: false })
   for (const name of nodes) await remove(join(data, name))
+  await deleteLogs(
+    data,
+    chosen.flatMap(possibleMembers).map(({ name }) => name),
+  )
   const others = await readdir(data).catch(() => [])
   if (others.length === 0) await rmdir(data).catch(() => undefined)
   const kept = others.length === 0 ? '' : ` Not deleted: ${others.join(', ')}.`

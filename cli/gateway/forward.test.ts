@@ -28,6 +28,7 @@ const done = async () => undefined
 const PROCESS = {
   name: 'node',
   state: 'running',
+  belongs: true,
   start: done,
   kill: done,
   pause: done,

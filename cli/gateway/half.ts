@@ -59,7 +59,7 @@ export class Half {
   #about: Readonly<Record<string, unknown>>
 
   constructor(name: HalfName, nodes: readonly Upstream[], processes: Half['processes']) {
-    const ids = [...processes.keys()]
+    const ids = [...processes].filter(([, { belongs }]) => belongs).map(([id]) => id)
     this.name = name
     this.pool = new Pool(nodes)
     this.processes = processes

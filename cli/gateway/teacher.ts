@@ -37,7 +37,9 @@ export function teacherRights({ halves, token, about }: TeacherOptions): Rights 
         return send(request, response, { status: 200, body })
       }
       if (isRead(exchange) && path === '/nodes') {
-        const states = [...half.processes].map(([id, { state }]) => [id, state])
+        const states = [...half.processes]
+          .filter(([, { belongs }]) => belongs)
+          .map(([id, { state }]) => [id, state])
         return send(request, response, { status: 200, body: Object.fromEntries(states) })
       }
       if (isRead(exchange) && path === '/events' && query.get('cluster') === '1') {

@@ -26,7 +26,10 @@ const POOL = { keepAlive: true, timeout: 5000 }
 
 /** The HTTP port of a node, and its process. */
 export class Upstream {
-  readonly process: Pick<NodeProcess, 'name' | 'state' | 'start' | 'kill' | 'pause' | 'resume'>
+  readonly process: Pick<
+    NodeProcess,
+    'name' | 'state' | 'belongs' | 'start' | 'kill' | 'pause' | 'resume'
+  >
   /** Its name in the paths of commands and in events. */
   readonly id: string
   readonly #address: { readonly host: string; readonly port: number }

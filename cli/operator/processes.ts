@@ -60,6 +60,7 @@ async function processCluster(
       http: web === undefined ? null : `${HTTP ? 'http' : 'https'}://${reachable(host)}:${web}`,
       env: { ...environment, ...member.env, HOST: host },
       exitCode: await exitCodeOf(folder, status),
+      ...(status?.faults && { faults: status.faults }),
       // Somebody may have started by hand a node that `start` knows as dead.
       ...(status && { hasProcess: status.state !== 'dead' || (await isInUse(folder)) }),
     }

@@ -46,7 +46,7 @@ const PROBE_TIMEOUT_MS = 2000
 /**
  * Accepts commands for the nodes that `start` runs, over HTTP on 127.0.0.1:
  *
- *   GET  /nodes                 every node and its state
+ *   GET  /nodes                 every node that belongs to a cluster, and its state
  *   POST /nodes/NAME/COMMAND    start, stop, kill, pause or resume. The response comes when it is done.
  *                               `start` also resumes a paused node
  *   GET  /nodes/NAME/recordings/RECORD
@@ -135,13 +135,15 @@ async function answer(
     }
     return {
       status: 200,
-      body: nodes.map(({ name, state, failure, faults }) => ({
-        name,
-        state,
-        host,
-        faults,
-        ...(failure && { failure }),
-      })),
+      body: nodes
+        .filter((each) => each.belongs || each === node)
+        .map(({ name, state, failure, faults }) => ({
+          name,
+          state,
+          host,
+          faults,
+          ...(failure && { failure }),
+        })),
     }
   } catch (error) {
     return { status: 409, body: { error: messageOf(error) } }

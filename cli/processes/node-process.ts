@@ -20,8 +20,8 @@ export interface NodeProcessOptions {
   readonly print: (line: string) => void
   /** Called whenever it has ended, with its exit code or the signal that ended it. */
   readonly ended: (how: string) => void
-  /** Resolves when its ports are free. Rejects if another program keeps one of them. */
-  readonly portsFree: () => Promise<void>
+  /** Called before each start. Resolves when its ports are free, and rejects if another program keeps one of them. */
+  readonly prepare: () => Promise<void>
 }
 
 /** A node has ended by itself with an error. */
@@ -46,6 +46,8 @@ export class NodeProcess {
   failure: Failure | null = null
   /** The latest things that were done to it, for diagrams. */
   readonly faults: ProcessFault[] = []
+  /** The term in which it is the leader of the music, as it has said itself. Null: it does not lead. */
+  ledTerm: number | null = null
   readonly #options: NodeProcessOptions
   #child: ChildProcess | null = null
   /** Resolves when the child has ended. True if it stopped without an error. */
@@ -65,11 +67,21 @@ export class NodeProcess {
     return this.#serves ? 'running' : 'starting'
   }
 
+  /** Whether it is part of its cluster, dead or alive. */
+  get belongs(): boolean {
+    return true
+  }
+
+  /** The command `start`. Only a node that must join its cluster does more than `launch`. */
+  start(): Promise<void> {
+    return this.launch()
+  }
+
   /** Starts it and waits until it serves, or resumes it if it is paused. */
-  async start(): Promise<void> {
+  async launch(): Promise<void> {
     if (this.#paused && this.#child !== null) return this.#resume(this.#child)
     this.#refuseSecondStart()
-    await this.#options.portsFree()
+    await this.#options.prepare()
     this.#refuseSecondStart()
     const { main, flags = [], env } = this.#options
     const child = spawn(process.execPath, [...flags, main], {
@@ -82,8 +94,14 @@ export class NodeProcess {
     this.#paused = false
     this.#serves = false
     this.#end = this.#watch(child)
-    const served = once(child, 'message').then(() => {
-      this.#serves = this.#child === child
+    const served = new Promise<void>((resolve) => {
+      child.on('message', (message: 'serves' | { readonly ledTerm: number | null }) => {
+        if (this.#child !== child) return
+        if (message === 'serves') {
+          this.#serves = true
+          resolve()
+        } else this.ledTerm = message.ledTerm
+      })
     })
     const late = sleep(START_TIMEOUT_MS, undefined, { ref: false })
     await Promise.race([served, this.#end, late])
@@ -151,6 +169,7 @@ export class NodeProcess {
     })
     await Promise.all(printed)
     this.#child = null
+    this.ledTerm = null
     if (child.exitCode) this.failure = { exitCode: child.exitCode, at: Date.now() }
     ended(how)
     // A terminal also sends Ctrl-C to the nodes. It ends a node at once that has only begun to start.

@@ -2,15 +2,23 @@ import { access, constants, mkdir } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { messageOf } from '../../common/errors.ts'
-import { clusters, gatewayPort } from '../clusters/clusters.ts'
+import {
+  clusters,
+  endpointsOf,
+  gatewayPort,
+  type Member,
+  possibleMembers,
+  reachable,
+} from '../clusters/clusters.ts'
 import type { Directories } from '../clusters/directories.ts'
 import { addressOf, chosenOf, preflight } from '../clusters/preflight.ts'
 import { type CommandFormatter, template } from '../command-formatter.ts'
 import { roomAddresses } from '../gateway/room-address.ts'
 import { NODE_ENVIRONMENT, nodeFlagsFor } from '../processes/node-flags.ts'
 import { readTlsSetup } from '../tls/tls-setup.ts'
+import { logsIn } from './log-files.ts'
 import { offerRecordings } from './recordings.ts'
-import { supervise } from './supervise.ts'
+import { type SupervisedMember, supervise } from './supervise.ts'
 
 const BUILD = join(import.meta.dirname, '../..')
 
@@ -41,6 +49,7 @@ export async function start(
     )
   }
   console.log(`Data is in ${data}.`)
+  console.log(`The whole log of each node is in ${logsIn(data)}.`)
   const tlsSetup = readTlsSetup(certificates)
   if (tlsSetup !== null) {
     console.log(
@@ -59,21 +68,40 @@ export async function start(
   }
   // If only the pictures run, the gateway's port stays free for a music cluster that is started separately.
   const hasGateway = hasRoom || chosen.some(([name]) => name === 'raft')
+  const runnable = (member: Member): SupervisedMember => ({
+    ...member,
+    main: join(BUILD, member.main),
+    flags: nodeFlagsFor(member.main),
+    env: {
+      ...NODE_ENVIRONMENT,
+      ...environment,
+      ...member.env,
+      HOST: host,
+      VOTELAB_COMMAND: template(called),
+    },
+  })
+  const founders = chosen.flatMap(([, { members, joiner }]) =>
+    members.filter(({ name }) => name !== joiner?.name),
+  )
+  const joiners = chosen.flatMap(([, cluster]) => {
+    const { joiner } = cluster
+    if (joiner === undefined) return []
+    const joining = {
+      id: Number(joiner.env['NODE_ID']),
+      address: `${reachable(host)}:${joiner.ports['peers']}`,
+      folder: join(data, joiner.name),
+      client: join(BUILD, 'music-raft/client/cli.js'),
+      env: {
+        ...environment,
+        ...tlsSetup?.env('client'),
+        QUEUE_ENDPOINTS: endpointsOf(possibleMembers(cluster), host),
+      },
+    }
+    return [{ ...runnable(joiner), joining }]
+  })
   return supervise({
-    members: chosen.flatMap(([, { members }]) =>
-      members.map((member) => ({
-        ...member,
-        main: join(BUILD, member.main),
-        flags: nodeFlagsFor(member.main),
-        env: {
-          ...NODE_ENVIRONMENT,
-          ...environment,
-          ...member.env,
-          HOST: host,
-          VOTELAB_COMMAND: template(called),
-        },
-      })),
-    ),
+    members: [...founders.map(runnable), ...joiners],
+    data,
     controls: chosen.map(([, { control }]) => control),
     host,
     process,

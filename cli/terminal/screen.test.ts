@@ -4,7 +4,12 @@ import { codeOf, invitationTo } from '../start/addresses.ts'
 import { MAX_BUFFERED, Screen } from './screen.ts'
 
 const ROOM = 'http://192.168.178.123:18080'
-const FOOTER = { sentences: [invitationTo(ROOM)], picture: codeOf(ROOM) }
+const FOOTER = {
+  heading: ['raft-node1 leads in term 2', 'h shows 8 heartbeats'],
+  cells: ['1:raft-node1 leads', '2:raft-node2 dead'],
+  sentences: [invitationTo(ROOM)],
+  picture: codeOf(ROOM),
+}
 
 function open(isTTY: boolean, columns: number, rows: number) {
   const written: string[] = []

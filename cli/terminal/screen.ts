@@ -1,5 +1,11 @@
-/** What stays in view below the log: sentences, and a picture beside them. */
+import { isDeepStrictEqual } from 'node:util'
+
+/** What stays in view below the log: a rule, under it cells and sentences, and a picture beside these. */
 export interface Footer {
+  /** The texts in the rule. The last ones are left out if they do not fit. */
+  readonly heading: readonly string[]
+  /** Short texts that share rows. */
+  readonly cells: readonly string[]
   readonly sentences: readonly string[]
   /** Rows of block characters, all of one length. */
   readonly picture: readonly string[]
@@ -34,6 +40,7 @@ export class Screen {
   readonly #sink: Sink
   /** Whether there can be a footer. */
   readonly isTerminal: boolean
+  readonly #hasColors: boolean
   #footer: Footer | null = null
   #batch = ''
   #dropped = 0
@@ -42,6 +49,7 @@ export class Screen {
   constructor(output: Output, sink: Sink, { TERM }: NodeJS.ProcessEnv) {
     this.#output = output
     this.#sink = sink
+    this.#hasColors = output.isTTY && output.hasColors()
     this.isTerminal = output.isTTY && TERM !== 'dumb' && output.rows > 0
     if (this.isTerminal) output.on('resize', () => this.#footer && this.#draw())
   }
@@ -62,16 +70,26 @@ export class Screen {
     this.#timer ??= setTimeout(() => this.#draw(), BATCH_MS)
   }
 
+  get columns(): number {
+    return this.#output.columns
+  }
+
   /** Null removes the footer. */
   pin(footer: Footer | null): void {
-    if (!this.isTerminal || (footer === null && this.#footer === null)) return
+    if (!this.isTerminal || isDeepStrictEqual(footer, this.#footer)) return
+    if (footer !== null && this.#sink.writableLength >= MAX_BUFFERED) return
     this.#footer = footer
     this.#draw()
   }
 
   /** The picture is light on dark, whatever colours the terminal has. */
   painted(row: string): string {
-    return this.#output.isTTY && this.#output.hasColors() ? `\x1b[97;40m${row}\x1b[0m` : row
+    return this.colored(row, '97;40')
+  }
+
+  /** `color`: the parameters of an ANSI escape sequence. */
+  colored(text: string, color: string): string {
+    return this.#hasColors ? `\x1b[${color}m${text}\x1b[0m` : text
   }
 
   #draw(): void {
@@ -84,7 +102,7 @@ export class Screen {
   }
 
   /** No row is as long as the terminal is wide, because one that wraps would move the cursor. */
-  #rowsOf({ sentences, picture }: Footer): readonly string[] {
+  #rowsOf({ heading, cells, sentences, picture }: Footer): readonly string[] {
     const width = this.#output.columns - 1
     const height = this.#output.rows - MIN_LOG_ROWS - 1
     if (width < 1 || height < 1) return []
@@ -92,13 +110,36 @@ export class Screen {
     const fits = picture.length <= height && width - indent >= MIN_TEXT_COLUMNS
     const left = fits ? picture : []
     const margin = left.length === 0 ? 0 : indent
-    const text = sentences.flatMap((sentence) => wrapped(sentence, width - margin))
+    const said = sentences.flatMap((sentence) => wrapped(sentence, width - margin))
+    // The addresses matter most, so in a low terminal the cells give way.
+    const listed = flowed(cells, width - margin).slice(0, Math.max(0, height - said.length))
+    const text = [...listed, ...said]
     const rows = Array.from({ length: Math.max(left.length, text.length) }, (_, at) => {
       const row = left[at]
       return `${row === undefined ? ' '.repeat(margin) : `${this.painted(row)}  `}${text[at] ?? ''}`
     })
-    return ['─'.repeat(width), ...rows.slice(0, height)]
+    return [ruleOf(heading, width), ...rows.slice(0, height)]
   }
+}
+
+function ruleOf(heading: readonly string[], width: number): string {
+  let rule = ''
+  for (const text of heading) {
+    if (rule.length + text.length + 3 > width) break
+    rule += `─ ${text} `
+  }
+  return rule.padEnd(width, '─')
+}
+
+/** Puts as many cells into each row as fit. */
+function flowed(cells: readonly string[], width: number): readonly string[] {
+  const rows: string[] = []
+  for (const cell of cells) {
+    const longer = `${rows.at(-1)}  ${cell}`
+    if (rows.length > 0 && longer.length <= width) rows[rows.length - 1] = longer
+    else rows.push(cell.slice(0, width))
+  }
+  return rows
 }
 
 /** Breaks a sentence at its spaces, and a word only if it is longer than a row. */

@@ -14,6 +14,7 @@ const member = (name: string, env: Record<string, string> = {}) => ({
 const code = await supervise({
   members: [member('one'), member('second', JSON.parse(SECOND))],
   controls: [JSON.parse(CONTROL)],
+  data: JSON.parse(CONTROL).dataFolder,
   host: '127.0.0.1',
   process,
 })

@@ -66,6 +66,7 @@ export class NodeCommands {
     })
     try {
       await client.unary('Cause', fault, { deadlineMs: FAULT_TIMEOUT_MS })
+      if (command === 'kill') faults.killed(node)
     } catch (error) {
       if (hasStatus(error, status.UNIMPLEMENTED)) throw new CodedError('NO_ROUTE')
       // Only a node's own words are passed on. Those of grpc-js name addresses and errors of sockets.

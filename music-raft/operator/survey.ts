@@ -53,7 +53,8 @@ export async function askNodes(inventory: Inventory): Promise<Description> {
       )
     }
   }
-  const members = sharedSettings(inventory)?.members ?? []
+  // A node that has joined later is only in its own PEERS.
+  const members = inventory.nodes.filter(isLocal).flatMap(({ env }) => readRaftConfig(env).members)
   const nodes = inventory.nodes.flatMap((node, at) => {
     const answer = answers[at]
     const address = members.find(({ id }) => id === idOf(node))?.address ?? `${node.name}:50050`
@@ -240,7 +241,7 @@ async function withAdmin<T>(
   }
 }
 
-/** The settings of a local node. All nodes have the same tokens and the same PEERS. null: no node is local. */
+/** The settings of a local node. All nodes have the same tokens. null: no node is local. */
 export function sharedSettings(inventory: Inventory) {
   const local = inventory.nodes.find(isLocal)
   return local === undefined ? null : readRaftConfig(local.env)

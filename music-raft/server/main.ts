@@ -4,6 +4,7 @@ import {
   runUntilStopped,
 } from '../../common/process/lifecycle.ts'
 import { createLogger } from '../../common/process/logger.ts'
+import type { Observer } from '../shell/observer.ts'
 import { readRaftConfig } from './config.ts'
 import { openRaftNode } from './node.ts'
 
@@ -14,5 +15,10 @@ const { log, flush } = createLogger({
   format: config.LOG_FORMAT,
 })
 
-const start = (fatal: FatalHandler) => openRaftNode(config, log, fatal)
+/** npm start shows who leads, whatever the level of the log is. */
+const supervisor: Observer = {
+  leadershipChanged: (ledTerm) =>
+    process.send?.({ ledTerm }, undefined, undefined, () => undefined),
+}
+const start = (fatal: FatalHandler) => openRaftNode(config, log, fatal, { observers: [supervisor] })
 await runUntilStopped({ process, log, config, flush, start })

@@ -55,7 +55,10 @@ export async function openRaftNode(
   config: RaftConfig,
   log: Logger,
   fatal: FatalHandler,
-  { fileSystem }: { readonly fileSystem?: FileSystem } = {},
+  {
+    fileSystem,
+    observers = [],
+  }: { readonly fileSystem?: FileSystem; readonly observers?: readonly Observer[] } = {},
 ): Promise<RunningNode> {
   const { id, HOST: host } = config
   const faults = config.FAULTS === 'true' ? new FaultInjector(() => node.campaign()) : null
@@ -108,7 +111,14 @@ export async function openRaftNode(
   const counts = new EventCounts()
   const applied = new AppliedTimes()
   const appliedFile = await keepInFile(applied, data, () => member.membership.clusterId())
-  node.observe(counts, eventStreams.events, applied, appliedFile, ...tracers.observers)
+  node.observe(
+    counts,
+    eventStreams.events,
+    applied,
+    appliedFile,
+    ...tracers.observers,
+    ...observers,
+  )
   if (config.GATEWAY_PAGE !== undefined) node.observe(pageHint(config.GATEWAY_PAGE, log))
   const verifyDisk = () => findDamage(disk.directory, () => member.raft.savedIndex, fileSystem)
   const saver = await StateSaver.open(data, disk.directory, {
@@ -161,7 +171,11 @@ export async function openRaftNode(
   const jsonApi = new JsonApi({ ...common, queue, admin, describe })
   const commands = new NodeCommands({
     node: String(id),
-    addresses: config.members.map((each) => ({ name: String(each.id), address: each.address })),
+    // A node that has joined later is not in PEERS.
+    get addresses() {
+      const known = [...config.members, ...eventStreams.peers()]
+      return known.map((each) => ({ name: String(each.id), address: each.address }))
+    },
     log,
     faults,
     config,

@@ -14,6 +14,7 @@ const code = await supervise({
     env: { ...process.env, ...member.env, HOST: '127.0.0.1' },
   })),
   controls: [control],
+  data: DATA,
   host: '127.0.0.1',
   process,
 })

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { clusters } from '../../cli/clusters/clusters.ts'
+import { clusters, possibleMembers } from '../../cli/clusters/clusters.ts'
 import type { DoctorReport } from '../../cli/operator/doctor.ts'
 import { askControl } from '../../cli/processes/control.ts'
 import type { TlsSetup } from '../../cli/tls/tls-setup.ts'
@@ -47,8 +47,9 @@ export class Installation implements AsyncDisposable {
   static async create(): Promise<Installation> {
     const made = new Installation()
     const ports: Record<number, number> = {}
-    for (const { control, members } of Object.values(clusters(''))) {
-      for (const usual of [control.port, ...members.flatMap((each) => Object.values(each.ports))]) {
+    for (const cluster of Object.values(clusters(''))) {
+      const ofNodes = possibleMembers(cluster).flatMap((each) => Object.values(each.ports))
+      for (const usual of [cluster.control.port, ...ofNodes]) {
         ports[usual] = await freePort()
       }
     }
