@@ -1,7 +1,7 @@
 # music-raft: five Raft nodes and the nginx gateway.
 #
 #   docker-compose -f docker-compose.raft.yml up --build       (or: docker compose -f ...)
-#   docker logs -f raft-node2 | grep -v AppendEntries          watch elections as they happen
+#   docker logs -f raft-node2 | grep -v heartbeat              watch elections and writes as they happen
 #   http://localhost:18080/                                    look at all of it
 #
 # A sixth node joins the running cluster, and leaves it again:
