@@ -178,7 +178,8 @@ function arrow(row: Extract<Row, { kind: 'arrow' }>, layout: Layout): DrawnRow {
   const label = arrowLabel(row, from, way, layout)
   const y = label.height + 5
   const tail = row.known === 'received' ? from + way * UNKNOWN_GAP : from
-  const tip = row.known === 'sent' ? to - way * UNKNOWN_GAP : to
+  const endsEarly = row.known === 'sent' || row.known === 'lost'
+  const tip = endsEarly ? to - way * UNKNOWN_GAP : to
   const colour = COLOURS[row.tone].line
   const stroke = { stroke: colour, 'stroke-width': 1.2, 'data-part': 'line' }
   const shapes = [
@@ -191,14 +192,14 @@ function arrow(row: Extract<Row, { kind: 'arrow' }>, layout: Layout): DrawnRow {
     shape('path', { d: `M${tip} ${y}l${-way * 9} -3.5v7z`, fill: colour, 'data-part': 'solid' }),
   ]
   if (row.known !== 'both') {
-    const x = row.known === 'sent' ? tip + way * 9 : tail - way * 9
+    const x = endsEarly ? tip + way * 9 : tail - way * 9
     const look = {
       'text-anchor': 'middle',
       'font-weight': 'bold',
       fill: colour,
       'data-part': 'solid',
     }
-    shapes.push(shape('text', { x, y: y + 4, ...look }, '?'))
+    shapes.push(shape('text', { x, y: y + 4, ...look }, row.known === 'lost' ? '×' : '?'))
   }
   return { height: y + 6, level: y, shapes }
 }

@@ -29,9 +29,10 @@ function nameOf({ name, role, isUnknown }: Lane): string {
   return escaped(printable(below === undefined ? name : `${name} (${below})`))
 }
 
-/** An open head where an end is unknown. Mermaid's cross would claim that the message was lost. */
+/** An open head where an end is unknown. Mermaid's cross claims that the message was lost. */
 function arrowOf({ isReply, known }: Extract<Row, { kind: 'arrow' }>): string {
-  return (isReply ? '--' : '-') + (known === 'both' ? '>>' : ')')
+  const heads = { both: '>>', sent: ')', received: ')', lost: 'x' }
+  return (isReply ? '--' : '-') + heads[known]
 }
 
 function wrapped(text: string, columns: number): string {

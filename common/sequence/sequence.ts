@@ -55,8 +55,8 @@ export interface MessageStep {
   readonly after?: string
 }
 
-/** Which ends of its message an arrow stands for. */
-export type KnownEnds = 'both' | 'sent' | 'received'
+/** Which ends of its message an arrow stands for. `lost`: it is known that it never arrived, as in the lab. */
+export type KnownEnds = 'both' | 'sent' | 'received' | 'lost'
 
 export type Row = (Note | (Arrow & { readonly known: KnownEnds })) & {
   /** Of an arrow: when it was sent, or else when it arrived. */

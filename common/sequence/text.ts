@@ -52,9 +52,9 @@ function draw(row: Row, lifelines: string, columnOf: (lane: string) => number): 
   const way = Math.sign(to - from)
   cells.fill(row.isReply ? '╌' : '─', Math.min(from, to) + 1, Math.max(from, to))
   const head = way > 0 ? '>' : '<'
-  if (row.known === 'sent') {
+  if (row.known === 'sent' || row.known === 'lost') {
     cells[to - 2 * way] = head
-    cells[to - way] = '?'
+    cells[to - way] = row.known === 'lost' ? '×' : '?'
   } else {
     cells[to - way] = head
   }

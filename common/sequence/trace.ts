@@ -24,7 +24,16 @@ export interface TraceHead {
 /** Something was done to a node. */
 export interface FaultEvent {
   readonly kind: 'fault'
-  readonly fault: 'kill' | 'stop' | 'start' | 'pause' | 'resume' | 'cut' | 'elect'
+  readonly fault:
+    | 'kill'
+    | 'stop'
+    | 'start'
+    | 'pause'
+    | 'resume'
+    | 'cut'
+    | 'elect'
+    | 'wipe'
+    | 'crash'
   /** Of `cut`: the nodes from which it is cut off now. None: it is healed. */
   readonly from?: readonly string[]
   /** Of a `pause` that ends by itself. */
@@ -163,6 +172,10 @@ export function describeFault(
       return from.length === 0
         ? 'is connected again'
         : `is cut off from ${from.map(nameOf).join(', ')}`
+    case 'wipe':
+      return 'starts again with an empty disk'
+    case 'crash':
+      return 'stops itself: an assertion has failed'
     case 'elect':
       return 'is told to stand for election'
   }

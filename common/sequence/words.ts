@@ -22,6 +22,7 @@ const UNKNOWN_END: Readonly<Record<KnownEnds, string>> = {
   both: '',
   sent: ' (arrival unknown)',
   received: ' (sending unknown)',
+  lost: ' (lost)',
 }
 
 /** What a row says: `RequestVote · vote for term 3, last log[3] of term 2`. */

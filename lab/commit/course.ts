@@ -9,6 +9,7 @@ import { COORDINATOR } from './coordinator-driver.ts'
 import { messageDetails, nodeDetails } from './details.ts'
 import type { CommitLesson } from './lesson.ts'
 import { participants } from './queries.ts'
+import { stepsOf } from './steps.ts'
 import type { CommitRequest, CommitTypes, CoordinatorView, ParticipantView } from './types.ts'
 import { actionWords, nodeWords, pictureWords, pillOf, wordsOf } from './words.ts'
 
@@ -52,6 +53,7 @@ export function commitCourse(
     nodeDetails,
     words: wordsOf,
     actionWords,
+    steps: stepsOf,
     chapters: commitChapters,
     requestCodec,
     controls,

@@ -13,6 +13,7 @@ import { pillOf } from './pills.ts'
 import { leaders } from './queries.ts'
 import type { RaftRequest, RaftTypes, RaftView } from './raft-process.ts'
 import { songName } from './songs.ts'
+import { stepsOf } from './steps.ts'
 import { actionWords, nodeWords, wordsOf } from './words.ts'
 
 /** `buggyCores` has a version of the core for each known bug, by the id of the bug. */
@@ -61,6 +62,7 @@ export function raftCourse(
     nodeDetails,
     words: wordsOf,
     actionWords,
+    steps: stepsOf,
     chapters: raftChapters,
     requestCodec,
     controls,

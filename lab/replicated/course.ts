@@ -8,6 +8,7 @@ import type { Name } from '../world/process.ts'
 import type { Moment, Recording } from '../world/recording.ts'
 import { type ReplicatedCores, replicatedCluster } from './cluster.ts'
 import { messageDetails, nodeDetails } from './details.ts'
+import { stepsOf } from './steps.ts'
 import type { ReplicatedLesson, ReplicatedTypes, ReplicaView } from './types.ts'
 import { pillOf, wordsOf } from './words.ts'
 
@@ -42,6 +43,7 @@ export function replicatedCourse(
     nodeDetails,
     words: wordsOf,
     actionWords,
+    steps: stepsOf,
     requestCodec: {
       write: (request) =>
         request.kind === 'timeout' ? ['timeout'] : single.requestCodec.write(request),

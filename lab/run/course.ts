@@ -1,3 +1,4 @@
+import type { Step } from '../../common/sequence/sequence.ts'
 import type { Flight } from '../world/flight.ts'
 import type { Name, Protocol, Types } from '../world/process.ts'
 import type { Moment, Recording, TimedEvent } from '../world/recording.ts'
@@ -6,6 +7,7 @@ import type { Details } from './details.ts'
 import type { Lesson } from './lesson.ts'
 import type { Chapter, Pill, Words } from './line.ts'
 import type { RequestCodec } from './link.ts'
+import type { Stretch } from './stretch.ts'
 
 export type Mood =
   | 'calm'
@@ -100,6 +102,8 @@ export interface Course<T extends Types, L extends Lesson<T>> {
   actionWords(action: TimedAction<T['request']>): string | null
   /** The chapters that only the protocol knows, such as elections. Only for protocols that can be recorded. */
   chapters?(recording: Recording<T>): readonly Chapter[]
+  /** The messages and events of a part of a run, for its sequence diagram. The lane of a node is its `nameOf`. */
+  steps(stretch: Stretch<T>): readonly Step[]
   /** Encodes and decodes requests in links. */
   readonly requestCodec: RequestCodec<T['request']>
   /** What the viewer can do with a running node. */

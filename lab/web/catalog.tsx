@@ -18,7 +18,16 @@ import { Shelves } from './view/Shelves.tsx'
 export interface Opened {
   readonly player: Pick<
     Player<Types, Lesson<Types>>,
-    'frame' | 'toggle' | 'step' | 'clientRequest' | 'wakeAll' | 'press' | 'link' | 'follow'
+    | 'frame'
+    | 'toggle'
+    | 'step'
+    | 'clientRequest'
+    | 'wakeAll'
+    | 'press'
+    | 'link'
+    | 'follow'
+    | 'holds'
+    | 'sequence'
   >
   /** `next` opens the next lesson. It is null for the last one. */
   view(next: (() => void) | null): ComponentChild

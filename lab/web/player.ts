@@ -1,4 +1,5 @@
 import { batch, computed, signal } from '@preact/signals'
+import type { Sequence } from '../../common/sequence/sequence.ts'
 import { chaptersOf, openingOf, skipIdleTime } from '../run/chapters.ts'
 import type { Course } from '../run/course.ts'
 import type { Lesson } from '../run/lesson.ts'
@@ -9,6 +10,7 @@ import { Outlook } from '../run/outlook.ts'
 import type { Detour } from '../run/reach.ts'
 import { Run } from '../run/run.ts'
 import { search } from '../run/search.ts'
+import { sequenceOf } from '../run/sequence.ts'
 import { momentWords, secondsOf } from '../run/time-words.ts'
 import type { Types } from '../world/process.ts'
 import { countUntil, isOff } from '../world/recording.ts'
@@ -49,7 +51,7 @@ export class Player<T extends Types, L extends Lesson<T>> {
   readonly at
   readonly playing
   readonly speed = signal<Speed>(SPEEDS[1])
-  /** True while a menu is open. Time then stands still. */
+  /** True while a menu or the diagram is open. Time then stands still. */
   readonly holds = signal(false)
   /** Grows with every action of the viewer. */
   readonly actionCount = signal(0)
@@ -210,6 +212,11 @@ export class Player<T extends Types, L extends Lesson<T>> {
     const all = this.#allLines()
     const count = (until: number) => countUntil(all, until, ({ at }) => at)
     return all.slice(count(this.lesson.begin - 1), count(this.calmAt.value))
+  }
+
+  /** The same as a sequence diagram. */
+  sequence(): Sequence {
+    return sequenceOf(this.course, this.run.value, this.at.value)
   }
 
   /**

@@ -10,6 +10,7 @@ import { isRecordingId, savedAtOf } from '../../run/recorded-words.ts'
 import { catalog, type Entry, type Opened, recordedEntry } from '../catalog.tsx'
 import { isLecture } from '../lecture.ts'
 import { finished } from '../progress.ts'
+import { DiagramButton } from './DiagramButton.tsx'
 import { Help } from './Help.tsx'
 
 const shown = signal<{ readonly entry: Entry; readonly opened: Opened } | null>(null)
@@ -142,7 +143,7 @@ const KEYS: Readonly<Record<string, (player: Opened['player']) => void>> = {
 }
 
 /** If one of these has the focus, it uses the keys itself. */
-const KEY_USERS = 'input, select, [role=dialog]'
+const KEY_USERS = 'input, select, dialog, [role=dialog]'
 
 export function beginKeys(): void {
   addEventListener('keydown', (event) => {
@@ -174,6 +175,9 @@ export function Page() {
         </button>
         <Lessons present={entry} />
         <div class="lab-tools">
+          {entry !== undefined && opened !== undefined && (
+            <DiagramButton key={entry.id} id={entry.id} player={opened.player} />
+          )}
           <Button
             kind="quiet"
             icon="link"
