@@ -12,6 +12,9 @@ export function rowsOf(
   return countRepetitions(new CausalOrder(steps, aheadMs).rows())
 }
 
+/** For the sake of a level arrow, a step may stand above one that is at most this much earlier. */
+const MAX_OVERTAKING_MS = 500
+
 /** Takes the steps from the front of their lanes, one after the other. */
 class CausalOrder {
   /** The steps that have no row yet. The next one of each lane is its last. */
@@ -49,9 +52,10 @@ class CausalOrder {
     const sent = fronts.filter((step) => !this.#waitsForSender(step))
     const caused = sent.filter(({ after }) => after === undefined || !this.#awaited.has(after))
     // An arrow is level, so it waits until its receiver is ready for it. That is impossible if messages cross.
-    const level = caused.find(
-      (step) => step.kind !== 'sent' || this.#arrivesNext(step) || this.#crosses(step),
-    )
+    const latest = Math.min(...caused.map(timeOf)) + MAX_OVERTAKING_MS
+    const level = caused
+      .filter((step) => timeOf(step) <= latest)
+      .find((step) => step.kind !== 'sent' || this.#arrivesNext(step) || this.#crosses(step))
     return level ?? caused[0] ?? sent[0] ?? fronts[0]
   }
 

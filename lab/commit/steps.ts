@@ -16,10 +16,22 @@ interface CommitStretch {
 export function stepsOf({ events, ends }: CommitStretch): readonly Step[] {
   const at = (node: Name, time: number, body: PictureTraceBody | null): PictureTraceEvent | [] =>
     body === null ? [] : { ...body, node: nodeWords(node), time }
-  return pictureSteps([
+  const steps = pictureSteps([
     ...events.flatMap((each) => at(each.node, each.at, bodyOf(each.event))),
     ...ends.flatMap((end) => at(end.node, end.at, messageOf(end))),
   ])
+  // A real node always forces its commit record. With a rule switched off, a node of the lab may not.
+  const unforced = new Set(
+    events.flatMap(({ at: time, node, event }) => {
+      const isUnforced = event.kind === 'logged' && event.type === 'commit' && !event.isForced
+      return isUnforced ? `${nodeWords(node)} ${time}` : []
+    }),
+  )
+  return steps.map((step) =>
+    step.kind === 'note' && unforced.has(`${step.lane} ${step.time}`)
+      ? { ...step, text: step.text.replace('forces “commit” to disk', 'writes “commit” unforced') }
+      : step,
+  )
 }
 
 function bodyOf(event: CommitEvent): PictureTraceBody | null {

@@ -16,13 +16,21 @@ import { nodeWords } from './words.ts'
 
 /** What happened in a Raft cluster, as the steps of a sequence diagram. */
 export function stepsOf(stretch: Stretch<RaftTypes>): readonly Step[] {
+  const ends = stretch.ends.filter((end) => !repeatsOldMatch(end, stretch))
   const told = stretch.events.flatMap((each) =>
     bodiesOf(each).map((body) => traceEvent(each.node, each.at, body)),
   )
-  const steps = stepsWith(stretch.ends, [...storedIn(stretch), ...told], (id) =>
-    nodeWords(`n${id}`),
-  )
+  const steps = stepsWith(ends, [...storedIn(stretch), ...told], (id) => nodeWords(`n${id}`))
   return [...steps, ...stretch.events.flatMap(oldTermNote)]
+}
+
+/** Whether a follower only confirms what its leader knew before the diagram begins. */
+function repeatsOldMatch({ flight }: End<Message>, stretch: Stretch<RaftTypes>): boolean {
+  const { message, to } = flight
+  if (message.type !== 'AppendEntriesResponse' || !message.success) return false
+  const leader = stretch.recording.moment(to, stretch.from)?.view
+  const known = leader?.peers.find(({ id }) => id === message.from)?.matchIndex ?? 0
+  return leader?.term === message.term && message.matchIndex <= known
 }
 
 /** The steps of these messages and events. `laneOf` gives the lane of the Raft node with that id. */

@@ -9,6 +9,7 @@ import { Coordinator } from '../../picture-2pc/protocol/coordinator.ts'
 import { Participant } from '../../picture-2pc/protocol/participant.ts'
 import { commitCourse } from '../commit/course.ts'
 import { commitLessons, freePlay, raftLessons } from '../lessons/all.ts'
+import { allSayYes } from '../lessons/all-say-yes.ts'
 import { figure8 } from '../lessons/figure-8.ts'
 import { raftCourse } from '../raft/course.ts'
 import type { Course } from '../run/course.ts'
@@ -16,6 +17,7 @@ import type { Lesson } from '../run/lesson.ts'
 import { Lines } from '../run/lines.ts'
 import { Run } from '../run/run.ts'
 import { firstViolationAt, search } from '../run/search.ts'
+import { sequenceOf } from '../run/sequence.ts'
 import type { Types } from '../world/process.ts'
 import { played } from './follow.ts'
 
@@ -111,6 +113,16 @@ test('lab: without the election restriction, a vote for a candidate with an olde
     .all()
     .find(({ text }) => text.startsWith('Node 5 votes'))
   assert.equal(vote?.why, 'Granted, although its last term 2 is lower than my 3.')
+})
+
+test('lab: if participants do not force their commit record, neither the story nor the diagram says that they do', () => {
+  const run = played(bundled.commit, allSayYes, 'P19-ack-before-commit-is-saved')
+  const line = new Lines(bundled.commit, run).all().find(({ text }) => text.includes('1 deletes'))
+  assert.match(line?.why ?? '', /do not wait for the disk/)
+  const notes = sequenceOf(bundled.commit, run, run.now).rows.flatMap((row) =>
+    row.kind === 'note' && row.lane === 'Node 1' ? row.text : [],
+  )
+  assert.match(notes.at(-1) ?? '', /^writes “commit” unforced/)
 })
 
 /** How many clicks violate an invariant without this rule. Null if `maxTries` trials found none. */

@@ -71,14 +71,15 @@ test('lab: in a diagram, a frozen node gets its message only when it goes on', (
   run.act({ kind: 'pause', node: 'n2' })
   run.act({ kind: 'ask', node: 'n1', request: { kind: 'add', song: 'A' } })
   run.advanceTo(run.now + 900)
+  assertTells(sequenceOf(raft, run, run.now), 'to Node 2: AppendEntries.*arrival unknown')
+  run.act({ kind: 'resume', node: 'n2' })
+  run.advanceTo(run.now + 900)
   assertTells(
     sequenceOf(raft, run, run.now),
     'Node 2: is paused',
-    'to Node 2: AppendEntries.*arrival unknown',
+    'Node 2: is resumed',
+    'Node 2: has .* on disk',
   )
-  run.act({ kind: 'resume', node: 'n2' })
-  run.advanceTo(run.now + 900)
-  assertTells(sequenceOf(raft, run, run.now), 'Node 2: is resumed', 'Node 2: has .* on disk')
 })
 
 test('lab: the diagram of a commit has its seven forced writes, and with three coordinators also the messages of Raft', () => {
@@ -89,13 +90,13 @@ test('lab: the diagram of a commit has its seven forced writes, and with three c
     'VoteRequest',
     'forces “prepare”',
     'VoteCommit',
-    'coordinator: forces “commit”',
+    'coordinator: .*forces “commit”',
     'GlobalCommit',
     'Ack',
     'to Client',
   )
   assert.equal(
-    sequence.rows.filter((row) => row.kind === 'note' && row.text.startsWith('forces')).length,
+    sequence.rows.filter((row) => row.kind === 'note' && row.text.includes('forces')).length,
     7,
   )
   const course = replicatedCourse({ RaftNode, Coordinator, Participant })

@@ -92,7 +92,7 @@ test('lab: clicking a chapter, a timeline mark, a log line or “next event” s
   const { page } = tab
   await give(page, gunzipSync(sample('leader-killed')))
   await page.locator(byId('step')).click()
-  await shows(page, 'caption', /Node 3 stopped|is committed|has committed/)
+  await shows(page, 'caption', /Node 3 stopped|calls song Quorum at index 4 committed/)
   await chapter(page, 'wins term 2').click()
   await shows(page, 'node-n4', 'Candidate')
   await page.locator(byId('story')).getByText('took song Heartbeat').click()
