@@ -32,11 +32,6 @@ export const catalogue = {
     404,
     'This transaction is not known here; only the latest transactions since the last start are remembered.',
   ),
-  TRACE_NOT_FOUND: row(
-    status.NOT_FOUND,
-    404,
-    'The nodes keep no such election, write or transaction.',
-  ),
   UNKNOWN_NODE: row(status.NOT_FOUND, 404, 'There is no node of this name.'),
   METHOD_NOT_ALLOWED: row(status.UNIMPLEMENTED, 405, 'This path does not take this method.'),
   REQUEST_TIMEOUT: row(

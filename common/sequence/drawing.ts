@@ -25,7 +25,7 @@ export interface Drawing {
   readonly remarks: Band
 }
 
-/** These fonts have the same widths, on which `widthOf` relies. */
+/** These fonts have the same widths, on which `widthOf` relies. `textLength` fits any other font into the same room. */
 export const FONT = {
   'font-family': 'Helvetica, Arial, "Liberation Sans", sans-serif',
   'font-size': 12,
@@ -36,7 +36,7 @@ const TIME_WIDTH = 76
 const LANES_WIDTH = 810
 const MIN_LANE_WIDTH = 135
 const MAX_LANE_WIDTH = 190
-const MAX_NOTE_WIDTH = 250
+const MAX_NOTE_WIDTH = 200
 
 const PAPER = '#ffffff'
 const INK = '#171b24'
@@ -93,7 +93,7 @@ function paragraphs(
   width: number,
   { size, ...look }: Shape['attributes'] & { readonly size: number },
 ): Band {
-  const fits = (line: string) => (widthOf(line) * 1.08 * size) / 12 <= width - 2 * MARGIN
+  const fits = (line: string) => (widthOf(line) * 1.28 * size) / 12 <= width - 2 * MARGIN
   const lines = texts.flatMap((text) => wrap(text, fits))
   const shapes = lines.map((line, place) => {
     const y = 8 + (place + 1) * (size + 4)
@@ -115,6 +115,10 @@ function head({ id, name, role, isUnknown }: Lane, { xOf, laneWidth }: Layout): 
     shape('text', { ...centred, ...title, fill: INK, 'data-part': 'ink' }, printable(name)),
     ...(below === undefined ? [] : [shape('text', { ...centred, ...small }, printable(below))]),
   ]
+}
+
+function fitted(width: number): Shape['attributes'] {
+  return { textLength: Math.ceil(width), lengthAdjust: 'spacingAndGlyphs' }
 }
 
 function dashedIf(isDashed: boolean | undefined, dashes = '3 3'): Shape['attributes'] {
@@ -160,7 +164,11 @@ function note(row: Extract<Row, { kind: 'note' }>, layout: Layout): DrawnRow {
   const look = { 'text-anchor': 'middle', fill: INK, 'data-part': 'ink' }
   const weight = isBold ? { 'font-weight': 'bold' } : {}
   const texts = lines.map((line, place) =>
-    shape('text', { x: x + width / 2, y: 17.5 + place * LINE, ...look, ...weight }, line),
+    shape(
+      'text',
+      { x: x + width / 2, y: 17.5 + place * LINE, ...look, ...weight, ...fitted(measure(line)) },
+      line,
+    ),
   )
   const shapes = [
     shape('rect', { ...box, fill, stroke, 'stroke-width': 0.8, 'data-part': 'box' }),
@@ -222,8 +230,14 @@ function arrowLabel(
   const bold = { 'font-weight': 'bold', fill: COLOURS[row.tone].line, 'data-part': 'solid' }
   const texts = lines.map((line, place) => {
     const look = { x: x + 3, y: 14 + place * LINE, fill: INK, 'data-part': 'ink' }
-    if (place > 0 || !line.startsWith(name)) return shape('text', look, line)
-    return shape('text', look, shape('tspan', bold, name), line.slice(name.length))
+    if (place > 0 || !line.startsWith(name))
+      return shape('text', { ...look, ...fitted(widthOf(line)) }, line)
+    return shape(
+      'text',
+      { ...look, ...fitted(widthOf(line) + bolder) },
+      shape('tspan', bold, name),
+      line.slice(name.length),
+    )
   })
   const backing = shape('rect', {
     x,
@@ -238,7 +252,7 @@ function arrowLabel(
 
 /** Moves something of this width from `x` to where it covers no time and is not cut off. */
 function within(x: number, width: number, layout: Layout): number {
-  return Math.round(Math.max(MARGIN + TIME_WIDTH - 4, Math.min(x, layout.width - 6 - width)))
+  return Math.round(Math.max(MARGIN + TIME_WIDTH + 2, Math.min(x, layout.width - 6 - width)))
 }
 
 /** Classes of characters and their widths, in ems. A character counts in the first class that has it. */
@@ -255,9 +269,12 @@ const WIDTHS: readonly (readonly [RegExp, number])[] = [
   [/\p{Extended_Pictographic}/u, 1.3],
 ]
 
+/** Between the widths of these fonts and those of the usual substitutes, so that no font is stretched much. */
+const ROOMY = 1.05
+
 /** An estimate, because only a browser could measure it. */
 function widthOf(text: string): number {
   let ems = 0
   for (const character of text) ems += WIDTHS.find(([kind]) => kind.test(character))?.[1] ?? 1
-  return ems * FONT['font-size']
+  return ems * FONT['font-size'] * ROOMY
 }

@@ -97,10 +97,16 @@ export function eventsOf<Event extends TraceHead>(
 /** The trace that was asked for, or else a sentence that says which ones there are. */
 export type Found<Event extends TraceHead> = Trace<Event> | { readonly missing: string }
 
-/** That sentence, if this is the body of an error that says so. Each half has its own form of errors. */
-export function missingIn(body: unknown): string | null {
-  const { code, message, error } = (body ?? {}) as Readonly<Record<string, unknown>>
-  return code === 'TRACE_NOT_FOUND' ? String(message ?? error) : null
+/** The path at a node that answers with `Found`, without its first slash. */
+export function tracePath(subject: Subject, which: string): string {
+  return `trace?of=${subject}&which=${encodeURIComponent(which)}`
+}
+
+/** Null: this is no answer of that path. */
+export function foundIn<Event extends TraceHead>(body: unknown): Found<Event> | null {
+  const { missing, events, nodes } = (body ?? {}) as Readonly<Record<string, unknown>>
+  if (typeof missing === 'string') return { missing }
+  return Array.isArray(events) && Array.isArray(nodes) ? (body as Trace<Event>) : null
 }
 
 export function aheadMsOf(nodes: readonly Witness[]): (node: string) => number {

@@ -30,7 +30,7 @@ export class TraceRoutes<Event extends TraceHead> {
     this.#options = options
   }
 
-  /** Rejects with CodedError INVALID_ARGUMENT or TRACE_NOT_FOUND. */
+  /** Rejects with CodedError INVALID_ARGUMENT. */
   async trace(query: URLSearchParams): Promise<HttpResponse> {
     const { subjects, find } = this.#options
     refuseMisspelled(query.keys(), 'which')
@@ -41,10 +41,7 @@ export class TraceRoutes<Event extends TraceHead> {
     const which = query.get('which') ?? ''
     const wrong = checkWhich(subject, which)
     if (wrong !== null) throw new CodedError('INVALID_ARGUMENT', `which ${wrong}`)
-    const found = find(await this.#gather(subject), subject, which)
-    if ('missing' in found)
-      throw Object.assign(new CodedError('TRACE_NOT_FOUND'), { message: found.missing })
-    return jsonResponse(found)
+    return jsonResponse(find(await this.#gather(subject), subject, which))
   }
 
   async faults(): Promise<HttpResponse> {

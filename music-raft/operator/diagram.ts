@@ -1,7 +1,7 @@
 import { text } from 'node:stream/consumers'
 import { type Inventory, Refusal } from '../../common/operator/maintenance.ts'
 import type { Sequence } from '../../common/sequence/sequence.ts'
-import { missingIn, type Subject, type Trace } from '../../common/sequence/trace.ts'
+import { foundIn, type Subject, tracePath } from '../../common/sequence/trace.ts'
 import { fieldsOf, parsed } from '../../common/web/model/json.ts'
 import type { RaftTraceEvent } from '../diagram/events.ts'
 import { raftSequence } from '../diagram/sequence.ts'
@@ -27,13 +27,13 @@ export async function diagram(
   while (waiting.size > 0) {
     const { name, isUp } = await Promise.race(waiting.values())
     waiting.delete(name)
-    const path = `/trace?${new URLSearchParams({ of: subject, which })}`
+    const path = `/${tracePath(subject, which)}`
     const answer = isUp ? await ask(inventory, name, path).catch(() => null) : null
     if (answer === null) continue
     const { status, body } = answer
-    if (status === 200) return raftSequence(body as Trace<RaftTraceEvent>)
-    const missing = missingIn(body)
-    if (missing !== null) throw new Refusal(missing)
+    const found = foundIn<RaftTraceEvent>(body)
+    if (found !== null && 'missing' in found) throw new Refusal(found.missing)
+    if (found !== null) return raftSequence(found)
     const why = status === 404 ? 'it runs a release that keeps no events.' : whyOf(body, status)
     refusal = new Refusal(`${name} gives no diagram: ${why}`)
   }

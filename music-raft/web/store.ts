@@ -7,8 +7,8 @@ import { base, findNode } from './failover.ts'
 import { ClusterModel } from './model/cluster-model.ts'
 import { clusterView } from './model/node-views.ts'
 
-// Holds what the page knows, and decides when the page shows it. The diagram of the messages is drawn in every frame.
-// Words and numbers change only a few times a second, because people cannot read them faster.
+// Holds what the page knows, and decides when the page shows it. It changes only a few times a second,
+// because people cannot read faster.
 const REDRAW_MS = 150
 
 export const model = new ClusterModel({ kind: 'connecting', before: null })

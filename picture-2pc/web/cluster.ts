@@ -1,9 +1,11 @@
 import { signal } from '@preact/signals'
+import type { Trace } from '../../common/sequence/trace.ts'
 import { EventClient } from '../../common/web/event-source.ts'
 import { ClockOffset } from '../../common/web/model/clock-offset.ts'
 import type { Connection } from '../../common/web/model/connection.ts'
 import { isEvent } from '../../common/web/model/stream-reader.ts'
 import { throttled } from '../../common/web/throttled.ts'
+import type { PictureTraceEvent } from '../diagram/events.ts'
 import type { PictureStreamEvent } from '../shell/event-stream/types.ts'
 import { type About, about, transactions } from './api.ts'
 import { Board } from './model/board.ts'
@@ -115,6 +117,12 @@ async function recall(): Promise<void> {
   } catch {
     // The events still come. When the page connects again, it also asks again.
   }
+}
+
+/** Adds what the nodes have kept of a transaction. */
+export function recallTrace(trace: Trace<PictureTraceEvent>): void {
+  board.recall(trace)
+  draw()
 }
 
 /** The name of the picture that a participant has just changed or deleted. Null: it has not. */

@@ -159,7 +159,7 @@ test(
       .press('Enter')
     const details = page.getByTestId('details')
     await details.getByText('c turned.jpg').first().waitFor()
-    await details.locator('svg g[aria-label*=VoteCommit]').first().waitFor({ state: 'attached' })
+    await details.getByText('VoteCommit').first().waitFor()
     await page.keyboard.press('Escape')
     await details.waitFor({ state: 'detached' })
     await page.keyboard.press('Escape')

@@ -124,10 +124,16 @@ test('gallery: an aborted delete shows which participants voted no and why, and 
   ])
   await pictures.page.getByRole('button', { name: new RegExp(`^Details of ${id}`) }).click()
   const details = pictures.page.getByRole('dialog', { name: new RegExp(id) })
-  await details.getByText('PICTURE_NOT_FOUND').first().waitFor()
-  await details.getByTestId('log-line').filter({ hasText: 'VoteAbort' }).first().waitFor()
+  await details.getByText('VoteAbort · PICTURE_NOT_FOUND').first().waitFor()
   await pictures.page.keyboard.press('Escape')
   await details.waitFor({ state: 'hidden' })
+  // The nodes have kept the messages, so the swimlane has its arrows after a reload.
+  await pictures.page.reload()
+  await pictures
+    .transaction(`[data-id="${id}"]`)
+    .locator('.arrow.request')
+    .nth(2)
+    .waitFor({ state: 'attached' })
   assert.deepEqual(await pictures.holders('alone.png'), ['grpc-node2'])
   await pictures.tab.assertSound()
 })

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
 import { after, before, beforeEach, test } from 'node:test'
 import type { Browser } from 'playwright-core'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
@@ -48,13 +49,16 @@ test('after the leader is killed, the page shows the new leader and term, and sh
   await banner.getByText(`Term ${await term(next)},`).waitFor()
   await raft.node(next, '[data-role=leader][data-knowledge=live]').waitFor()
   await raft.happened('becameLeader', next, new RegExp(`term ${await term(next)}$`))
-  // The star of the election unfolds its messages.
+  // The star of the election opens its diagram.
   await raft.page.getByRole('button', { name: '10 min' }).click()
   await raft.page
     .getByRole('button', { name: /won the election/ })
     .last()
     .press('Enter')
-  await raft.page.locator('[data-testid=messages-pause]:focus').waitFor()
+  const diagram = raft.page.getByRole('dialog', { name: 'An election' })
+  await diagram.getByText(`Election for term ${await term(next)}: Node ${next.id} wins`).waitFor()
+  await diagram.getByText(`Node ${leader.id} does not answer`).waitFor()
+  await raft.page.keyboard.press('Escape')
   leader.child.start()
   await raft.node(leader, '[data-role=follower][data-knowledge=live]').waitFor()
   assert.equal(await raft.heard(), 5)
@@ -129,32 +133,29 @@ test('if the node that serves the page hangs, the page reports missing updates, 
   await eventually('all are heard', async () => (await raft.heard()) === 5)
 })
 
-test('the live diagram of Raft messages can be paused, slowed down and stepped through, and the Live button returns it to real time', async () => {
-  const { leader, shown } = await cast()
+test('a song added on the Cluster tab is listed, also after a reload, and its diagram can be copied and saved', async () => {
+  const { shown } = await cast()
   await using raft = await RaftPage.open(browser, shown)
-  const messages = raft.page.getByRole('region', { name: 'Messages', exact: true })
-  await messages.getByRole('button', { name: 'Messages', exact: true }).click()
-  await messages.getByTestId('messages-lanes').scrollIntoViewIfNeeded()
-  const behind = messages.getByTestId('messages-behind')
-  const text = async () => (await behind.textContent()) ?? ''
-  await leader.add('seen')
-  await messages.getByText(/^[1-9]\d* messages? in sight/).waitFor()
-  await messages.getByRole('button', { name: 'Pause' }).click()
-  await eventually('the present goes on without it', async () => /^[\d.]+ s ago/.test(await text()))
-  await messages.getByRole('button', { name: 'Go on' }).click()
-  await messages.getByRole('button', { name: '10× slower' }).click()
-  await eventually('it falls behind', async () => /^[\d.]+ s ago/.test(await text()))
-  await messages.getByText(/in sight/).click()
-  await messages
-    .getByText(/AppendEntries/)
-    .first()
-    .waitFor()
-  await messages.getByRole('button', { name: 'Live' }).click()
-  await eventually('it is in the present', async () => (await text()) === 'now')
-  await messages.getByRole('button', { name: 'Previous message' }).press('Enter')
-  await messages.getByText(/^Node \d .*\(\w+, term \d+\)\.$/).waitFor()
-  await eventually('it stands still', async () => /^[\d.]+ s ago/.test(await text()))
-  await messages.getByRole('button', { name: 'Go on' }).click()
-  await eventually('and leaves the past again', async () => (await text()) === 'now')
+  const { page } = raft
+  await page.getByLabel('Title of a new song').fill('<b>Seen</b>')
+  await page.getByRole('button', { name: 'Add a song' }).click()
+  const line = page.getByRole('button', { name: /is applied: ADD “<b>Seen<\/b>”/ })
+  await line.waitFor()
+  await page.reload()
+  await line.click()
+  const diagram = page.getByRole('dialog', { name: 'A write' })
+  await diagram.getByText(/^Write of log\[\d+\]: AddTrack “<b>Seen<\/b>”$/).waitFor()
+  assert.match(
+    (await diagram.getByTestId('steps').textContent()) ?? '',
+    /forwarded.*commits.*Answer/,
+  )
+  await raft.tab.assertAccessible('the diagram')
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+  await diagram.getByRole('button', { name: 'Copy as Mermaid' }).click()
+  await diagram.getByText('Copied.').waitFor()
+  assert.match(String(await page.evaluate('navigator.clipboard.readText()')), /^sequenceDiagram\n/)
+  const download = page.waitForEvent('download')
+  await diagram.getByRole('button', { name: 'Save as SVG' }).click()
+  assert.match(await readFile(await (await download).path(), 'utf8'), /<svg .*&#60;b&#62;Seen/s)
   await raft.tab.assertSound()
 })

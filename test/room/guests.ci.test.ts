@@ -12,6 +12,7 @@ const OPEN = [
   ),
   ...['POST /pictures/upload', 'POST /pictures/like/a.png'],
   ...[
+    ...['/trace', '/faults', '/writes', '/pictures/trace', '/pictures/faults'],
     ...['/about', '/events', '/pictures/about', '/pictures/events', '/pictures/readyz'],
     ...['/pictures/list', '/pictures/transactions'],
     ...['search', 'picture', 'thumbnail', 'download'].map((word) => `/pictures/${word}/a.png`),

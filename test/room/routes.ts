@@ -19,7 +19,8 @@ export function allPaths(): readonly string[] {
     found(`protos/${service}.proto`, /rpc (\w+)\(/g).map((name) => `/api/${service}/${name}`),
   )
   const teacher = found('cli/gateway/teacher.ts', /path === '(\/[^']+)'/g)
-  const music = [...calls, ...found('music-raft/server/http.ts', PATH), ...teacher]
+  const served = ['http.ts', 'traces/routes.ts'].map((file) => `music-raft/server/${file}`)
+  const music = [...calls, ...served.flatMap((file) => found(file, PATH)), ...teacher]
   const pictures = [...found('picture-2pc/coordinator/http/app.ts', PATH), ...teacher]
   return [
     ...new Set([

@@ -47,10 +47,6 @@ export interface Arrow extends Item {
   readonly sentAt: number | null
   /** Null if no event says when it arrived. */
   readonly arrivedAt: number | null
-  /** The width of the line, in pixels. */
-  readonly width?: number
-  /** A text beside it, if there is room. */
-  readonly text?: string
 }
 
 export interface Tick {
@@ -66,12 +62,8 @@ interface LanesProps {
   readonly arrows?: readonly Arrow[]
   readonly marks?: readonly Mark[]
   readonly ticks: readonly Tick[]
-  /** The key of the selected arrow, which is drawn stronger. */
-  readonly chosen?: string
   /** The line below the drawing while no item is selected. */
   readonly below: string
-  /** The smallest width, in rem. If there is less room, the drawing can be scrolled sideways. */
-  readonly leastWidth?: number
   readonly testId?: string
 }
 
@@ -82,13 +74,12 @@ const AXIS_REM = 1.3
  * under the mouse, or the one with the focus. The arrow keys go from one item to the next.
  */
 export function Lanes(props: LanesProps) {
-  const { label, lanes, bars, arrows = [], marks = [], ticks, chosen, below, leastWidth } = props
+  const { label, lanes, bars, arrows = [], marks = [], ticks, below } = props
   const svg = useRef<SVGSVGElement>(null)
   const { width, rem } = useSize(svg)
   const [pointed, point] = useState('')
   const plot = new Plot(lanes, width, rem)
   const look = ({ target }: Event) => point(itemAt(target)?.getAttribute('aria-label') ?? '')
-  const selected = arrows.find(({ key }) => key === chosen)
   return (
     <div class="lanes" data-testid={props.testId}>
       <ul class="lane-names">
@@ -104,7 +95,6 @@ export function Lanes(props: LanesProps) {
           role="application"
           aria-label={label}
           height={`${plot.bottom / rem + AXIS_REM}rem`}
-          style={leastWidth === undefined ? {} : { minWidth: `${leastWidth}rem` }}
           onPointerOver={look}
           onPointerLeave={() => point('')}
           onFocusIn={look}
@@ -121,19 +111,16 @@ export function Lanes(props: LanesProps) {
                 <BarShape key={bar.key} bar={bar} plot={plot} />
               ))}
               {arrows.map((arrow) => (
-                <ArrowShape key={arrow.key} arrow={arrow} plot={plot} chosen={chosen} />
+                <ArrowShape key={arrow.key} arrow={arrow} plot={plot} />
               ))}
               {marks.map((mark) => (
                 <MarkShape key={mark.key} mark={mark} plot={plot} />
-              ))}
-              {arrows.map((arrow) => (
-                <ArrowText key={arrow.key} arrow={arrow} plot={plot} />
               ))}
             </>
           )}
         </svg>
       </div>
-      <p class="lanes-words">{pointed || selected?.words || below}</p>
+      <p class="lanes-words">{pointed || below}</p>
     </div>
   )
 }
@@ -250,29 +237,15 @@ function MarkShape({ mark, plot }: { readonly mark: Mark; readonly plot: Plot })
   )
 }
 
-interface ArrowProps {
-  readonly arrow: Arrow
-  readonly plot: Plot
-}
-
-function ArrowShape({ arrow, plot, chosen }: ArrowProps & { readonly chosen: string | undefined }) {
+function ArrowShape({ arrow, plot }: { readonly arrow: Arrow; readonly plot: Plot }) {
   const ends = endsOf(arrow, plot)
   if (ends === null) return null
-  const { look, from, to, sentAt, arrivedAt, width } = arrow
+  const { look, from, to, sentAt, arrivedAt } = arrow
   const half = sentAt === null ? 'unsent' : arrivedAt === null ? 'unheard' : ''
   return (
-    <g
-      class={`arrow ${look} ${half} ${arrow.key === chosen ? 'chosen' : ''}`}
-      data-from={from}
-      data-to={to}
-      {...pointing(arrow, ends.x1)}
-    >
+    <g class={`arrow ${look} ${half}`} data-from={from} data-to={to} {...pointing(arrow, ends.x1)}>
       <line class="arrow-reach" {...ends} />
-      <line
-        class="arrow-line"
-        {...ends}
-        style={width === undefined ? {} : { strokeWidth: width }}
-      />
+      <line class="arrow-line" {...ends} />
     </g>
   )
 }
@@ -290,27 +263,6 @@ function endsOf({ from, to, sentAt, arrivedAt }: Arrow, plot: Plot) {
     x2: arrivedAt === null ? x + aside : arrivedAt * plot.width,
     y2: arrivedAt === null ? top + (bottom - top) * 0.4 : bottom,
   }
-}
-
-/** Positions along an arrow where its text can be. */
-const TEXT_POSITIONS = [0.5, 0.35, 0.65, 0.22, 0.78]
-
-function ArrowText({ arrow, plot }: ArrowProps) {
-  const { text, look } = arrow
-  const ends = text === undefined ? null : endsOf(arrow, plot)
-  if (text === undefined || ends === null) return null
-  const { x1, y1, x2, y2 } = ends
-  const aside = plot.widthOf(text) / 2 + plot.rem * 0.4
-  for (const part of TEXT_POSITIONS) {
-    const [x, y] = [x1 + (x2 - x1) * part + aside, y1 + (y2 - y1) * part]
-    if (!plot.place(text, x, y)) continue
-    return (
-      <text class={`arrow-text ${look}`} x={x} y={y}>
-        {text}
-      </text>
-    )
-  }
-  return null
 }
 
 /** The attributes with which an item can be selected by mouse and by keyboard. */

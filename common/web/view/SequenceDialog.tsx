@@ -64,7 +64,7 @@ function Figure({ sequence }: { readonly sequence: Sequence }) {
         <bdi>{printable(sequence.title)}</bdi>
       </figcaption>
       <Scroll class="table-scroll" label="The diagram">
-        <div style={{ minWidth: `${width * 0.85}px`, maxWidth: `${width * 1.25}px` }}>
+        <div style={{ minWidth: `${width * 0.75}px`, maxWidth: `${width * 1.25}px` }}>
           {band(heads, 'sequence-heads')}
           {band(rows, 'sequence-rows')}
         </div>

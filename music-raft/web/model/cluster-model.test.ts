@@ -4,7 +4,6 @@ import type { AnyEvent } from '../../../common/web/model/stream-reader.ts'
 import { RAFT_RETAINED_KINDS } from '../../server/event-stream/types.ts'
 import { ClusterModel } from './cluster-model.ts'
 import { MAX_HISTORY_EVENTS } from './event-history.ts'
-import { MAX_ARROWS, MAX_BUNDLES } from './messages.ts'
 import { clusterView } from './node-views.ts'
 import { remedyOf } from './remedy.ts'
 import { MAX_MARKS } from './roles.ts'
@@ -264,7 +263,7 @@ test('cluster page: commits during a gap in the event stream are left out of the
   )
 })
 
-test('cluster page: the stored history of messages and role changes stays bounded after tens of thousands of events', () => {
+test('cluster page: the stored history of events and role changes stays bounded after tens of thousands of events', () => {
   const { model, tellers, take, pass } = cluster()
   for (let round = 0; round < 15_000; round += 1) {
     pass(10)
@@ -281,10 +280,7 @@ test('cluster page: the stored history of messages and role changes stays bounde
     if (round % 100 === 0) model.connected({ kind: 'lost', before: 1, cause: 'server', reason: '' })
     if (round % 100 === 50) model.connected({ kind: 'live', since: 1 })
   }
-  const { messages, history, roles, rates } = model
-  assert.equal(messages.arrows.length, MAX_ARROWS)
-  assert.equal(messages.pairable, MAX_ARROWS)
-  assert.equal(messages.bundles.length, MAX_BUNDLES)
+  const { history, roles, rates } = model
   assert.equal(history.list.length, MAX_HISTORY_EVENTS)
   assert.ok(history.forgotten > 0)
   assert.ok(roles.marksOf(2).length <= MAX_MARKS)

@@ -14,7 +14,6 @@ import {
 } from '../../server/event-stream/types.ts'
 import { BoundedList } from './bounded-list.ts'
 import { EventHistory } from './event-history.ts'
-import { MessageLog } from './messages.ts'
 import { Rates } from './rates.ts'
 import { RoleHistory } from './roles.ts'
 
@@ -32,7 +31,6 @@ export class ClusterModel {
   readonly reader = new StreamReader<RaftNodeState>(RAFT_RETAINED_KINDS)
   readonly roles = new RoleHistory()
   readonly history = new EventHistory()
-  readonly messages = new MessageLog()
   readonly rates = new Rates()
   /** Converts times between the clock of this page's node and the clock of the page. */
   offset = new ClockOffset()
@@ -157,12 +155,10 @@ export class ClusterModel {
     if (event.node === this.asked) this.rates.hear(time)
     switch (event.kind) {
       case 'message':
-        this.messages.takeMessage(event, time)
         // Each message has an event at both ends. It is counted only where it was sent.
         if (event.direction === 'sent') this.rates.add('messages', time)
         break
       case 'messages':
-        this.messages.takeMessages(node, event, time)
         for (const { direction, count } of event.counts) {
           if (direction === 'sent') this.rates.add('messages', time, count)
         }

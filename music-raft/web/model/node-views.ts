@@ -50,8 +50,9 @@ export type Leadership =
 export interface ClusterView {
   readonly nodes: readonly NodeView[]
   readonly leadership: Leadership
-  /** How many voters respond now, and how many there are in the last known configuration. */
+  /** How many voters the leader hears, itself included. Without a leader: how many answer this page. */
   readonly votersHeard: number
+  /** How many there are in the last known configuration. */
   readonly voters: number
   /** The highest one that was heard of the cluster whose nodes respond now. Null if none was. */
   readonly commitIndex: number | null
@@ -86,11 +87,24 @@ export function clusterView(
     nodes,
     leadership,
     voters: voters.length,
-    votersHeard: voters.filter(({ freshness }) => freshness === 'live').length,
+    votersHeard: voters.filter((node) => isHeard(node, leader ?? null)).length,
     commitIndex: Math.max(0, ...commits) || null,
     clusterId: leader?.state?.clusterId ?? '',
     live: live.length > 0,
   }
+}
+
+/** This page still gets the events of a node that an injected fault has cut off. */
+function isHeard(
+  { name, freshness, leaderContactMs, state }: NodeView,
+  leader: NodeView | null,
+): boolean {
+  if (leader === null) return freshness === 'live'
+  if (name === leader.name) return true
+  const isCutOff =
+    leader.state?.cutOff.includes(name) ||
+    (freshness === 'live' && state?.cutOff.includes(leader.name))
+  return !isCutOff && typeof leaderContactMs === 'number' && leaderContactMs < FRESH_MS
 }
 
 /** A removed member disappears from the page some time after it has become unresponsive. */

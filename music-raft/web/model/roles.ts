@@ -46,19 +46,6 @@ export class RoleHistory {
     return this.#marks.get(node) ?? []
   }
 
-  /** When the node that became leader at that time began to campaign. */
-  electionBegan(node: number, time: number): number {
-    const marks = this.marksOf(node)
-    let place = marks.findLastIndex((mark) => mark.time <= time)
-    let began = time
-    for (; place >= 0; place -= 1) {
-      const mark = marks[place]
-      if (mark === undefined || mark.state === 'follower' || mark.state === 'unheard') break
-      if (mark.state !== 'leader') began = mark.time
-    }
-    return began
-  }
-
   /** The roles that a node had between `begin` and `end`, in order. */
   segments(node: number, begin: number, end: number): readonly Segment[] {
     const marks = this.marksOf(node)

@@ -1,7 +1,6 @@
 import type { AnyEvent } from '../../../common/web/model/stream-reader.ts'
 import type { RoleKind, RoleReason, TransferOutcome, VoteReason } from '../../raft/ready.ts'
 import type { RaftStreamEvent } from '../../server/event-stream/types.ts'
-import type { Arrow } from './messages.ts'
 import type { LaneState } from './roles.ts'
 
 export const ROLE_WORDS: Readonly<Record<LaneState, string>> = {
@@ -197,35 +196,5 @@ function streamLine(event: AnyEvent): Line {
       }
     default:
       return { text: `reports ${event.kind}`, weight: 'fine', icon: 'info' }
-  }
-}
-
-/** What a message says, in a sentence. */
-export function messageWords(message: Arrow, isLost: boolean): string {
-  const { type, from, to, entries, success, preVote, term } = message
-  const [one, other] = [`Node ${from}`, `node ${to}`]
-  const arrived = isLost ? ' There is no sign that it arrived.' : ''
-  const about = `(${type}, term ${term}).${arrived}`
-  switch (type) {
-    case 'AppendEntries':
-      return entries === 0
-        ? `${one} tells ${other} that it leads ${about}`
-        : `${one} sends ${entries} ${entries === 1 ? 'entry' : 'entries'} to ${other} ${about}`
-    case 'AppendEntriesResponse':
-      return success === false
-        ? `${one} refuses what ${other} sent ${about}`
-        : `${one} confirms what ${other} sent ${about}`
-    case 'RequestVote':
-      return preVote
-        ? `${one} asks ${other} whether it would vote for it ${about}`
-        : `${one} asks ${other} for its vote ${about}`
-    case 'RequestVoteResponse':
-      return `${one} ${success === false ? 'refuses' : 'gives'} ${other} its ${preVote ? 'pre-vote' : 'vote'} ${about}`
-    case 'InstallSnapshot':
-      return `${one} sends ${other} a part of its snapshot ${about}`
-    case 'TimeoutNow':
-      return `${one} hands leadership to ${other} ${about}`
-    default:
-      return `${one} answers ${other} ${about}`
   }
 }

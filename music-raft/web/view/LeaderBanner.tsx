@@ -79,11 +79,11 @@ function saying(leadership: Leadership, at: number): [IconName, string, string] 
 }
 
 function Voters({ cluster }: { readonly cluster: ClusterView }) {
-  const { votersHeard, voters } = cluster
+  const { votersHeard, voters, leadership } = cluster
   const enough = votersHeard > voters / 2
   return (
     <div class="stat" data-testid="voters">
-      <dt>Voters heard</dt>
+      <dt>{leadership.kind === 'leader' ? 'Voters heard' : 'Voters running'}</dt>
       <dd class={enough ? '' : 'bad-text'}>
         {votersHeard} of {voters}
         {!enough && voters > 0 && <Icon name="warning" />}

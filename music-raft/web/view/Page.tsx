@@ -12,14 +12,15 @@ import { connection, startListening } from '../store.ts'
 import { watchVotes } from '../voter.ts'
 import { guardUnload } from '../writer.ts'
 import { Detour } from './Detour.tsx'
+import { Diagram } from './Diagram.tsx'
 import { LeaderBanner } from './LeaderBanner.tsx'
 import { LogBars } from './LogBars.tsx'
 import { Members } from './Members.tsx'
-import { Messages } from './Messages.tsx'
 import { NodeCards } from './NodeCards.tsx'
 import { acceptDrops, OfferedPlaylist } from './playlist-file.tsx'
 import { Queue } from './Queue.tsx'
 import { Timeline } from './Timeline.tsx'
+import { useFaults } from './use-kept.ts'
 import { WhatHappened } from './WhatHappened.tsx'
 
 const TABS = [
@@ -88,17 +89,18 @@ function introSentence(): string {
 }
 
 function Cluster() {
+  const faults = useFaults()
   return (
     <div class="cluster">
       <LeaderBanner />
       <NodeCards />
       <div class="two wide-first">
-        <Timeline />
-        <WhatHappened />
+        <Timeline faults={faults} />
+        <WhatHappened faults={faults} />
       </div>
       <Words />
       <LogBars />
-      <Messages />
+      <Diagram />
     </div>
   )
 }

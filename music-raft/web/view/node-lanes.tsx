@@ -6,12 +6,16 @@ import { model, view } from '../store.ts'
 import { NodeName } from './role.tsx'
 
 /** One lane for each node. */
-export function nodeLanes(height: number): readonly Lane[] {
-  return view.value.nodes.map(({ id, name }) => ({ id: name, name: <NodeName id={id} />, height }))
+export function nodeLanes(): readonly Lane[] {
+  return view.value.nodes.map(({ id, name }) => ({
+    id: name,
+    name: <NodeName id={id} />,
+    height: 2.4,
+  }))
 }
 
 /** A bar for each role that a node had, as long as it had it. */
-export function roleBars(axis: TimeAxis, height: number): readonly Bar[] {
+export function roleBars(axis: TimeAxis): readonly Bar[] {
   return view.value.nodes.flatMap((node) =>
     model.roles.segments(node.id, axis.begin, axis.end).map(({ time, until, state, term }) => ({
       key: `${node.id} ${time} ${state}`,
@@ -19,9 +23,9 @@ export function roleBars(axis: TimeAxis, height: number): readonly Bar[] {
       look: state,
       from: axis.at(time),
       to: axis.at(until ?? (state === 'unheard' ? axis.end : lastKnown(node, axis))),
-      height: state === 'follower' ? Math.min(0.12, height) : height,
+      height: state === 'follower' ? 0.12 : 0.7,
       words: `Node ${node.id}: ${ROLE_WORDS[state].toLowerCase()}${state === 'unheard' ? '' : ` in term ${term}`}.`,
-      ...(height < 0.5 ? {} : { text: state === 'leader' ? `term ${term}` : ROLE_WORDS[state] }),
+      text: state === 'leader' ? `term ${term}` : ROLE_WORDS[state],
     })),
   )
 }

@@ -1,5 +1,7 @@
 import type { PeerEvent } from '../../../common/event-stream/event.ts'
+import type { Trace } from '../../../common/sequence/trace.ts'
 import { StreamReader } from '../../../common/web/model/stream-reader.ts'
+import type { PictureTraceEvent } from '../../diagram/events.ts'
 import type {
   CoordinatorState,
   ParticipantState,
@@ -88,6 +90,27 @@ export class Board {
     const known = this.transactions.get(summary.transactionId)
     const transaction = known ?? this.#begin(summary.transactionId, summary.beganAt)
     adopt(transaction, summary, coordinator)
+    this.#settle(transaction)
+  }
+
+  /** Adds what the nodes have kept of a transaction from before the first event that this page heard of each. */
+  recall({ which, events }: Trace<PictureTraceEvent>): void {
+    const transaction = this.transactions.get(which)
+    if (transaction === undefined) return
+    const heardFrom = new Map(
+      [...transaction.lanes].map(([node, lane]) => [
+        node,
+        lane.find(({ sequence }) => sequence > 0)?.time,
+      ]),
+    )
+    for (const [place, event] of events.entries()) {
+      const { node, time, kind } = event
+      if (time >= (heardFrom.get(node) ?? Number.POSITIVE_INFINITY)) continue
+      if (kind === 'fault' || kind === 'gap' || kind === 'answered') continue
+      const head = { node, time, start: 'kept', sequence: place + 1 }
+      for (const { what } of transactionEventsOf({ ...event, ...head }))
+        add(transaction, { ...head, what })
+    }
     this.#settle(transaction)
   }
 

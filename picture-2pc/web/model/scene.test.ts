@@ -9,7 +9,7 @@ const [ONE, TWO] = PARTICIPANTS
 test('2PC diagram: a commit is drawn from left to right, and no message goes back in time', () => {
   const told = new FakeCluster()
   told.commit('t1')
-  const scene = sceneOf(told.transaction('t1'), { everything: true })
+  const scene = sceneOf(told.transaction('t1'))
   assert.equal(scene.arrows.length, 12)
   for (const { fromX, toX } of scene.arrows) assert.ok((fromX ?? 0) < (toX ?? 0))
   for (const node of [COORDINATOR, ...PARTICIPANTS]) {
@@ -30,7 +30,7 @@ test('2PC diagram: a message’s arrow points forward in time even if it is sent
   const told = new FakeCluster()
   Object.defineProperty(told, 'time', { get: () => 5000, set: () => undefined })
   told.commit('t1')
-  const { arrows, width } = sceneOf(told.transaction('t1'), { everything: true })
+  const { arrows, width } = sceneOf(told.transaction('t1'))
   assert.equal(arrows.length, 12)
   for (const { fromX, toX } of arrows) assert.ok((fromX ?? 0) < (toX ?? 0))
   assert.ok(width > 10)
@@ -40,10 +40,10 @@ test('2PC diagram: a long gap between events is compressed into a marked break i
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
-  const before = sceneOf(told.transaction('t1'), { everything: true })
+  const before = sceneOf(told.transaction('t1'))
   told.time += 3_600_000
   told.decide('t1', 'abort')
-  const { width, breaks } = sceneOf(told.transaction('t1'), { everything: true })
+  const { width, breaks } = sceneOf(told.transaction('t1'))
   assert.ok(width < before.width + 10)
   assert.deepEqual(
     breaks.map(({ ms }) => ms),
@@ -92,24 +92,24 @@ test('2PC diagram: if the event for a lock’s release was lost, the lock is dra
   const told = new FakeCluster()
   told.begin('t1')
   told.vote('t1', ONE)
-  assert.equal(sceneOf(told.transaction('t1'), { everything: true }).locks[0]?.toX, null)
+  assert.equal(sceneOf(told.transaction('t1')).locks[0]?.toX, null)
   told.unheard(ONE, 2)
   told.status(ONE)
-  const { locks, gaps } = sceneOf(told.transaction('t1'), { everything: true })
+  const { locks, gaps } = sceneOf(told.transaction('t1'))
   assert.deepEqual([locks[0]?.unheardEnd, gaps.length, gaps[0]?.missing], [true, 1, 2])
 })
 
 test('2PC diagram: the compact diagram omits records that are not forced', () => {
   const told = new FakeCluster()
   told.commit('t1')
+  const before = sceneOf(told.transaction('t1'))
   told.say(COORDINATOR, {
     kind: 'forced',
     tookMs: 1,
     count: 1,
     records: [{ type: 'end', transactionId: 't1' }],
   })
-  const all = sceneOf(told.transaction('t1'), { everything: true })
-  const brief = sceneOf(told.transaction('t1'), { everything: false })
-  assert.equal(all.marks.length, brief.marks.length + 1)
+  assert.equal(told.transaction('t1').lanes.get(COORDINATOR)?.at(-1)?.what.kind, 'forced')
+  assert.equal(sceneOf(told.transaction('t1')).marks.length, before.marks.length)
   assert.equal(told.transaction('t1').lanes.has(TWO), true)
 })

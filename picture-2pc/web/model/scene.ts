@@ -62,16 +62,11 @@ export interface Scene {
 
 const BREAK_FROM_MS = 200
 
-export interface SceneOptions {
-  /** Whether to include unforced records. */
-  readonly everything: boolean
-}
-
 /** Calculates the drawing of a transaction from what is known about it. */
-export function sceneOf(transaction: Transaction, { everything }: SceneOptions): Scene {
+export function sceneOf(transaction: Transaction): Scene {
   const arrows = arrowsOf(transaction)
   const shown = [...transaction.lanes.values()].map((lane) =>
-    lane.filter((moment) => everything || !isLazy(moment)),
+    lane.filter((moment) => !isLazy(moment)),
   )
   const places = logicalTimesOf(shown, arrows)
   const { x, breaks, width } = axis([...places.values()])

@@ -257,3 +257,9 @@ export function inDoubt(transaction: Transaction): readonly ParticipantProgress[
       preparedAt !== null && decision === null && freeAt === null && !acknowledged,
   )
 }
+
+/** Whether an event has reported its beginning, and not only a state or the coordinator's memory. */
+export function wasHeardBeginning({ lanes, coordinator }: Transaction): boolean {
+  const lane = lanes.get(coordinator) ?? []
+  return lane.some(({ what, sequence }) => what.kind === 'began' && sequence > 0)
+}

@@ -16,34 +16,30 @@ interface SwimlaneProps {
   readonly transaction: Transaction
   /** The nodes with a lane. The coordinator comes first. */
   readonly nodes: readonly string[]
-  /** Whether to show the names of messages and phases, and the unforced records. */
-  readonly large?: boolean
   /** The line below the drawing. */
   readonly below: string
 }
 
-/** The heights of a small drawing, in rem. */
+/** The heights of the lanes, in rem. */
 const COMPACT = { phases: 0.5, lane: 1.5 }
-const LARGE = { phases: 1.5, lane: 3 }
 /** The height of everything except the lanes of the nodes: the time axis, the line below it, and the phases. */
 const AROUND_REM = 4.6
 
-/** The height of a small drawing. It does not depend on what happened in the transaction. */
+/** The height of the drawing. It does not depend on what happened in the transaction. */
 export function heightOf(nodes: number): number {
   return AROUND_REM + COMPACT.lane * nodes
 }
 
 /** Draws a transaction with a lane for each node, on one time axis. */
-export function Swimlane({ transaction, nodes, large = false, below }: SwimlaneProps) {
-  const scene = sceneFor(transaction, large)
+export function Swimlane({ transaction, nodes, below }: SwimlaneProps) {
+  const scene = sceneFor(transaction)
   const at = placing(transaction, scene)
-  const sizes = large ? LARGE : COMPACT
   const lanes: readonly Lane[] = [
-    { id: PHASES, name: '', height: sizes.phases },
+    { id: PHASES, name: '', height: COMPACT.phases },
     ...nodes.map((node) => ({
       id: node,
       name: <LaneName node={node} transaction={transaction} />,
-      height: sizes.lane,
+      height: COMPACT.lane,
     })),
   ]
   return (
@@ -51,11 +47,10 @@ export function Swimlane({ transaction, nodes, large = false, below }: SwimlaneP
       label={describe(transaction)}
       lanes={lanes}
       bars={[...pauses(scene, at), ...phases(transaction, scene, at), ...spans(scene, at)]}
-      arrows={arrows(scene, at, large)}
+      arrows={arrows(scene, at)}
       marks={marks(transaction, scene, at)}
       ticks={scene.ticks.map((tick) => ({ at: at(tick.x), text: durationText(tick.at) }))}
       below={below}
-      {...(large ? { leastWidth: scene.width * 1.45 + 4 } : {})}
     />
   )
 }
@@ -154,11 +149,10 @@ function spans({ locks, gaps }: Scene, at: Placement): readonly Bar[] {
   ]
 }
 
-function arrows(scene: Scene, at: Placement, large: boolean): readonly Arrow[] {
-  return scene.arrows.map(({ arrow, fromX, toX }, place) => {
+function arrows(scene: Scene, at: Placement): readonly Arrow[] {
+  return scene.arrows.map(({ arrow, fromX, toX }) => {
     const { key, type, from, to } = arrow
     const unheard = toX === null ? ' No event says that it arrived.' : ''
-    const isFirst = scene.arrows.findIndex((other) => other.arrow.type === type) === place
     return {
       key,
       from,
@@ -167,7 +161,6 @@ function arrows(scene: Scene, at: Placement, large: boolean): readonly Arrow[] {
       sentAt: fromX === null ? null : at(fromX),
       arrivedAt: toX === null ? null : at(toX),
       words: `${messageWords(type, from, to)}${unheard}`,
-      ...(large && isFirst ? { text: type } : {}),
     }
   })
 }
@@ -217,14 +210,13 @@ interface Made {
   readonly scene: Scene
 }
 
-const made = { brief: new WeakMap<Transaction, Made>(), whole: new WeakMap<Transaction, Made>() }
+const made = new WeakMap<Transaction, Made>()
 
 /** Each version of a transaction is calculated only once. */
-function sceneFor(transaction: Transaction, everything: boolean): Scene {
-  const kept = everything ? made.whole : made.brief
-  const known = kept.get(transaction)
+function sceneFor(transaction: Transaction): Scene {
+  const known = made.get(transaction)
   if (known?.version === transaction.version) return known.scene
-  const scene = sceneOf(transaction, { everything })
-  kept.set(transaction, { version: transaction.version, scene })
+  const scene = sceneOf(transaction)
+  made.set(transaction, { version: transaction.version, scene })
   return scene
 }

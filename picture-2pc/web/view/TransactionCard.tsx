@@ -5,6 +5,7 @@ import { sentenceOf } from '../model/sentence.ts'
 import { phaseOf, type Transaction } from '../model/transaction.ts'
 import { Swimlane } from './Swimlane.tsx'
 import { operationOf, PHASES } from './transaction-words.ts'
+import { useRecall } from './use-recall.ts'
 
 interface TransactionCardProps {
   readonly transaction: Transaction
@@ -21,8 +22,12 @@ export function TransactionCard({ transaction, lanes, isConnected, show }: Trans
   const { word, tone, icon } = PHASES[phase]
   const { word: operationWord, icon: operationIcon } = operationOf(transaction)
   const took = overAt === null ? '' : durationText(overAt - firstTime)
+  const card = useRecall(transaction, isConnected)
   return (
+    // biome-ignore lint/a11y/useKeyWithClickEvents: its button does the same
     <article
+      ref={card}
+      onClick={() => show(transaction)}
       class={`transaction ${phase}`}
       aria-label={`${operationWord} of ${filename}`}
       data-testid="transaction"
@@ -42,12 +47,7 @@ export function TransactionCard({ transaction, lanes, isConnected, show }: Trans
         <Badge tone={tone} icon={icon}>
           {word}
         </Badge>
-        <Button
-          kind="quiet"
-          icon="info"
-          label={`Details of ${transactionId}`}
-          onClick={() => show(transaction)}
-        />
+        <Button kind="quiet" icon="enlarge" label={`Details of ${transactionId}`} />
       </header>
       <Swimlane
         transaction={transaction}
