@@ -35,6 +35,8 @@ export interface Facts {
   readonly uncommittedTicks: number
   /** How long the oldest entry has waited for this node's disk, if others had committed it within an election timeout. */
   readonly unsavedTicks: number
+  /** This node has seen two changes of the leader within the longest backoff. */
+  readonly isUnsettled: boolean
 }
 
 /** Remembers what a single status of the core does not show: since when something has waited. */
@@ -45,6 +47,8 @@ export class FactCollector {
   #wasServed = true
   #last: Status | null = null
   #leaderSinceTick = 0
+  /** The ticks at which it learned of its last three leaders. */
+  #leaderTicks: readonly number[] = []
   /** At `tick`, the entries up to `index` were known. One for each tick at most, and only within the deadline. */
   #arrivals: { readonly tick: number; index: LogIndex }[] = []
   #dueIndex: LogIndex = 0
@@ -66,6 +70,7 @@ export class FactCollector {
     if (raft.currentTerm !== last.currentTerm) this.#beginTerm()
     if (raft.currentTerm !== last.currentTerm || raft.leaderId !== last.leaderId) {
       this.#leaderSinceTick = tick
+      if (raft.leaderId !== null) this.#leaderTicks = [...this.#leaderTicks.slice(-2), tick]
       this.#committedTick = tick
       this.#arrivals = []
       this.#dueIndex = 0
@@ -89,7 +94,13 @@ export class FactCollector {
       readTicks: Math.min(raft.readTicks, tick - this.#leaderSinceTick),
       uncommittedTicks: commitIndex < raft.savedIndex ? tick - this.#committedTick : 0,
       unsavedTicks: tick - (this.#unsaved[0]?.tick ?? tick),
+      isUnsettled: this.#isUnsettled(tick),
     }
+  }
+
+  #isUnsettled(tick: number): boolean {
+    const [, second = 0, third] = this.#leaderTicks
+    return third !== undefined && (tick - second) * this.#timing.tickMs < MAX_BACKOFF_MS
   }
 
   #beginTerm(): void {

@@ -74,8 +74,9 @@ function whyStopped(facts: Facts, savingTicks: number): HandOver['reason'] | nul
   const able = active.filter(({ state }) => state !== 'snapshot')
   const couldElect = isMajority(facts.raft, able.length) || active.some((it) => it.hearsCandidate)
   if (!couldElect) return null
-  // Its own disk is still writing an entry that the followers had stored in good time. Disks that are all slow differ.
-  if (facts.unsavedTicks >= facts.backoffTicks) return 'diskStalled'
+  // Its disk lacks an entry that the followers stored in good time, so it alone is slow. But if disks stall in turn,
+  // leadership would go round with the stall.
+  if (facts.unsavedTicks >= facts.backoffTicks && !facts.isUnsettled) return 'diskStalled'
   const heard = active.filter(({ unheardTicks }) => unheardTicks < facts.backoffTicks)
   if (!isMajority(facts.raft, heard.length + 1)) return 'unreachable'
   return facts.uncommittedTicks >= facts.backoffTicks ? 'commitStalled' : null
