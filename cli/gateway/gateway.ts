@@ -67,7 +67,8 @@ export async function openGateway(
   const halves = halvesOf(nodes, reachable(host).replace(/^\[|\]$/g, ''))
   const guests = room === null ? null : await openRoom(halves, room, port, data, log)
   const address = `${ownCertificates() === null ? 'http' : 'https'}://localhost:${port}`
-  const warning = (): string | null => room && roomWarning(room, networkInterfaces())
+  const warning = (): string | null =>
+    room && (roomWarning(room, networkInterfaces()) ?? guests?.warning() ?? null)
   const invited = guests && invitation(guests.address)
   const about = (): object => ({
     gateway: `${address}/`,
@@ -102,6 +103,7 @@ async function refuseTaken(port: number): Promise<void> {
 /** Guests scan the address, so any port will do if the usual one is taken. */
 async function openRoom(halves: Halves, host: string, port: number, data: string, log: Logger) {
   const limits = new GuestLimits(async () => (await freeSpace(data)).bytes)
+  limits.warning() // so that the first look is done when the terminal asks
   const listen = (at: number) =>
     startHttpServer(
       { ...LIMITS, host, port: at, log, onConnection: (socket) => limits.connect(socket) },
@@ -110,6 +112,7 @@ async function openRoom(halves: Halves, host: string, port: number, data: string
   const server = await listen(port).catch(() => listen(0))
   return {
     address: `http://${isIPv6(host) ? `[${host}]` : host}:${server.port}`,
+    warning: () => limits.warning(),
     close: server.close,
   }
 }

@@ -49,3 +49,22 @@ test('GuestLimits: an upload is rejected if its three replicas, plus uploads in 
   })
   assert.equal(await upload(100), 'stored')
 })
+
+test('GuestLimits: the teacher is warned while the disk is too full for the uploads of guests, and only then', async () => {
+  let free = RESERVE_BYTES - 1
+  const limits = new GuestLimits(async () => free)
+  const warning = async () => {
+    limits.warning()
+    await new Promise(setImmediate)
+    const text = limits.warning()
+    await new Promise(setImmediate)
+    return text
+  }
+  assert.match((await warning()) ?? '', /^Guests cannot upload.*512 MiB/)
+  free = RESERVE_BYTES + 299
+  assert.equal(await warning(), null)
+  await assert.rejects(limits.withDiskSpace(100, async () => undefined))
+  assert.notEqual(await warning(), null)
+  free += 1
+  assert.equal(await warning(), null)
+})

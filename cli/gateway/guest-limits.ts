@@ -20,6 +20,8 @@ export const RESERVE_BYTES = 512 * 1024 * 1024
 /** Every participant stores the picture on the same disk. */
 const COPIES = 3
 
+const DISK_WARNING = `Guests cannot upload pictures, because they must leave ${RESERVE_BYTES / 2 ** 20} MiB of this disk free. Free some space; no restart is needed.`
+
 const HOUR_MS = 3_600_000
 const MAX_WAIT_MS = 60_000
 
@@ -67,16 +69,35 @@ export class GuestLimits {
   readonly #freeBytes: () => Promise<number>
   #total = 0
   #uploadingBytes = 0
+  /** What had no room at the last refusal. */
+  #refusedBytes = 0
+  #isShort = false
+  #looking: Promise<void> | null = null
 
   constructor(freeBytes: () => Promise<number>) {
     this.#freeBytes = freeBytes
   }
 
+  /** For the teacher: why guests cannot upload. null: they can. It is as old as the last call, and never waits for the disk. */
+  warning(): string | null {
+    this.#looking ??= this.#free().then((free) => {
+      this.#looking = null
+      this.#isShort = free - COPIES * this.#refusedBytes < RESERVE_BYTES
+      if (!this.#isShort) this.#refusedBytes = 0
+    })
+    return this.#isShort ? DISK_WARNING : null
+  }
+
+  /** If the folder is gone, the nodes say so. */
+  #free(): Promise<number> {
+    return this.#freeBytes().catch(() => Number.POSITIVE_INFINITY)
+  }
+
   /** Runs an upload if the disk has room for it, and for those under way. Otherwise rejects with CodedError DISK_FULL. */
   async withDiskSpace<T>(bytes: number, upload: () => Promise<T>): Promise<T> {
-    // If the folder is gone, the nodes say so.
-    const free = await this.#freeBytes().catch(() => Number.POSITIVE_INFINITY)
+    const free = await this.#free()
     if (free - COPIES * (this.#uploadingBytes + bytes) < RESERVE_BYTES) {
+      this.#refusedBytes = this.#uploadingBytes + bytes
       throw new CodedError('DISK_FULL', 'the rest of the disk is kept for the logs of the nodes')
     }
     this.#uploadingBytes += bytes
