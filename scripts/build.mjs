@@ -23,14 +23,14 @@ const old = `${fresh}-old`
 process.on('exit', () => [fresh, old].forEach(remove))
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1))
 
-const [compiled, declared] = await Promise.all([
+const [compiled, declared, ofPages] = await Promise.all([
   compile('tsconfig.build.json', fresh),
   compile('music-raft/library/tsconfig.declarations.json', fresh),
   buildPages(join(fresh, 'web')),
 ])
 const code = compiled || declared
 if (code === 0) {
-  await bundle(fresh)
+  await bundle(fresh, ofPages)
   writeFileSync(join(fresh, 'commit'), commit())
   writeFileSync(join(fresh, 'fingerprint'), fingerprintOf(fresh))
   utimesSync(fresh, began, began)

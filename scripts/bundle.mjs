@@ -1,10 +1,11 @@
 // Replaces each program of a build with one file that holds its modules and packages, because loading hundreds of files is
 // most of a start. The compiled modules stay beside them: `votelab/raft` and the rarely used programs run from those.
 // A bundle is not split, so a process that runs never loads a part of a later build.
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { build } from 'esbuild'
 import { root } from '../cli/ready.mjs'
+import { IN_PACKAGE, noticesOf } from './notices.mjs'
 
 const PROGRAMS = [
   'cli/main',
@@ -15,19 +16,16 @@ const PROGRAMS = [
 ]
 /** Packages with native code. */
 const EXTERNAL = ['@node-rs/crc32', 'fs-native-extensions', 'sharp']
-/** The folder of a package, its name, and the path in it. */
-const IN_PACKAGE = /^(.*node_modules\/((?:@[^/]+\/)?[^/]+))(.*)$/
 const BANNER = `// The comment above each part names its source file. The licences of the packages are in THIRD-PARTY-LICENSES.txt.
 const require = process.getBuiltinModule, __resolve = import.meta.resolve;`
 
-/** @param {string} folder a build */
-export async function bundle(folder) {
+/**
+ * @param {string} folder a build
+ * @param {readonly string[]} ofPages the files that went into its pages
+ */
+export async function bundle(folder, ofPages) {
   const inputs = await Promise.all(PROGRAMS.map((program) => bundleOne(program, folder)))
-  const packages = new Set(inputs.flat().flatMap((path) => IN_PACKAGE.exec(path)?.[1] ?? []))
-  writeFileSync(
-    join(folder, 'THIRD-PARTY-LICENSES.txt'),
-    [...packages].sort().map(noticeOf).join('\n\n'),
-  )
+  writeFileSync(join(folder, 'THIRD-PARTY-LICENSES.txt'), noticesOf([...inputs.flat(), ...ofPages]))
 }
 
 /**
@@ -94,16 +92,4 @@ function keepFolders(home) {
         }
       }),
   }
-}
-
-/** @param {string} folder of a package */
-function noticeOf(folder) {
-  /** @param {string} file */
-  const read = (file) => readFileSync(join(root, folder, file), 'utf8')
-  const { name, version, license } = JSON.parse(read('package.json'))
-  const files = readdirSync(join(root, folder))
-  const notices = files.filter((file) => /^(licen[cs]e|notice|copying)/i.test(file))
-  // Some packages have their licence at the end of the README.
-  const texts = notices.length > 0 ? notices : files.filter((file) => /^readme/i.test(file))
-  return [`== ${name} ${version} (${license})`, ...texts.map(read)].join('\n\n')
 }

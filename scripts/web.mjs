@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'vite'
 import { brokenCores } from './lab-cores.mjs'
+import { noticesOf } from './notices.mjs'
 
 const root = join(import.meta.dirname, '..')
 const shared = (file) => readFileSync(join(root, 'common/web', file), 'utf8')
@@ -11,18 +12,20 @@ const oldestBrowsers = Object.entries(JSON.parse(shared('oldest-browsers.json'))
 /** The name of each page of a cluster, and the folder of its sources. */
 export const pages = { raft: 'music-raft', pictures: 'picture-2pc' }
 
-/** Builds the pages and the lab into a folder, each under its name. */
+/** Builds the pages and the lab into a folder, each under its name. Resolves with the files that went into them. */
 export async function buildPages(folder) {
+  const files = []
   const live = Object.keys(pages).map((name) =>
-    build({ ...configOf(name, join(folder, name)), plugins: [tooOld()] }),
+    build({ ...configOf(name, join(folder, name)), plugins: [tooOld(), notices(files)] }),
   )
-  await Promise.all([...live, buildLab(join(folder, 'lab'))])
+  await Promise.all([...live, buildLab(join(folder, 'lab'), files)])
+  return files
 }
 
 /** The lab is one file that needs nothing else, so that it can be mailed and opened from a disk. */
-export async function buildLab(folder) {
+export async function buildLab(folder, files = []) {
   const config = labConfig(folder)
-  await build({ ...config, plugins: [brokenCores(), oneFile('lab.html')] })
+  await build({ ...config, plugins: [brokenCores(), notices(files), oneFile('lab.html')] })
   return join(folder, 'lab.html')
 }
 
@@ -78,6 +81,21 @@ function tooOld() {
     transformIndexHtml(_html, { bundle }) {
       const script = Object.values(bundle).find((each) => each.names?.includes(fileName))
       return [{ tag: 'script', attrs: { src: `./${script.fileName}` }, injectTo: 'body' }]
+    },
+  }
+}
+
+/** Ends each script with the licences of the packages in it, and adds its sources to `files`. */
+function notices(files) {
+  return {
+    name: 'notices',
+    generateBundle(_options, bundle) {
+      for (const chunk of Object.values(bundle).filter(({ type }) => type === 'chunk')) {
+        const sources = chunk.moduleIds.map((id) => id.replace('\0', ''))
+        files.push(...sources)
+        const text = noticesOf(sources).replaceAll('*/', '* /')
+        if (text !== '') chunk.code += `\n/*!\n${text}\n*/\n`
+      }
     },
   }
 }

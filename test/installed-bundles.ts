@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { isBuiltin } from 'node:module'
 import { join } from 'node:path'
 import { MUSIC_TRICKS, PICTURE_TRICKS } from '../bench/trick-list.ts'
@@ -26,6 +26,15 @@ export async function checkBundles(user: OrdinaryUser, root: string): Promise<vo
       assert(isBuiltin(name) || name === 'supports-color', `${bundle} cannot require ${name}`)
     }
     assert(!text.includes('zod/v4/locales/de.js'), `${bundle} has all of zod: write import * as z`)
+  }
+  const web = await readdir(join(root, 'dist/web'), { recursive: true })
+  const pages = web.filter((name) => /assets.index-.*\.js$|lab\.html$/.test(name))
+  assert.equal(pages.length, 3)
+  for (const text of [
+    licences,
+    ...(await Promise.all(pages.map((it) => read(`dist/web/${it}`)))),
+  ]) {
+    assert.match(text, /== preact [^=]*Copyright[^=]*Permission is hereby granted/)
   }
   assert.match(
     await read('dist/music-raft/library/index.js'),
