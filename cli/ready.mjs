@@ -20,6 +20,12 @@ if (major < 20 || (major === 20 && minor < 19)) {
     `Node.js ${process.versions.node} is too old: install 20.19 or later, from https://nodejs.org.`,
   )
 }
+// These lack `process.getBuiltinModule`, which the bundles need. It was added to 20 later than they were released.
+if (major === 21 || (major === 22 && minor < 3)) {
+  end(
+    `Node.js ${process.versions.node} cannot run this program, nor can any from 21 to 22.2: install 22.3 or later, from https://nodejs.org.`,
+  )
+}
 
 export const hasPackagesToRun = () => !lacks(dependencies)
 

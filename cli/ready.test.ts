@@ -74,6 +74,20 @@ test('npm start: an unsupported Node.js gets a one-sentence error that names the
   }
 })
 
+test('npm start: Node.js 21 to 22.2, on which the bundles would crash, are refused by name, and their neighbours are not', async () => {
+  const root = await clone('gap')
+  for (const [version, isRefused] of [
+    ['20.19.0', false],
+    ['21.7.3', true],
+    ['22.2.0', true],
+    ['22.3.0', false],
+  ] as const) {
+    const pretend = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${version}'})`
+    const said = await run(root, COMMANDS[0] ?? '', '--import', pretend)
+    assert.equal(/from 21 to 22\.2: install 22\.3 or later/.test(said), isRefused, said)
+  }
+})
+
 test('the Node.js version check can be parsed by Node.js 12 of Ubuntu 22.04', async () => {
   for (const name of [
     'cli/program',
