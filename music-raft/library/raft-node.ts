@@ -16,7 +16,7 @@ export interface ReadOptions {
 }
 
 /** `files.map(node.backup, node)` passes an index, which is ignored. One property in common lets a number compile. */
-interface OptionsOrIndex extends ReadOptions {
+export interface OptionsOrIndex extends ReadOptions {
   /** @deprecated This is no option. */
   readonly toFixed?: unknown
 }

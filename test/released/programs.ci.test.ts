@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { cpSync, readdirSync, symlinkSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { temporaryFolder } from '../leftovers.ts'
@@ -8,7 +8,7 @@ import { temporaryFolder } from '../leftovers.ts'
 const ROOT = join(import.meta.dirname, '../../..')
 const PROGRAMS = join(ROOT, 'test/released/programs')
 
-test('TypeScript programs written for each earlier release still compile against the Raft library’s current types', () => {
+test('TypeScript programs written for each earlier release still compile against the Raft library’s current types, with declarations', () => {
   const folder = temporaryFolder('programs-')
   const compile = (...words: string[]): void => {
     const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')
@@ -27,11 +27,27 @@ test('TypeScript programs written for each earlier release still compile against
   cpSync(PROGRAMS, folder, { recursive: true })
   compile(
     '--strict',
-    '--noEmit',
+    '--declaration',
+    '--outDir',
+    'out',
     '--module',
     'nodenext',
     '--target',
     'es2022',
     ...readdirSync(PROGRAMS),
   )
+  // The declarations of a program may name only `votelab/raft`, because the paths of files are no part of a release.
+  for (const name of readdirSync(join(folder, 'out'))) {
+    assert.doesNotMatch(
+      readFileSync(join(folder, 'out', name), 'utf8'),
+      /import\("(?!votelab\/raft")/,
+      name,
+    )
+  }
+  const library = join(installed, 'dist/music-raft/library')
+  for (const name of readdirSync(library, { recursive: true, encoding: 'utf8' })) {
+    if (!name.endsWith('.d.ts')) continue
+    const hidden = readFileSync(join(library, name), 'utf8').match(/^(interface|type) \w+/gm)
+    assert.equal(hidden, null, `${name} does not export ${hidden}`)
+  }
 })

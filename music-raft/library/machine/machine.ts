@@ -12,13 +12,13 @@ export type InputOf<Command> = Command extends (state: never, ...input: infer In
  * While the command is a type parameter, the compiler goes by the index signature. So a generic helper may infer its input
  * in its own way: as all parameters after the state, or as the first of them.
  */
-interface Inputs<List extends unknown[]> {
+export interface Inputs<List extends unknown[]> {
   readonly known: FirstOf<List>
   // biome-ignore lint/suspicious/noExplicitAny: it must be assignable to and from the type of the helper
   readonly [generic: string]: any
 }
 
-type FirstOf<List extends unknown[]> = List extends []
+export type FirstOf<List extends unknown[]> = List extends []
   ? []
   : List extends [infer First, ...unknown[]]
     ? [input: First]
