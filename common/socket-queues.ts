@@ -1,23 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 
-// The bytes of a TCP connection that wait in Node.js and in the kernel. Node.js has no public way to them.
+// The bytes of a TCP connection that wait in the kernel. Node.js does not tell them.
 
 /** The kernel's table can be large, so it should not be read more often than this. */
 export const SAMPLE_MS = 500
-
-/** What Node.js keeps about a connection, and does not document. With TLS, `_parent` is the TCP connection. */
-interface Handle {
-  readonly _parent?: Handle
-  readonly bytesWritten?: number
-  /** What the kernel has not taken yet. */
-  readonly writeQueueSize?: number
-}
-
-export function tcpHandleOf(socket: Socket): Handle {
-  const { _handle: handle } = socket as { _handle?: Handle | null }
-  return handle?._parent ?? handle ?? {}
-}
 
 interface Queues {
   /** The bytes that the peer has not acknowledged yet. */

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
-import { readKernelQueues, SAMPLE_MS, tcpHandleOf } from '../socket-queues.ts'
+import { tcpHandleOf } from '../private-fields.ts'
+import { readKernelQueues, SAMPLE_MS } from '../socket-queues.ts'
 
 const delivered = new WeakMap<Socket, number>()
 const asked = new Set<Socket>()

@@ -2,6 +2,7 @@ import { AssertionError } from 'node:assert'
 import { CorruptLog, OlderCopy, StorageFailure } from '../disk/storage-errors.ts'
 import { messageOf } from '../errors.ts'
 import { withRemedy } from '../operator/remedy.ts'
+import { checkPrivateFields } from '../rpc/self-check.ts'
 import { configureTls, ownCertificates } from '../tls/own.ts'
 import { compileEarlyOnceBusy } from './compile-early.ts'
 import { ConfigError } from './config-error.ts'
@@ -89,6 +90,8 @@ export async function runUntilStopped({
     log.warn(INSECURE_WARNING)
   }
   try {
+    const missing = await checkPrivateFields()
+    if (missing !== '') log.warn(missing)
     const running = await start(fatal)
     await collectStartGarbage()
     compileEarlyOnceBusy()

@@ -2,7 +2,7 @@ import { constants, type Http2Session, type ServerHttp2Stream } from 'node:http2
 import type * as grpc from '@grpc/grpc-js'
 import { AdmissionQueue, type Ticket } from '../admission-queue.ts'
 import { CodedError, type ErrorCode } from '../errors.ts'
-import { http2ServersOf } from './http2-servers.ts'
+import { http2ServersOf } from '../private-fields.ts'
 import { ERROR_CODE, MAX_MESSAGE_BYTES } from './proto.ts'
 
 export interface InboundLimits {

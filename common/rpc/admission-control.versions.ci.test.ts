@@ -6,12 +6,12 @@ import { gzipSync } from 'node:zlib'
 import * as grpc from '@grpc/grpc-js'
 import { eventually } from '../../test/child.ts'
 import { freePort } from '../../test/ports.ts'
+import { http2ServersOf } from '../private-fields.ts'
 import {
   AdmissionControl,
   type InboundLimits,
   installAdmissionControl,
 } from './admission-control.ts'
-import { http2ServersOf } from './http2-servers.ts'
 
 const same = (bytes: Buffer) => bytes
 const method = (path: string, requestStream: boolean) => ({

@@ -1,11 +1,12 @@
 import * as grpc from '@grpc/grpc-js'
 import { partitionClientInterceptors } from '../faults/partition.ts'
+import { resolveWith } from '../private-fields.ts'
 import type { Logger } from '../process/logger.ts'
 import { resolveName } from '../process/name-lookups.ts'
 import type { Certificates } from '../tls/certificates.ts'
 import { channelSecurity } from '../tls/rpc.ts'
 import { addressed } from './addressee.ts'
-import { resolveWith, superviseConnections } from './connect-attempts.ts'
+import { superviseConnections } from './connect-attempts.ts'
 import type { Keepalive } from './keepalive.ts'
 import { type LogFormatter, logSent } from './logging.ts'
 import {

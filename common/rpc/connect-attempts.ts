@@ -1,46 +1,7 @@
-import type { Http2Session } from 'node:http2'
-import { connect, type NetConnectOpts, type Socket } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import type * as grpc from '@grpc/grpc-js'
+import { type Connector, onConnector } from '../private-fields.ts'
 import { type Keepalive, keepAlive } from './keepalive.ts'
-
-// These are private parts of grpc-js, because there is no public way to its sockets. connect-attempts.test.ts fails if a
-// new version changes them.
-
-interface Transport {
-  readonly session: Http2Session
-  /** Ends the calls of the connection, and makes the channel open another one. */
-  handleDisconnect(): void
-}
-
-interface Connector {
-  /** Makes the TCP connection, and then the handshakes of TLS and HTTP/2. */
-  connect(...args: unknown[]): Promise<Transport>
-  tcpConnect(address: NetConnectOpts, options: grpc.ChannelOptions): Promise<Socket>
-}
-
-interface DnsResolver {
-  readonly port: number
-  lookup(host: string): Promise<{ host: string; port: number }[]>
-}
-
-interface Channel {
-  readonly internalChannel: {
-    readonly resolvingLoadBalancer: { readonly innerResolver: DnsResolver }
-    readonly subchannelPool: { getOrCreateSubchannel(...args: unknown[]): { connector: Connector } }
-  }
-  close(): void
-}
-
-/** Makes a client get the addresses of a host name from `resolve`. */
-export function resolveWith(
-  client: grpc.Client,
-  resolve: (host: string) => Promise<string[]>,
-): void {
-  const { internalChannel } = client.getChannel() as unknown as Channel
-  const resolver = internalChannel.resolvingLoadBalancer.innerResolver
-  resolver.lookup = async (name) =>
-    (await resolve(name)).map((host) => ({ host, port: resolver.port }))
-}
 
 /**
  * Gives each connection of a client a keepalive, and makes `close` end its attempts to connect. grpc-js lets them go on, and
@@ -48,22 +9,20 @@ export function resolveWith(
  * client needs its own subchannel pool.
  */
 export function superviseConnections(client: grpc.Client, keepalive: Keepalive): void {
-  const channel = client.getChannel() as unknown as Channel
-  const pool = channel.internalChannel.subchannelPool
+  const channel = client.getChannel()
   const attempts = new Map<Connector, Socket>()
   let isClosed = false
 
-  const getOrCreate = pool.getOrCreateSubchannel.bind(pool)
-  pool.getOrCreateSubchannel = (...args) => {
-    const subchannel = getOrCreate(...args)
-    const { connector } = subchannel
+  onConnector(client, (find) => {
+    const connector = find()
     const original = Object.getPrototypeOf(connector) as Connector
     connector.connect = async (...given) => {
       try {
         const transport = await original.connect.apply(connector, given)
         const socket = attempts.get(connector)
+        if (transport.session === undefined) return transport // self-check.ts has warned
         keepAlive(transport.session, keepalive, () => {
-          transport.handleDisconnect()
+          transport.handleDisconnect?.()
           socket?.destroy() // or it would stay open until its data are sent
         })
         return transport
@@ -80,8 +39,7 @@ export function superviseConnections(client: grpc.Client, keepalive: Keepalive):
         socket.on('error', reject).on('close', () => reject(new Error('Socket closed')))
         attempts.set(connector, socket)
       })
-    return subchannel
-  }
+  })
 
   const close = channel.close.bind(channel)
   channel.close = () => {

@@ -1,5 +1,5 @@
 import type { Http2Session } from 'node:http2'
-import { streamOf } from './reset-call.ts'
+import { streamOf } from '../private-fields.ts'
 
 /** The window of the streams of each connection that was widened. */
 const widened = new WeakMap<Http2Session, number>()
@@ -12,13 +12,18 @@ const PERIOD_MS = 1000
 /**
  * Enlarges the HTTP/2 flow-control windows of the connection of a call that has begun. Each of its calls may then
  * hold `streamBytes` that are not read yet. The option of grpc-js is only for clients, and makes both windows equal.
+ * A window is never narrowed: the defaults of Node.js may be larger, and the keepalive could then send no sign of life.
  */
 export function widenWindow(call: object, connectionBytes: number, streamBytes: number): void {
   const session = streamOf(call)?.session
   if (session === undefined || session.closed || session.destroyed) return
-  if (streamBytes <= (widened.get(session) ?? 0)) return
+  if (connectionBytes > (session.state.effectiveLocalWindowSize ?? 0)) {
+    session.setLocalWindowSize(connectionBytes)
+  }
+  // `localSettings` change only when the other end has acknowledged them.
+  const present = Math.max(widened.get(session) ?? 0, session.localSettings.initialWindowSize ?? 0)
+  if (streamBytes <= present) return
   widened.set(session, streamBytes)
-  session.setLocalWindowSize(connectionBytes)
   session.settings({ initialWindowSize: streamBytes })
 }
 

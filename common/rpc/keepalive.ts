@@ -1,7 +1,7 @@
 import type { Http2Session } from 'node:http2'
 import type * as grpc from '@grpc/grpc-js'
-import { bytesUnread, tcpHandleOf } from '../socket-queues.ts'
-import { http2ServersOf } from './http2-servers.ts'
+import { http2ServersOf, tcpHandleOf } from '../private-fields.ts'
+import { bytesUnread } from '../socket-queues.ts'
 
 // Keepalive, in place of that of grpc-js, which closes a connection when a ping is not answered in time. On a slow link
 // a ping waits behind the data, so that would end every large transfer. Here a connection is lost only if no byte moves

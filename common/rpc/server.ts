@@ -5,6 +5,7 @@ import { loadSync } from '@grpc/proto-loader'
 import { protoPath as healthProto } from 'grpc-health-check'
 import { toCodedError } from '../errors.ts'
 import { partitionServerInterceptors } from '../faults/partition.ts'
+import { http2ServersOf } from '../private-fields.ts'
 import { cannotListen, checkPort } from '../process/listen-error.ts'
 import type { Logger } from '../process/logger.ts'
 import type { Certificates } from '../tls/certificates.ts'
@@ -18,7 +19,6 @@ import {
   installAdmissionControl,
 } from './admission-control.ts'
 import { addHealth } from './health.ts'
-import { http2ServersOf } from './http2-servers.ts'
 import { installKeepalive, type Keepalive } from './keepalive.ts'
 import { type LogFormatter, logReceived } from './logging.ts'
 import {

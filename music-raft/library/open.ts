@@ -1,5 +1,6 @@
 import { type DataDirectory, openDataDirectory } from '../../common/disk/data-directory.ts'
 import type { Logger } from '../../common/process/logger.ts'
+import { checkPrivateFields } from '../../common/rpc/self-check.ts'
 import { Certificates } from '../../common/tls/certificates.ts'
 import { openNode } from '../shell/assembly.ts'
 import { grpcNetwork } from '../shell/peers/grpc-network.ts'
@@ -38,6 +39,9 @@ async function open<State, C extends Commands<State>, Row>(
   const log = loggerFor(options.log)
   let data: DataDirectory | undefined
   try {
+    const missing = await checkPrivateFields()
+    if (missing !== '' && options.log === undefined) process.emitWarning(missing)
+    else if (missing !== '') log.warn(missing)
     const warnings = new Warnings((text, level) => log[level](text))
     checkInitialState(machine, warnings, log)
     const certificates =

@@ -182,7 +182,7 @@ async function assemble<Outcome>(
   observe(leadership, tracker, new ClusterIdProposer(member, platform.uuid), readiness, logger)
   observe(rollback, lostWrites, diskSpace, check, autoJoin)
   observe(new LeaderMonitor({ member, diskSpace, check, log, clock }))
-  observe(new RemovalCheck(member, transport, electionTimeoutMs(settings), clock))
+  observe(new RemovalCheck(member, transport, electionTimeoutMs(settings), clock, fatal))
   const secondCluster = settings.guardsBootstrap
     ? new SecondClusterGuard({ member, settings, disk, platform, log, fatal })
     : null

@@ -24,6 +24,7 @@ function learner(told: { clusterId: string; absentAt: number }) {
     { position },
     1000,
     { now: () => world.now },
+    assert.ifError,
   )
   const isRemovedAt = async (now: number) => {
     world.now = now

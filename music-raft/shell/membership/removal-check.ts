@@ -47,6 +47,7 @@ export class RemovalCheck implements Observer {
   readonly #member: CheckedMember
   readonly #peers: Pick<Transport, 'position'>
   readonly #intervalMs: number
+  readonly #fatal: (error: unknown) => void
   readonly #clock: Pick<Clock, 'now'>
   /** When the others are asked, unless a leader makes contact first. At the start: at once. */
   #askAt = Number.NEGATIVE_INFINITY
@@ -58,7 +59,9 @@ export class RemovalCheck implements Observer {
     peers: Pick<Transport, 'position'>,
     intervalMs: number,
     clock: Pick<Clock, 'now'>,
+    fatal: (error: unknown) => void,
   ) {
+    this.#fatal = fatal
     this.#peers = peers
     this.#member = member
     this.#intervalMs = intervalMs
@@ -85,7 +88,8 @@ export class RemovalCheck implements Observer {
     const { leadership, membership, isOutside, raft } = member
     if (leadership.role === 'leader' || isOutside || membership.clusterId() === '') return
     const { voters, learners } = raft.configuration
-    for (const { id } of [...voters, ...learners]) if (id !== raft.id) void this.#ask(id)
+    for (const { id } of [...voters, ...learners])
+      if (id !== raft.id) this.#ask(id).catch(this.#fatal)
   }
 
   async #ask(id: NodeId): Promise<void> {

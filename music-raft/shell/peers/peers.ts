@@ -110,7 +110,9 @@ export class Peers {
   ): Promise<PositionInfo | null> {
     try {
       return (await this.find(id)?.position(timeoutMs, own)) ?? null
-    } catch {
+    } catch (error) {
+      // That is a defect here. Taken for a dead peer, it would make the start wait for ever, and say nothing.
+      if (error instanceof TypeError) throw error
       return null
     }
   }
