@@ -15,6 +15,7 @@ import { answerPreflight, shareWith } from './http/cors.ts'
 import { problem, refusal } from './http/error-response.ts'
 import type { JsonApi } from './http/json-api.ts'
 import type { Metrics } from './metrics.ts'
+import type { PeerBacklog } from './peer-status.ts'
 import type { NodeStatus } from './status.ts'
 import type { TraceRoute } from './traces/routes.ts'
 
@@ -33,6 +34,7 @@ export interface HttpDependencies {
   /** The response to `GET /about`. */
   readonly about: object
   status(): NodeStatus
+  readonly backlog: Pick<PeerBacklog, 'peersOf'>
   /** Why the process should be restarted. null: it is live. */
   livenessFailure(): Promise<string | null>
   readonly commands: NodeCommands
@@ -140,14 +142,14 @@ const ROUTES: Readonly<Record<string, (deps: HttpDependencies) => Promise<HttpRe
       ? { status: 200, body: { status: 'ready' } }
       : problem(503, 'NOT_READY', notReadyBecause)
   },
-  '/status': async ({ status }) => ({ status: 200, body: statusJson(status()) }),
+  '/status': async ({ status, backlog }) => ({ status: 200, body: statusJson(status(), backlog) }),
   '/metrics': async (deps) => {
     const metrics = await deps.metrics()
     return { status: 200, body: await metrics.text(), type: metrics.contentType }
   },
 }
 
-function statusJson(status: NodeStatus): object {
+function statusJson(status: NodeStatus, backlog: HttpDependencies['backlog']): object {
   const { raft, members, ...rest } = status
   return {
     id: raft.id,
@@ -170,7 +172,7 @@ function statusJson(status: NodeStatus): object {
     },
     recovering: raft.recovering,
     members,
-    peers: raft.peers,
+    peers: backlog.peersOf(raft),
     membershipIndex: raft.configurationIndex,
     transferTarget: raft.transferTarget,
     ...rest,

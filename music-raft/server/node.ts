@@ -37,6 +37,7 @@ import { startHttp } from './http.ts'
 import { orLastKnown } from './last-known.ts'
 import { withBoundedLists } from './lists.ts'
 import type { Metrics } from './metrics.ts'
+import { PeerBacklog } from './peer-status.ts'
 import { bindQueueService } from './queue-service.ts'
 import { Replica } from './replica.ts'
 import { EventCounts, type NodeStatus, statusOf } from './status.ts'
@@ -119,6 +120,8 @@ export async function openRaftNode(
     ...tracers.observers,
     ...observers,
   )
+  const backlog = new PeerBacklog(config)
+  node.observe({ ticked: () => backlog.note(member.raft) })
   if (config.GATEWAY_PAGE !== undefined) node.observe(pageHint(config.GATEWAY_PAGE, log))
   const verifyDisk = () => findDamage(disk.directory, () => member.raft.savedIndex, fileSystem)
   const saver = await StateSaver.open(data, disk.directory, {
@@ -197,6 +200,7 @@ export async function openRaftNode(
     about: about(config, commands, recorder !== null),
     commands,
     status,
+    backlog,
     livenessFailure,
     backup: async () => {
       await node.read().catch((error: unknown) => {
