@@ -6,6 +6,7 @@ import { NO_VOTE_TIMEOUT, PictureCluster } from '../../picture-2pc/test/cluster.
 import { Child, eventually } from '../child.ts'
 import { removeFolder, temporaryFolder } from '../leftovers.ts'
 import { freePorts } from '../ports.ts'
+import { NEWEST } from './releases.ts'
 
 /**
  * What a released build stored opens whole in every later one. There is an archive of both clusters for each release and
@@ -13,7 +14,17 @@ import { freePorts } from '../ports.ts'
  * while a delete of p3 was in doubt. That of e2acf5b has what was added to the format of d9225b2: the names of disks, and a
  * log entry of the kind REPEAT.
  */
-const RELEASED = ['520a455', 'd9225b2', 'e2acf5b', '83386c0', '970b523b', '3699c176', 'ec95a8b8']
+const RELEASED = [
+  '520a455',
+  'd9225b2',
+  'e2acf5b',
+  '83386c0',
+  '970b523b',
+  '3699c176',
+  'ec95a8b8',
+  'c5c72d9b',
+  '2521509a',
+]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
 
@@ -26,6 +37,8 @@ function unpack(commit: string, into: string): void {
 }
 
 describe('data of released builds', () => {
+  test('the newest release has an archive', () => assert(RELEASED.includes(NEWEST)))
+
   for (const commit of RELEASED) {
     test(`this build reads the pictures, likes and idempotency keys stored by release ${commit}, and settles its in-doubt transactions`, async () => {
       await using cluster = await PictureCluster.create({ env: NO_VOTE_TIMEOUT })

@@ -11,11 +11,13 @@ import { settled, TIMEOUTS } from '../../picture-2pc/test/crash-cluster.ts'
 import { type Child, eventually } from '../child.ts'
 import { sampleOf } from '../thorough.ts'
 import { build, older, ROOT } from './builds.ts'
+import { NEWEST } from './releases.ts'
 
 const MUSIC_MAIN = 'music-raft/server/main.js'
-/** The first release and the newest one. */
-const RELEASES = [...sampleOf(['970b523b', 'd9225b2'], 2)]
-const skip = ['520a455', ...RELEASES].map(build).find(Boolean) ?? false
+/** The newest release, and with THOROUGH=1 also the first one. */
+const RELEASES = [...sampleOf([NEWEST, 'd9225b2'], 2)]
+const WITHOUT_PLAY_TRACK = '970b523b'
+const skip = ['520a455', WITHOUT_PLAY_TRACK, ...RELEASES].map(build).find(Boolean) ?? false
 
 /** Stops the one of the two builds that runs, and starts the other. */
 async function swap(one: Child, other: Child | undefined): Promise<void> {
@@ -63,7 +65,7 @@ test('during a rolling upgrade, the new PlayTrack RPC is refused until all nodes
 }, async () => {
   await using cluster = await RaftCluster.create({ size: 3, env: LONG_TIMEOUTS })
   const [old, fresh] = [cluster.node(1), cluster.node(2)]
-  const before = older('970b523b', MUSIC_MAIN, old.child)
+  const before = older(WITHOUT_PLAY_TRACK, MUSIC_MAIN, old.child)
   for (const child of [before, fresh.child, cluster.node(3).child]) child.start()
   await Promise.all(cluster.nodes.map(ready))
   for (const id of ['a', 'b', 'c', 'd']) await fresh.add(id)
