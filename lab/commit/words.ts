@@ -222,7 +222,12 @@ function toldWords(
   }
   const text = `asked ${nodeWords(by).toLowerCase()} and `
   if (by !== COORDINATOR) {
-    const why = `The coordinator could not tell, but ${nodeWords(by).toLowerCase()} said ${decision}.`
+    const isPresumed = eventsOf(recording, transactionId, at).some(
+      (each) =>
+        'asked' in each && each.asked && each.by === COORDINATOR && each.decision === 'abort',
+    )
+    const source = isPresumed ? ', which the coordinator has presumed since (presumed abort)' : ''
+    const why = `The coordinator could not tell me, but ${nodeWords(by).toLowerCase()} said ${decision}${source}.`
     return { text, why, weight: 'main', rule: RULES.asked }
   }
   const label = labelOf(recording, transactionId)

@@ -42,7 +42,7 @@ export const inDoubt: CommitLesson = {
   needs:
     'All three must say yes to deleting the sun, and the coordinator must die before it decides. Later it needs its own disk.',
   learned:
-    'Nobody could decide alone: the coordinator might have decided to delete. Asking each other (cooperative termination) did not help, because all three were in doubt. The coordinator came back with no commit record, and no record means: keep it (presumed abort).',
+    'Nobody could decide alone: the coordinator might have decided to delete. Asking each other (cooperative termination) could not help while all three were in doubt. The coordinator came back with no commit record, and no record means: keep it (presumed abort).',
   without: {
     bug: 'P9-decides-by-itself',
     rule: 'A computer that is in doubt waits for the decision.',

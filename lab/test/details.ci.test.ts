@@ -302,7 +302,8 @@ test('lab: whenever the coordinator wakes, each line of doubt says who answered 
     assert.equal(ends.length, 3)
     assert.equal(ends[0]?.rule?.term, 'presumed abort')
     // The others may hear it from that node before the coordinator answers them.
-    for (const { text, rule } of ends) {
+    for (const { text, why = '', rule } of ends) {
+      assert.match(why, /\(presumed abort\)/)
       const isFromPeer = text.includes('asked node')
       assert.equal(rule?.term, isFromPeer ? 'cooperative termination' : 'presumed abort', text)
     }

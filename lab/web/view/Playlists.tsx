@@ -75,8 +75,13 @@ export function Playlists({ recording, at }: PlaylistsProps) {
         <span>★ new term (no-op)</span>
         <span>small number: term</span>
         <span class={peers.length === 0 ? 'unused' : ''}>
-          Node {leader.slice(1)}’s <i class="match-index" /> matchIndex <i class="next-index" />{' '}
-          nextIndex
+          Node {leader.slice(1)}’s{' '}
+          <span>
+            <i class="match-index" /> matchIndex
+          </span>{' '}
+          <span>
+            <i class="next-index" /> nextIndex
+          </span>
         </span>
       </p>
       <Titles cells={cells.filter(({ index }) => index >= first)} />
