@@ -11,7 +11,7 @@ import {
 } from './decision.ts'
 import { areTimesOfPlaying, isDuration, mayBeMinutes } from './duration.ts'
 import { fixesFor } from './guesses.ts'
-import { isAboutOther, type Match, matchOf, plainName, unitIn } from './headings.ts'
+import { isAboutOther, type Match, matchOf, mentionsSong, plainName, unitIn } from './headings.ts'
 import {
   columnName,
   columnOption,
@@ -105,7 +105,18 @@ function byHeading(field: Field, free: readonly number[], sample: Sample): Choic
   }
   if (best === similar && field === 'duration') return asDuration(best.at, sample)
   const isOpen = similar !== undefined && (best.kind === 'vague' || best.kind === 'unit')
-  return isOpen ? { at: best.at, rival: similar.at } : { at: best.at }
+  if (isOpen) return { at: best.at, rival: similar.at }
+  const wish = field === 'title' && best.kind === 'vague' ? songWishIn(free, sample) : undefined
+  return wish === undefined ? { at: best.at } : { at: best.at, rival: wish }
+}
+
+/** In the answers to a form, `Name` is the person, and a column such as `Song request` has the titles. */
+function songWishIn(free: readonly number[], sample: Sample): number | undefined {
+  return free.find((at) => {
+    const heading = sample.headings[at] ?? ''
+    const namesField = FIELDS.some((field) => matchOf(heading, field) !== null)
+    return !namesField && mentionsSong(heading) && areNames(valuesAt(sample, at))
+  })
 }
 
 /** A heading that is only similar, such as `Len`, needs a unit, or values that bear it out. */

@@ -53,6 +53,10 @@ const HINTS: Readonly<Record<Field, RegExp>> = {
   duration: /\bdur|length|dauer|duur|lang[de]|time\b/,
 }
 
+/** How a form asks for a song, as in `Song request` and `Musikwunsch`. Only advice uses it. */
+const SONG_WISH = /song(?!writer)|\b(?:track|tune|music|musik|lied|request|wish)|wunsch/
+const NO_SONG_WISH = /album|genre|playlist|\b(?:sort|by|ids?|number|type|status|notes?|comments?)\b/
+
 /** Headings in more languages. Only advice uses them, because the readings of lists never change. */
 const FOREIGN_NAMES: Readonly<Partial<Record<Field, readonly string[]>>> = {
   title: listed('piosenka, tytuł, utwór, kappale, skladba, şarkı, песня, 곡명, 제목, 曲名, 歌名'),
@@ -102,6 +106,15 @@ export function matchOf(heading: string, field: Field): Match | null {
 export function hintsAt(heading: string, field: Field): boolean {
   const name = plainName(heading)
   return HINTS[field].test(name) || FOREIGN_NAMES[field]?.includes(name) === true
+}
+
+/** Whether the heading speaks of the song, although it is no known name of the title. */
+export function mentionsSong(heading: string): boolean {
+  const name = plainName(heading)
+  if (NO_SONG_WISH.test(name)) return false
+  const isTitle = (word: string) =>
+    NAMES.title.includes(word) || FOREIGN_NAMES.title?.includes(word) === true
+  return SONG_WISH.test(name) || name.split(' ').some(isTitle)
 }
 
 export function isForeignHeading(text: string): boolean {

@@ -44,6 +44,9 @@ export const OF_TAGS: Numbering = {
 /** `[06]`, `(7)`, `[A1]`, `[1:02:03]`, and `[0??]` for a place that nobody knows. */
 const MARK = /^[[(][A-H]?[\d?][\d?:.]*[\])]\s*(?:[-–—.] )?(?=\S)/
 
+/** The number of a set and of a song in it, such as `01.2`. */
+const IN_SET = /^#?\d+[.:-]\d+\b/
+
 /** Takes the number off a name. It must get the names of a list in their order, each with the one that follows. */
 export type NumberRemover = (name: string, next: string) => string
 
@@ -100,14 +103,22 @@ function haveSeveral(names: readonly string[], number: RegExp, share: number): b
 /** Warns of a number that has stayed in a name, although it looks like that of a track. */
 export function doubtsAboutNumbers(written: readonly string[], read: readonly string[]): Advice[] {
   const areNumbered = haveSeveral(written, /^#?\d+\b/, 1 / 2)
+  const areInSets = haveSeveral(written, IN_SET, 1 / 4)
   const kept = read.find(
     (name, at) =>
       /^0\d+ | - \d\d - /.test(name) ||
+      (areInSets && keepsSetNumber(written[at] ?? '', name)) ||
       (areNumbered && name === written[at] && /^#?\d+\b/.test(name)),
   )
   if (kept === undefined) return []
   const reason = `the number in ${JSON.stringify(short(kept))} is read as a part of the name, because it does not count the songs`
   return [{ reason, fixes: [] }]
+}
+
+/** Whether the number, or its second half, has stayed: `01.2 Me` is read as `2 Me`. */
+function keepsSetNumber(written: string, read: string): boolean {
+  const number = IN_SET.exec(written)?.[0] ?? ''
+  return written.endsWith(read) && written.length - read.length < number.length
 }
 
 /** Each item with the one that follows it. */

@@ -197,6 +197,39 @@ for (const [what, list, said, ...expected] of [
   })
 }
 
+test('playlist import: if "Name" may be a person, it stays the title, and a warning offers the column of the songs', async () => {
+  const form = (heading: string) =>
+    `Timestamp,Name,${heading},Artist\n9:02,Mia,Blue,Me\n9:05,Tom,Red,You`
+  for (const heading of ['Song request', 'Which song should be played?', 'Musikwunsch', 'Tytuł']) {
+    const advice = await adviceOn(form(heading))
+    assert.ok(advice?.reason.includes(`"Name", but it may be "${heading}"`), heading)
+    assert.deepEqual(await songs(form(heading)), ['Mia / Me / 0', 'Tom / You / 0'])
+    assert.deepEqual(await songs(form(heading), advice?.fixes[1]), UNTIMED)
+  }
+  for (const heading of ['Album title', 'Songwriter', 'Requested by', 'Sort Name']) {
+    assert.doesNotMatch(`${(await adviceOn(form(heading)))?.reason}`, /the title is read/)
+  }
+})
+
+test('playlist import: the number of a set that stays in the artist, whole or half, gets a warning', async () => {
+  const list = (numbers: string) =>
+    numbers
+      .split(' ')
+      .map((number) => `${number} Me - Blue`)
+      .join('\n')
+  const warns = async (numbers: string) =>
+    (await open(list(numbers))).decision.warnings.some(({ reason }) =>
+      /^the number in/.test(reason),
+    )
+  for (const numbers of ['01.1 01.2 02.1', '01.1 01.2 01.3', '1.1 1.2 2.1']) {
+    assert.ok(await warns(numbers), numbers)
+  }
+  assert.equal((await songs(list('01.1 01.2 02.1')))[1], 'Blue / 2 Me / 0')
+  for (const numbers of ['01. 02. 03.', '1-01 1-02 2-01', '0:00 3:45 7:10']) {
+    assert.ok(!(await warns(numbers)), numbers)
+  }
+})
+
 test('playlist import: start offsets in a DJ mix and times of day are not read as durations', async () => {
   for (const times of [
     ['0:00', '3:45'],
