@@ -20,6 +20,9 @@ export const clientId = uuid()
 
 const reads = new MonotonicReads()
 
+/** The id of the cluster whose lists the page shows. It is set before they are shown. '': not known yet. */
+export const listedCluster = signal('')
+
 /**
  * Reads a page of a list that the leader has confirmed. Without a leader, reads the local list of this node, which may
  * be stale. Rejects if the node does not answer, or only with an older state than the page has seen.
@@ -40,6 +43,7 @@ export async function readList(
   const clusterId = headers.get('x-cluster-id') ?? ''
   const appliedIndex = Number(headers.get('x-applied-index'))
   if (!reads.accept({ clusterId, appliedIndex }, listed)) throw new Error('the node is behind')
+  if (clusterId !== '') listedCluster.value = clusterId
   return listed
 }
 

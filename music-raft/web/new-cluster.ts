@@ -1,7 +1,6 @@
 import { effect } from '@preact/signals'
 import { load } from './loader.ts'
 import { view } from './store.ts'
-import { forgetVotes, votes } from './voter.ts'
 import { doubtDone } from './writer.ts'
 
 /** A restore or a reset makes a new cluster, which may lack what the old one has confirmed. Call this once. */
@@ -12,7 +11,6 @@ export function watchClusterId(): void {
     if (clusterId === '' || clusterId === known) return
     if (known !== '') {
       doubtDone()
-      forgetVotes([...votes.peek().keys()])
       if (load.peek()?.running === false) load.value = null
     }
     known = clusterId

@@ -1,5 +1,6 @@
 import { batch, effect, signal } from '@preact/signals'
 import type { Track } from '../queue/track.ts'
+import { listedCluster } from './api.ts'
 import { history, queue } from './lists.ts'
 import {
   counted,
@@ -14,9 +15,12 @@ import {
 import { change } from './writer.ts'
 
 const KEY = 'votes'
+const CLUSTER_KEY = 'votes-cluster'
 
 /** This browser's votes that the cluster has confirmed. All its tabs of this page share them. */
-export const votes = signal<Votes>(stored())
+export const votes = signal<Votes>(votesIn(stored(KEY)))
+/** The id of the cluster that has counted them. '': an older release has stored them, or there are none. */
+let countedBy = stored(CLUSTER_KEY)
 /** The steps that are not answered yet. They are not stored, because a reload ends their retries. */
 const pending = signal<readonly { readonly id: string; readonly step: number }[]>([])
 
@@ -26,10 +30,18 @@ export function voteOn(id: string): number {
   return steps.reduce((sum, { step }) => sum + step, votes.value.get(id)?.count ?? 0)
 }
 
-/** Follows the other tabs, and forgets the votes of tracks that have left the queue. Call it once. */
+/** Follows the other tabs, and forgets the votes of another cluster, and of tracks that have left the queue. Call it once. */
 export function watchVotes(): void {
   addEventListener('storage', () => {
-    votes.value = stored()
+    votes.value = votesIn(stored(KEY))
+    countedBy = stored(CLUSTER_KEY)
+  })
+  effect(() => {
+    const cluster = listedCluster.value
+    if (cluster === '' || cluster === countedBy) return
+    const kept: Votes = countedBy === '' ? votes.peek() : new Map()
+    countedBy = cluster
+    store(kept)
   })
   effect(() => {
     const listed = queue.listed.value
@@ -74,15 +86,16 @@ function store(all: Votes): void {
   votes.value = all
   try {
     localStorage.setItem(KEY, votesText(all))
+    localStorage.setItem(CLUSTER_KEY, countedBy)
   } catch {
     // The browser may forbid storage. Then the votes are forgotten when the page is closed.
   }
 }
 
-function stored(): Votes {
+function stored(key: string): string {
   try {
-    return votesIn(localStorage.getItem(KEY) ?? '')
+    return localStorage.getItem(key) ?? ''
   } catch {
-    return new Map()
+    return ''
   }
 }
