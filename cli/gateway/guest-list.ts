@@ -47,7 +47,7 @@ export const GUEST_LIST: Readonly<Record<HalfName, readonly GuestRoute[]>> = {
   pictures: [
     ...PAGE,
     { ...READ, path: '/readyz' },
-    { ...READ, path: '/list', parameters: ['after', 'limit', 'contains'] },
+    { ...READ, path: '/list', parameters: ['after', 'limit', 'contains', 'search'] },
     { ...READ, path: '/transactions', parameters: ['limit'] },
     { ...READ, path: '/search/NAME' },
     { ...BYTES, path: '/picture/NAME' },

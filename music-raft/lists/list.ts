@@ -34,7 +34,7 @@ export async function openList(source: ListSource, options: ListOptions = {}): P
       let number = 0
       for await (const { line, song } of all) {
         number += 1
-        yield { number, line, bytes: text.bytes, ...(await trackOf(song, durations)) }
+        yield { number, line, bytes: text.bytes, ...trackOf(song, durations) }
       }
     }
     return { decision, rows: rows(entries), close }

@@ -1,3 +1,5 @@
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { checkNewTrack, InvalidRequest, MAX_ID_BYTES, utf8Length } from '../queue/validate.ts'
 import type { Decision, Field, Row } from './decision.ts'
 import { type Durations, secondsIn } from './duration.ts'
@@ -21,11 +23,11 @@ export interface Reading {
 type Outcome = Pick<Row, 'track' | 'problem'>
 
 /** Without an id, it is made of artist and title, so that a song that is loaded twice is queued once. */
-export async function trackOf(song: Entry['song'], durations: Durations): Promise<Outcome> {
+export function trackOf(song: Entry['song'], durations: Durations): Outcome {
   if (typeof song === 'string') return refused(song)
   const { title = '', artist = '', duration = '' } = song
   const name = artist === '' ? title : `${artist} - ${title}`
-  const id = song.id ?? (utf8Length(name) <= MAX_ID_BYTES ? name : await shortId(name))
+  const id = song.id ?? (utf8Length(name) <= MAX_ID_BYTES ? name : shortId(name))
   if ([id, title, artist].some((text) => text.includes('\ufffd'))) {
     return refused(
       'a character is damaged. If the list has another encoding, name it with --encoding',
@@ -41,16 +43,9 @@ export async function trackOf(song: Entry['song'], durations: Durations): Promis
   }
 }
 
-/** The SHA-256 of the name. A page from another machine gets `crypto.subtle` only over HTTPS, and else takes FNV-1a. */
-async function shortId(name: string): Promise<string> {
-  const bytes = new TextEncoder().encode(name)
-  if (crypto.subtle === undefined) {
-    const step = (hash: bigint, byte: number) =>
-      BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n)
-    return bytes.reduce(step, 0xcbf29ce484222325n).toString(16)
-  }
-  const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', bytes))
-  return Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('')
+/** The SHA-256 of the name. A page over plain HTTP, as in a room, has no `crypto.subtle`. */
+function shortId(name: string): string {
+  return bytesToHex(sha256(utf8ToBytes(name)))
 }
 
 function refused(problem: string): Outcome {

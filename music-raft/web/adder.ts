@@ -1,7 +1,8 @@
 import { countText } from '../../common/web/model/time-format.ts'
+import type { Track } from '../queue/track.ts'
 import type { NewTrack } from '../queue/validate.ts'
 import { queue, readQueue } from './lists.ts'
-import { positionOfSong } from './model/search.ts'
+import { sameSong, similarSong } from './model/search.ts'
 import { newSongId } from './new-song.ts'
 import { forgetVotes } from './voter.ts'
 import { change } from './writer.ts'
@@ -15,19 +16,24 @@ const COMPARED = 20_000
 let earlier: Promise<unknown> = Promise.resolve()
 
 /**
- * Adds a track. Resolves with a sentence if it is queued already, and otherwise with ''. The cluster compares only ids,
- * so the page looks for the same song under another id, unless the viewer has chosen the id.
+ * Adds a track. Resolves with a sentence if it or a similar song is queued already, and otherwise with ''. The cluster
+ * compares only ids, so the page looks for the same song under another id, unless the viewer has chosen the id.
  */
 export async function addTrack(track: NewTrack, hasOwnId: boolean): Promise<string> {
   const { id, title } = track
-  const looked = Promise.all([hasOwnId ? null : positionOf(track), earlier])
+  const looked = Promise.all([hasOwnId ? [] : queuedTracks(), earlier])
   earlier = looked.then(() => undefined)
-  const [position] = await looked
-  if (position !== null) return `“${title}” is already queued, at place ${countText(position)}.`
+  const [tracks] = await looked
+  const same = sameSong(tracks, track)
+  if (same !== null) return `“${title}” is already queued, at place ${countText(same.position)}.`
   const write = await change({ rpc: 'AddTrack', body: { ...track }, words: 'Add', subject: title })
   if (write.state === 'done') {
     forgetVotes([id])
     newSongId.value = id
+    const similar = similarSong(tracks, track)
+    if (similar !== null) {
+      return `Added. A similar song, “${similar.track.title}”, is at place ${countText(similar.position)}.`
+    }
   }
   if (write.code !== 'ALREADY_QUEUED') return ''
   return hasOwnId
@@ -35,9 +41,9 @@ export async function addTrack(track: NewTrack, hasOwnId: boolean): Promise<stri
     : `“${title}” is already queued.`
 }
 
-async function positionOf(track: NewTrack): Promise<number | null> {
+async function queuedTracks(): Promise<readonly Track[]> {
   const listed = await readQueue(AbortSignal.timeout(LOOK_MS), COMPARED).catch(() =>
     queue.listed.peek(),
   )
-  return positionOfSong(listed?.items ?? [], track)
+  return listed?.items ?? []
 }

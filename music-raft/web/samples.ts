@@ -11,7 +11,7 @@ const SAMPLES = [
 
 /** Adds some songs, for a viewer who has none at hand. They have the same ids on every page, so each is queued once. */
 export async function addSamples(): Promise<void> {
-  const read = await Promise.all(SAMPLES.map((song) => trackOfForm({ ...song, id: '' })))
+  const read = SAMPLES.map((song) => trackOfForm({ ...song, id: '' }))
   const tracks = read.filter((track) => typeof track !== 'string')
   await loadTracks({ name: 'Sample songs', tracks, decision: { countsRows: false, columns: {} } })
 }

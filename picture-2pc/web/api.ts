@@ -66,9 +66,9 @@ function machineOf({ processors, processor, node_js: nodeJs }: Record<string, un
 }
 
 /** The next pictures after a name, with the participants that hold them. Rejects if nobody answers. */
-export async function list(after: string, limit: number, contains: string): Promise<ListPage> {
+export async function list(after: string, limit: number, text: string): Promise<ListPage> {
   const query = new URLSearchParams({ after, limit: String(limit) })
-  if (contains !== '') query.set('contains', contains)
+  if (text !== '') query.set('search', text)
   const response = await get(`list?${query}`)
   if (!response.ok) throw new Error(await sentenceOf(response))
   const next = response.headers.get('x-next-after')
@@ -89,6 +89,16 @@ export async function search(name: string): Promise<Omit<Picture, 'generation'> 
     nodes: textsOf(nodes),
     silent: textsOf(unreachable),
   }
+}
+
+/** Whether the picture of this name has the bytes with this SHA-256. Null: there is none, or no answer. */
+export async function hasBytes(name: string, sha256: Uint8Array): Promise<boolean | null> {
+  const answer = await get(`download/${path(name)}`, 'HEAD').catch(() => null)
+  const etag = answer?.ok === true ? answer.headers.get('etag') : null
+  if (etag === null) return null
+  // The ETag is the hash in base64url.
+  const base64 = btoa(String.fromCharCode(...sha256))
+  return etag.includes(base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''))
 }
 
 /** The transactions that the coordinator remembers, newest first. */

@@ -124,6 +124,15 @@ export function lookFor(text: string): void {
   void reload()
 }
 
+/** Whether there seems to be a picture of this name. Only an upload can tell for certain. */
+export async function seemsTaken(filename: string): Promise<boolean> {
+  const name = filename.normalize('NFC')
+  const { pictures, complete } = listed.peek()
+  if (pictures.some((picture) => picture.name === name)) return true
+  if (complete && contains.peek() === '') return false
+  return (await search(name).catch(() => null)) !== null
+}
+
 /** Shows a picture that this page has just uploaded before all others. `rewind`: also scrolls there. */
 export function showFirst(filename: string, rewind: boolean): void {
   const name = filename.normalize('NFC') // as the coordinator stores it

@@ -1,9 +1,12 @@
+import { bytesToHex } from '@noble/hashes/utils.js'
 import { signal } from '@preact/signals'
-import { allAnswer, type Change, change, newKey } from './api.ts'
+import { allAnswer, type Change, change, hasBytes, newKey } from './api.ts'
 import { facts } from './cluster.ts'
-import { listed, renew, showFirst, touch } from './gallery.ts'
+import { canBeRead, sha256Of } from './file-bytes.ts'
+import { renew, seemsTaken, showFirst, touch } from './gallery.ts'
 import {
   afterUnknown,
+  FILE_GONE,
   isSettled,
   type RequestState,
   type Result,
@@ -16,7 +19,7 @@ import { bytesText } from './model/words.ts'
 /** A request of this page, and its state. */
 export interface PictureRequest extends Change {
   readonly id: number
-  /** If its name is taken, the upload gets another one. Many phones give all their photos the same name. */
+  /** If other bytes have its name, the upload gets another one. Many phones give all their photos the same name. */
   readonly mayRename: boolean
   readonly state: RequestState
   /** How its last attempt has ended. Null before that. */
@@ -31,7 +34,7 @@ const KEPT = 200
 const POLL_MS = 1000
 /** An upload is given up when this many attempts have failed although all nodes answer. */
 const MAX_ATTEMPTS = 5
-/** With so many random hexadecimal digits, a new name is as good as certainly free. */
+/** With so many hexadecimal digits of its hash, no other file gets the same new name by chance. */
 const TAG_DIGITS = 8
 
 export const requests = signal<readonly PictureRequest[]>([])
@@ -112,7 +115,7 @@ async function uploadAll(): Promise<void> {
     requests.value.findLast(({ kind, state }) => kind === 'upload' && state.kind === 'queued')
   let isFirstStored = true
   for (let next = oldest(); next !== undefined; next = oldest()) {
-    const ended = await (next.mayRename ? uploadUnderFreeName(next) : upload(next))
+    const ended = await uploadUnlessPresent(next, next.mayRename)
     if (ended === null) continue
     if (hasSucceeded(ended.state)) {
       showFirst(ended.filename, isFirstStored)
@@ -128,17 +131,37 @@ async function uploadAll(): Promise<void> {
 /** A request after an attempt. */
 type Ended = PictureRequest & { readonly state: Result }
 
-/** A name that the gallery shows is not even tried, which saves sending the file twice. Null as for `upload`. */
-async function uploadUnderFreeName(request: PictureRequest): Promise<Ended | null> {
-  // An earlier attempt may have stored this very file. Only its own name and key can find that out.
-  const isTaken =
-    request.last === null && listed.peek().pictures.some(({ name }) => name === request.filename)
-  if (!isTaken) {
+/**
+ * If the name is taken, the bytes decide. The same ones are there already. Others get a name that is made of their
+ * hash, so a file that is chosen again finds itself under that name. Null as for `upload`.
+ */
+async function uploadUnlessPresent(
+  request: PictureRequest,
+  mayRename: boolean,
+): Promise<Ended | null> {
+  markBegun(request)
+  // Looking first saves a guest from sending the file twice. But an earlier attempt may have stored this very file,
+  // and only its key can find that out.
+  const looksFirst = request.mayRename && request.last === null
+  let known = looksFirst && (await seemsTaken(request.filename)) ? await compare(request) : null
+  if (known === null) {
     const ended = await upload(request)
-    if (ended === null || !wouldReplace(ended.state)) return ended
+    if (ended === null || request.nodes !== null || !wouldReplace(ended.state)) return ended
+    known = await compare(request)
+    if (known === null || !(known.isSame || mayRename)) return ended
   }
-  const filename = otherName(request.filename, newKey().slice(0, TAG_DIGITS))
-  return upload({ ...request, filename, key: newKey(), last: null })
+  if (known.isSame) return endedAs(request, { kind: 'present' })
+  if (!mayRename) return upload(request)
+  const filename = otherName(request.filename, known.tag)
+  return uploadUnlessPresent({ ...request, filename, key: newKey(), last: null }, false)
+}
+
+/** Compares the file with the stored picture of its name. Null: one of them cannot be read. */
+async function compare({ file, filename }: PictureRequest) {
+  const hash = file !== null && (await canBeRead(file)) ? await sha256Of(file) : null
+  if (hash === null) return null
+  const isSame = await hasBytes(filename, hash)
+  return isSame === null ? null : { isSame, tag: bytesToHex(hash).slice(0, TAG_DIGITS) }
 }
 
 /** While a node is away, this upload waits, and with it all later ones. Null: the viewer has cancelled it meanwhile. */
@@ -164,15 +187,29 @@ async function upload(request: PictureRequest): Promise<Ended | null> {
 async function attempt(before: PictureRequest): Promise<Ended> {
   // The coordinator would repeat an abort for its key. In every other case, the key keeps a change from being made twice.
   const request = before.last?.kind === 'aborted' ? { ...before, key: newKey() } : before
+  markBegun(request)
   const result =
-    tooLarge(request) ?? (await change(request, (state) => replace({ ...request, state })))
-  const state = before.last?.kind === 'unknown' ? afterUnknown(result) : result
+    (await obstacleTo(request)) ??
+    (await change(request, (state) => replace({ ...request, state })))
+  return endedAs(request, before.last?.kind === 'unknown' ? afterUnknown(result) : result)
+}
+
+/** An upload whose file is being read no longer waits, so `cancelWaiting` leaves it alone. */
+function markBegun(request: PictureRequest): void {
+  if (request.file === null) return
+  replace({ ...request, state: { kind: 'sending', sent: 0, total: request.file.size } })
+}
+
+function endedAs(request: PictureRequest, state: Result): Ended {
   return { ...request, state, last: state, endedAt: Date.now() }
 }
 
-function tooLarge({ file }: PictureRequest): Result | null {
+/** Why the file is not even sent. */
+async function obstacleTo({ file }: PictureRequest): Promise<Result | null> {
+  if (file === null) return null
+  if (!(await canBeRead(file))) return FILE_GONE
   const most = facts.value.maxPictureBytes
-  if (file === null || most === null || file.size <= most) return null
+  if (most === null || file.size <= most) return null
   const sentence = `It is larger than the ${bytesText(most)} that are accepted; it was not sent.`
   return { kind: 'refused', code: 'PICTURE_TOO_LARGE', sentence }
 }

@@ -47,7 +47,9 @@ export async function readPlaylist(
     return { kind: 'understood', decision: list.decision, ...rows }
   } catch (error) {
     const { reason, fixes, headings } =
-      error instanceof ListRefused ? error : new ListRefused('the file cannot be read')
+      error instanceof ListRefused
+        ? error
+        : new ListRefused('the file cannot be read. Choose it again')
     return { kind: 'refused', reason, fixes, headings }
   }
 }

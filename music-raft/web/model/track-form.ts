@@ -18,7 +18,7 @@ export interface TrackForm {
 }
 
 /** The track of a form, or what is wrong with it. The nodes check it again. */
-export async function trackOfForm(form: TrackForm): Promise<NewTrack | string> {
+export function trackOfForm(form: TrackForm): NewTrack | string {
   const id = form.id.trim()
   const title = form.title.trim()
   const artist = form.artist.trim()
@@ -31,7 +31,7 @@ export async function trackOfForm(form: TrackForm): Promise<NewTrack | string> {
   if (duration === null) return 'The length is not valid: write 3:05, or a number of seconds'
   if (duration > MAX_DURATION) return 'The length is more than a day'
   const song = { title, artist, ...(id === '' ? {} : { id }) }
-  const { track } = await trackOf(song, durationsLike([], 'seconds', null))
+  const { track } = trackOf(song, durationsLike([], 'seconds', null))
   return track === null ? 'A character is damaged' : { ...track, duration }
 }
 

@@ -42,7 +42,7 @@ export function AddTrack() {
   const submit = async (event: Event) => {
     event.preventDefault()
     const id = asksForId ? form.id.trim() : ''
-    const track = await trackOfForm({ ...form, id })
+    const track = trackOfForm({ ...form, id })
     setProblem(typeof track === 'string' ? track : '')
     if (typeof track === 'string') return
     setForm({ ...EMPTY, artist: form.artist })

@@ -1,6 +1,7 @@
 import type { Request, Response } from 'express'
 import { CodedError } from '../../../common/errors.ts'
 import { refuseMisspelled } from '../../../common/http/misspelled.ts'
+import { searchText } from '../../../common/search-text.ts'
 import { pictureName } from '../../shell/picture-name.ts'
 import { encodeTarget } from '../../shell/wire.ts'
 import { listLimit, MAX_LISTED, single } from './answers.ts'
@@ -16,7 +17,7 @@ export function listPictures({ participants }: HttpDependencies) {
   return async (request: Request, response: Response) => {
     const after = single('after', request.query['after']) ?? ''
     const limit = listLimit(request) ?? MAX_LISTED
-    const wanted = nameFilter(single('contains', request.query['contains']))
+    const wanted = nameFilter(request)
     const asked = { after, limit: wanted === null ? limit : SEARCHED }
     const { pictures, complete, unreachable } = await nextPictures(participants, asked)
     const found = wanted === null ? pictures : pictures.filter(([name]) => wanted(name))
@@ -55,16 +56,24 @@ export async function nextPictures(
 }
 
 /**
- * A test whether a name contains a text, in small or capital letters. Null: every name does. Throws CodedError
- * INVALID_ARGUMENT.
+ * A test whether a name has the texts of `contains`, in small or capital letters, and of `search`, in plain letters.
+ * Null: every name does. Throws CodedError INVALID_ARGUMENT.
  */
-function nameFilter(text: string | null): ((name: string) => boolean) | null {
-  if (text === null || text === '') return null
+function nameFilter(request: Request): ((name: string) => boolean) | null {
+  const contained = wantedText(request, 'contains').normalize('NFC').toLowerCase()
+  const searched = searchText(wantedText(request, 'search'))
+  if (contained === '' && searched === '') return null
+  return (name) =>
+    name.toLowerCase().includes(contained) &&
+    (searched === '' || searchText(name).includes(searched))
+}
+
+function wantedText({ query }: Request, parameter: string): string {
+  const text = single(parameter, query[parameter]) ?? ''
   if (text.length > 255) {
-    throw new CodedError('INVALID_ARGUMENT', 'contains may have at most 255 characters')
+    throw new CodedError('INVALID_ARGUMENT', `${parameter} may have at most 255 characters`)
   }
-  const wanted = text.normalize('NFC').toLowerCase()
-  return (name) => name.toLowerCase().includes(wanted)
+  return text
 }
 
 interface ListedPicture {

@@ -41,10 +41,22 @@ export type Result =
       readonly failed: readonly { readonly node: string; readonly code: string }[]
       readonly noPicture?: true
     }
+  /** A picture with the name and the bytes of this upload is stored already. */
+  | { readonly kind: 'present' }
   /** It took no effect. */
   | { readonly kind: 'refused'; readonly code: string; readonly sentence: string }
   /** It is not known whether it took effect. */
   | { readonly kind: 'unknown'; readonly why: string }
+
+/** The browser cannot read the file any more. Another attempt would not help. */
+export const FILE_GONE: Result = {
+  kind: 'refused',
+  code: 'FILE_GONE',
+  sentence: 'The file was moved, changed or deleted. Choose it again.',
+}
+
+/** The same after an attempt whose outcome is unknown. */
+export const FILE_GONE_SINCE: Result = unknown('the file was moved, changed or deleted meanwhile')
 
 /** The gateway and the nodes give these errors only before they change anything. No other error proves that. */
 const NO_EFFECT: ReadonlySet<string> = new Set([
@@ -110,6 +122,7 @@ export function unknown(why: string): Result {
  * so it holds for both attempts. A refusal says nothing about the first one.
  */
 export function afterUnknown(retry: Result): Result {
+  if (retry === FILE_GONE) return FILE_GONE_SINCE
   if (retry.kind === 'refused') {
     return unknown(`an earlier attempt may have worked; now ${reasonWords(retry.code)}`)
   }

@@ -1,6 +1,7 @@
 import { reasonWords } from '../../shell/reason-words.ts'
 import {
   type AnsweredVote,
+  FILE_GONE_SINCE,
   isSettled,
   provesNoEffect,
   type RequestState,
@@ -37,9 +38,14 @@ export function mayTryAgain(state: RequestState): boolean {
   return state.kind === 'aborted' || (state.kind === 'refused' && PASSING.has(state.code))
 }
 
+/** Whether the outcome is unknown, and the request can be sent again to find it out. */
+export function mayAskAgain(state: RequestState): boolean {
+  return state.kind === 'unknown' && state !== FILE_GONE_SINCE
+}
+
 /** Whether the upload of a transaction ended like this only because a node was away or busy. */
 export function isWorthWaiting(result: Result): boolean {
-  if (result.kind === 'unknown') return true
+  if (result.kind === 'unknown') return mayAskAgain(result)
   const reasons = result.kind === 'aborted' ? result.votes.map(({ reason }) => reason) : []
   if (result.kind === 'refused') reasons.push(result.code)
   return mayTryAgain(result) && !reasons.includes('DISK_FULL') && !reasons.includes('DATA_DIR_LOST')
@@ -76,9 +82,12 @@ function stateText(state: RequestState, isTransaction: boolean): string {
       return `Aborted: ${whyAborted(state.votes)}`
     case 'done':
       return doneText(state)
+    case 'present':
+      return 'Already there, with the same bytes'
     case 'refused':
       return `Refused: ${state.sentence}`
     case 'unknown':
+      if (!mayAskAgain(state)) return `Outcome not known: ${state.why}. Choose it again.`
       return `Outcome not known: ${state.why}. ${
         isTransaction ? 'You can safely ask again.' : 'If you ask again, it may happen twice.'
       }`

@@ -4,7 +4,7 @@ import { Dialog } from '../../../common/web/view/Dialog.tsx'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import { Button, UserText } from '../../../common/web/view/parts.tsx'
 import { isSettled, type RequestState, wouldReplace } from '../model/answers.ts'
-import { hasFailed, isUnknown, mayTryAgain, outcomeText } from '../model/outcome.ts'
+import { hasFailed, isUnknown, mayAskAgain, mayTryAgain, outcomeText } from '../model/outcome.ts'
 import {
   askAgain,
   cancelWaiting,
@@ -152,6 +152,7 @@ const ICONS: Readonly<Record<RequestState['kind'], IconName>> = {
   committed: 'check',
   aborted: 'cross',
   done: 'check',
+  present: 'check',
   refused: 'cross',
   unknown: 'question',
 }
@@ -191,9 +192,9 @@ function RequestRow({ request }: { readonly request: PictureRequest }) {
         {state.kind === 'sending' && (
           <progress max={state.total} value={state.sent} aria-label={`Sending ${filename}`} />
         )}
-        {state.kind === 'unknown' && <Button onClick={() => askAgain(id)}>Ask again</Button>}
+        {mayAskAgain(state) && <Button onClick={() => askAgain(id)}>Ask again</Button>}
         {mayTryAgain(state) && <Button onClick={() => askAgain(id)}>Try again</Button>}
-        {wouldReplace(state) && !server.value.isGuest && (
+        {(wouldReplace(state) || state.kind === 'present') && !server.value.isGuest && (
           <Button onClick={() => askAgain(id, true)}>Replace it</Button>
         )}
       </div>

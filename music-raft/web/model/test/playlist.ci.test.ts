@@ -39,7 +39,7 @@ test('playlist import: invalid rows are skipped and counted, and the file is cut
 test('playlist import: a file that cannot be read is refused', async () => {
   const stream = () => new ReadableStream({ pull: (control) => control.error(new Error('gone')) })
   const list = await readPlaylist({ name: 'folder', stream }, {}, new AbortController().signal)
-  assert.equal(list.kind === 'refused' && list.reason, 'the file cannot be read')
+  assert.equal(list.kind === 'refused' && list.reason, 'the file cannot be read. Choose it again')
 })
 
 test('playlist import: advice shown on the page mentions no command-line option', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { catalogue } from '../../../../common/errors.ts'
 import { type Change, MAX_OPEN, MAX_SETTLED, Outbox, outcomeOf } from '../outbox.ts'
-import { positionOfSong, searcher } from '../search.ts'
+import { sameSong, searcher } from '../search.ts'
 import { secondsOf, trackOfForm } from '../track-form.ts'
 
 const ADD: Change = { rpc: 'AddTrack', body: { id: 'a' }, words: 'Add', subject: 'a' }
@@ -135,24 +135,24 @@ test('queue page: search returns the tracks whose title or artist contain all th
 
 test('queue page: form input is parsed into a track, or gives a validation error', async () => {
   const form = { id: ' x ', title: ' <b>T</b> ', artist: '', duration: '3:05' }
-  assert.deepEqual(await trackOfForm(form), {
+  assert.deepEqual(trackOfForm(form), {
     id: 'x',
     title: '<b>T</b>',
     artist: '',
     duration: 185,
   })
-  assert.deepEqual(await trackOfForm({ id: ' ', title: 'T', artist: 'A', duration: '' }), {
+  assert.deepEqual(trackOfForm({ id: ' ', title: 'T', artist: 'A', duration: '' }), {
     id: 'A - T',
     title: 'T',
     artist: 'A',
     duration: 0,
   })
-  assert.match(String(await trackOfForm({ ...form, title: '\ufffd' })), /damaged/)
-  assert.match(String(await trackOfForm({ ...form, title: '' })), /title is missing/)
-  assert.match(String(await trackOfForm({ ...form, title: 'ü'.repeat(257) })), /512 bytes/)
-  assert.match(String(await trackOfForm({ ...form, id: 'ü'.repeat(65) })), /128 bytes/)
-  assert.match(String(await trackOfForm({ ...form, duration: '3:99' })), /length is not/)
-  assert.match(String(await trackOfForm({ ...form, duration: '999999' })), /more than a day/)
+  assert.match(String(trackOfForm({ ...form, title: '\ufffd' })), /damaged/)
+  assert.match(String(trackOfForm({ ...form, title: '' })), /title is missing/)
+  assert.match(String(trackOfForm({ ...form, title: 'ü'.repeat(257) })), /512 bytes/)
+  assert.match(String(trackOfForm({ ...form, id: 'ü'.repeat(65) })), /128 bytes/)
+  assert.match(String(trackOfForm({ ...form, duration: '3:99' })), /length is not/)
+  assert.match(String(trackOfForm({ ...form, duration: '999999' })), /more than a day/)
   assert.deepEqual(['', '90', '1:02:03', 'x', '-1'].map(secondsOf), [0, 90, 3723, null, null])
 })
 
@@ -189,6 +189,6 @@ test('queue page: the duplicate check matches the whole title and artist, ignori
     { id: '1', title: 'Retry', artist: 'Others' },
     { id: '2', title: 'Retry', artist: 'The  Followers' },
   ]
-  assert.equal(positionOfSong(tracks, { id: 'x', title: 'RETRY', artist: 'the followers' }), 2)
-  assert.equal(positionOfSong(tracks, { id: 'x', title: 'Re', artist: 'Others' }), null)
+  assert.equal(sameSong(tracks, { id: 'x', title: 'RETRY', artist: 'the followers' })?.position, 2)
+  assert.equal(sameSong(tracks, { id: 'x', title: 'Re', artist: 'Others' }), null)
 })
