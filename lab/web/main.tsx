@@ -1,6 +1,6 @@
 import '../../common/web/style/index.css'
 import './style/index.css'
-import { render } from 'preact'
+import { showPage } from '../../common/web/show-page.ts'
 import { initTheme } from '../../common/web/theme.ts'
 import { beginDrops, beginKeys, beginTime, openAddress, Page } from './view/Page.tsx'
 
@@ -11,4 +11,4 @@ beginTime()
 beginKeys()
 beginDrops()
 const app = document.getElementById('app')
-if (app !== null) render(<Page />, app)
+if (app !== null) showPage(Page, app)

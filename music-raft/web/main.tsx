@@ -1,6 +1,6 @@
 import '../../common/web/style/index.css'
 import './style/index.css'
-import { render } from 'preact'
+import { showPage } from '../../common/web/show-page.ts'
 import { initTheme } from '../../common/web/theme.ts'
 import { startClock } from '../../common/web/view/use-now.ts'
 import { fetchAbout } from './about.ts'
@@ -13,5 +13,5 @@ void fetchAbout().then(() => {
   const app = document.getElementById('app')
   if (app === null) return // too-old.js has taken its place
   initPage()
-  render(<Page />, app)
+  showPage(Page, app)
 })

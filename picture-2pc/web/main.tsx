@@ -1,6 +1,6 @@
 import '../../common/web/style/index.css'
 import './style/index.css'
-import { render } from 'preact'
+import { showPage } from '../../common/web/show-page.ts'
 import { initTheme } from '../../common/web/theme.ts'
 import { startClock } from '../../common/web/view/use-now.ts'
 import { beginListening, fetchFacts } from './cluster.ts'
@@ -22,5 +22,5 @@ void fetchFacts().then(() => {
     if (begunAnew) void reload()
     touch(touched, others)
   })
-  render(<Page />, app)
+  showPage(Page, app)
 })

@@ -7,7 +7,7 @@ import type { Transaction } from './transaction.ts'
 export function lineOf({ node, what }: Moment, { filename }: Transaction): string {
   switch (what.kind) {
     case 'began':
-      return `${node} begins the ${what.operation} of ${filename}.`
+      return `${node} begins the ${what.operation} of “${filename}”.`
     case 'message': {
       const { direction, type, from, to } = what
       return direction === 'sent'

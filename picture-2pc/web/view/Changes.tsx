@@ -59,9 +59,12 @@ export function Changes({ after = 0 }: { readonly after?: number }) {
       )}
       {/* Screen readers read out the results, but not the progress of an upload. */}
       <p class="visually-hidden" role="status">
-        {settled !== undefined &&
-          isSettled(settled.state) &&
-          `${ACTS[settled.kind]} ${settled.filename}: ${outcomeText(settled.state, settled.nodes === null)}`}
+        {settled !== undefined && isSettled(settled.state) && (
+          <>
+            {ACTS[settled.kind]} <bdi>{settled.filename}</bdi>:{' '}
+            {outcomeText(settled.state, settled.nodes === null)}
+          </>
+        )}
       </p>
     </>
   )

@@ -1,0 +1,27 @@
+import type { Page } from 'playwright-core'
+
+/** How a translator treats the text nodes of an element: it replaces each, wraps each, or first joins neighbours. */
+export type Manner = 'replace' | 'wrap' | 'join'
+
+/** A stand-in for a browser's translator, which follows the page. Its language is English in capital letters. */
+export async function translate(page: Page, manner: Manner): Promise<void> {
+  await page.evaluate(`setInterval(() => {
+    for (const parent of document.querySelectorAll('#app :not(font, font *, option)')) {
+      if (parent.closest('[translate]')?.getAttribute('translate') === 'no') continue
+      const texts = () => [...parent.childNodes].filter((node) => node instanceof Text && node.data.trim() !== '')
+      if (${manner === 'join'} && texts().length > 0) parent.normalize()
+      for (const text of texts()) {
+        const font = document.createElement('font')
+        font.style.textTransform = 'uppercase'
+        text.replaceWith(font)
+        font.append(${manner === 'wrap'} ? text : text.data)
+      }
+    }
+  }, 50)`)
+}
+
+/** All that the stand-in has translated. */
+export async function translatedText(page: Page): Promise<string> {
+  await page.waitForTimeout(200)
+  return (await page.locator('font').allTextContents()).join('\n')
+}
