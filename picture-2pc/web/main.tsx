@@ -1,7 +1,7 @@
 import '../../common/web/style/index.css'
 import './style/index.css'
-import { showPage } from '../../common/web/show-page.ts'
 import { initTheme } from '../../common/web/theme.ts'
+import { showPage } from '../../common/web/view/show-page.ts'
 import { startClock } from '../../common/web/view/use-now.ts'
 import { beginListening, fetchFacts } from './cluster.ts'
 import { reload, renew, touch } from './gallery.ts'
