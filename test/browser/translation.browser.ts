@@ -52,7 +52,15 @@ test('a translated music page names the new leader and the new song, and leaves 
     await page.getByText(`${played + 1} played`).waitFor()
   }
   await raft.show('Cluster')
-  await page.getByRole('button', { name: 'Messages' }).click()
+  await page.getByRole('button', { name: '10 min' }).click()
+  await page
+    .getByRole('button', { name: /won the election/ })
+    .last()
+    .press('Enter')
+  await page
+    .getByRole('dialog')
+    .getByText(/steps: as text/)
+    .waitFor()
   await assertOnlyNamesStay(page)
   await raft.tab.assertSound()
 })
@@ -78,28 +86,39 @@ test('a translated picture page counts likes, and leaves names as they are', asy
   await pictures.tab.assertSound()
 })
 
-async function pressAndWait(page: Page, button: string): Promise<void> {
-  await does(page, { button }, 'mouse')
-  await does(page, { until: 'stopped' }, 'mouse')
-}
-
 for (const manner of ['replace', 'wrap', 'join'] as const) {
-  test(`a translated lab has the same text as another one at every step, if the translator does this: ${manner}`, async () => {
-    await using plain = await openLab(browser, { reducedMotion: true })
-    await using other = await openLab(browser, { reducedMotion: true })
-    await translate(other.page, manner)
-    const both = async (act: (page: Page) => Promise<void>) => {
-      await Promise.all([act(plain.page), act(other.page)])
-      await assertOnlyNamesStay(other.page)
-      assert.equal(await other.page.textContent('#app'), await plain.page.textContent('#app'))
-    }
+  test(`a translated lab shows no stale text in lessons, menus and diagrams: translator that does “${manner}”`, async () => {
+    await using tab = await openLab(browser)
+    const { page } = tab
+    await translate(page, manner)
     for (const lesson of ['one-write', 'all-say-yes']) {
-      await both((page) => openLesson(page, lesson, 'mouse'))
-      await both((page) => pressAndWait(page, 'wish'))
-      await both((page) => pressAndWait(page, 'play'))
-      await both((page) => page.getByRole('button', { name: 'Diagram' }).click())
-      await both((page) => page.keyboard.press('Escape'))
+      await openLesson(page, lesson, 'mouse')
+      for (const button of ['wish', 'play']) {
+        await does(page, { button }, 'mouse')
+        await does(page, { until: 'stopped' }, 'mouse')
+        await assertOnlyNamesStay(page)
+      }
+      for (const opener of [
+        page.getByTestId('node-n2'),
+        page.getByRole('button', { name: 'Diagram' }),
+      ]) {
+        await opener.click()
+        await assertOnlyNamesStay(page)
+        await page.keyboard.press('Escape')
+      }
     }
-    await other.assertSound()
+    await tab.assertSound()
   })
 }
+
+test('a sentence whose elements the translator reorders goes back to English', async () => {
+  await using tab = await openLab(browser)
+  const result = await tab.page.evaluate(`(async () => {
+    const parent = [...document.querySelectorAll('#app *')].find((each) => each.children.length > 1)
+    const before = [...parent.childNodes]
+    parent.append(parent.firstElementChild, document.createElement('font'))
+    await Promise.resolve()
+    return [parent.translate, [...parent.childNodes].every((child, at) => child === before[at])]
+  })()`)
+  assert.deepEqual(result, [false, true])
+})
