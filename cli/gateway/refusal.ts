@@ -2,7 +2,7 @@ import { CodedError } from '../../common/errors.ts'
 import type { HttpResponse } from '../../common/http/response.ts'
 
 /** The errors that only a gateway has: their status, whether a retry makes sense, and their sentence. */
-const REFUSALS = {
+export const REFUSALS = {
   NOTHING_SENT: [503, true, 'No node can be reached from the gateway; nothing was sent.'],
   NOT_HERE: [403, false, 'This concerns one node, so ask that node itself.'],
   NOT_FOR_GUESTS: [403, false, 'Guests may look, search, add, vote, upload and like.'],

@@ -49,8 +49,8 @@ export class NodeEndpoint implements Endpoint {
   }
 
   /**
-   * Throws CodedError: STARTING while there is no core; DATA_DIR_LOST for a vote that it could not keep; STOPPING, DISK_FULL, OVERLOADED or INVALID_ARGUMENT when the
-   * leader offers leadership and this node cannot take it.
+   * Throws CodedError: STARTING while there is no core; DATA_DIR_LOST for a vote that it could not keep; STOPPING,
+   * DISK_FULL, OVERLOADED or INVALID_ARGUMENT when the leader offers leadership and this node cannot take it.
    */
   receive(message: Request): void {
     if (message.type === 'TimeoutNow' && this.#deps.check.divergence !== null) {
