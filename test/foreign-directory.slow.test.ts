@@ -1,5 +1,5 @@
-// Another cluster's directory is put under each kind of running node. The node ends at its next look or its first
-// change of a file, so each cause of such a change has a run of its own.
+// Another cluster's directory is put under each kind of running node. The node ends at its first change of a file, so
+// each cause of such a change has a run of its own.
 import assert from 'node:assert/strict'
 import { cpSync, existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
@@ -71,10 +71,24 @@ describe('a running node whose data directory is replaced by another cluster’s
     await assertExits(cluster.node(1).child, () => cluster.node(1).add(`${Math.random()}`))
   })
 
-  test('an idle music node notices the swapped directory by itself, and exits without modifying the files in it', async () => {
-    await using cluster = await RaftCluster.start({ size: 1 })
+  test('an idle music node notices the swapped directory at its next periodic snapshot, and exits without modifying the files in it', async () => {
+    await using cluster = await RaftCluster.start({
+      size: 1,
+      env: { SNAPSHOT_INTERVAL_MS: '15000' },
+    })
     await sleep(5000) // it has saved its identity
     await assertExits(cluster.node(1).child, async () => undefined)
+  })
+
+  test('an idle music node is not ready within seconds, keeps running for a repair, and ends at the first write', async () => {
+    await using cluster = await RaftCluster.start({ size: 1 })
+    const node = cluster.node(1)
+    await sleep(5000) // it has saved its identity
+    await assertExits(node.child, async () => {
+      const isFound = (await node.http('/readyz')).status === 503
+      if (isFound) await node.add('a')
+    })
+    assert(node.child.lines.some((line) => line.includes('runs RPC AddTrack')))
   })
 
   test('a participant that receives an upload does not modify the other cluster’s files', async () => {

@@ -12,6 +12,8 @@ const LOOK_EVERY_MS = 1000
 export interface DirectoryState {
   /** The path no longer leads to the files that the node has open, so what it writes there may be lost. */
   readonly isDisplaced: boolean
+  /** Call it for a write that is refused for that reason. */
+  refused?(): void
 }
 
 /** Why a node is not ready while its directory is displaced, and what to do. */
@@ -25,7 +27,7 @@ export const DISPLACED = new CodedError('DATA_DIR_LOST').message
  * | at the path is | the change | the node |
  * |---|---|---|
  * | the locked directory | is made | serves |
- * | another disk's id | fails with `StorageFailure` | ends |
+ * | another disk's id | fails with `StorageFailure` | is displaced, and ends at its next write or change |
  * | nothing, a copy, or a directory without the log | fails with `DirectoryNotLocked` | is displaced, and keeps its memory |
  * | something that cannot be examined now | is refused, unless it would fail anyway | stays as it was |
  */
@@ -34,6 +36,7 @@ export class DirectoryGuard implements DirectoryState {
   readonly #listeners: (() => void)[] = []
   #onForeignDisk: (error: StorageFailure) => void = () => undefined
   #isDisplaced = false
+  #isForeign = false
   #isReleased = false
   /** Examinations overlap. These count them, so that a slow one does not overrule a later one. */
   #begun = 0
@@ -55,6 +58,11 @@ export class DirectoryGuard implements DirectoryState {
   /** `listener` also hears of changes whose errors are ignored, such as the removal of a picture. */
   onForeignDisk(listener: (error: StorageFailure) => void): void {
     this.#onForeignDisk = listener
+  }
+
+  /** An idle node keeps its memory for a repair, also under another disk. One that has work to do ends. */
+  refused(): void {
+    if (this.#isForeign) this.#onForeignDisk(this.#foreignDisk())
   }
 
   /** `listener` is called when `isDisplaced` has changed. */
@@ -94,7 +102,11 @@ export class DirectoryGuard implements DirectoryState {
   async check(file: string): Promise<void> {
     const found = await this.#examine({ thorough: this.#isDisplaced })
     if (this.#isReleased) throw new StorageFailure(`${this.#directory.path} is no longer locked`)
-    if (found === 'foreign') throw this.#foreignDisk()
+    if (found === 'foreign') {
+      const error = this.#foreignDisk()
+      this.#onForeignDisk(error)
+      throw error
+    }
     if (found === 'own') return
     // A change in a folder that cannot be entered fails with a better error, that of the operating system.
     if (this.#isDisplaced || (await canEnter(dirname(file)))) throw this.#notLocked()
@@ -138,9 +150,9 @@ export class DirectoryGuard implements DirectoryState {
     const number = this.#begun
     const found = await this.#directory.examine(options)
     if (this.#isReleased || found === 'unknown') return found
-    if (found === 'foreign') this.#onForeignDisk(this.#foreignDisk())
     if (number < this.#concluded) return found
     this.#concluded = number
+    this.#isForeign = found === 'foreign'
     if (this.#isDisplaced === (found !== 'own')) return found
     this.#isDisplaced = found !== 'own'
     for (const listener of this.#listeners) listener()

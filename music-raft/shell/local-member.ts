@@ -86,6 +86,12 @@ export class LocalMember<Outcome = unknown> {
     return this.#directory.isDisplaced
   }
 
+  /** The error for a write, if this node is displaced. */
+  refusal(): CodedError {
+    this.#directory.refused?.()
+    return new CodedError('DATA_DIR_LOST')
+  }
+
   /** The leader hint for clients. A node outside the cluster does not learn when that changes. */
   get currentLeader(): NodeId | null {
     return this.isOutside ? null : this.leadership.leaderId

@@ -194,7 +194,10 @@ export class Driver {
   #checkCanBegin(): void {
     if (this.#stopping) throw new CodedError('STOPPING')
     if (this.fenced) throw new CodedError('COORDINATOR_FENCED')
-    if (this.isDisplaced) throw new CodedError('DATA_DIR_LOST')
+    if (this.isDisplaced) {
+      this.#deps.guard?.refused()
+      throw new CodedError('DATA_DIR_LOST')
+    }
     this.#checkCanCall()
   }
 

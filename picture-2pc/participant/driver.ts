@@ -113,8 +113,9 @@ export class Driver {
     return this.#deps.guard?.isDisplaced === true
   }
 
-  /** Why no change is taken, where the core says DISK_FULL. */
-  get noSpace(): 'DATA_DIR_LOST' | 'DISK_FULL' {
+  /** The reason for a change that is refused where the core says DISK_FULL. */
+  noSpace(): 'DATA_DIR_LOST' | 'DISK_FULL' {
+    this.#deps.guard?.refused()
     return this.isDisplaced ? 'DATA_DIR_LOST' : 'DISK_FULL'
   }
 
@@ -170,7 +171,7 @@ export class Driver {
         break
       case 'refuse': {
         const { callId, reason } = output
-        this.#calls.fail(callId, new CodedError(reason === 'DISK_FULL' ? this.noSpace : reason))
+        this.#calls.fail(callId, new CodedError(reason === 'DISK_FULL' ? this.noSpace() : reason))
         break
       }
       case 'ask':

@@ -40,7 +40,7 @@ export class ProtocolCalls {
     }))
     const { vote } = expectReply(reply, 'vote')
     if (!vote.granted) {
-      const reason = vote.reason === 'DISK_FULL' ? driver.noSpace : vote.reason
+      const reason = vote.reason === 'DISK_FULL' ? driver.noSpace() : vote.reason
       return { voteGranted: false, nodeId: node, reason }
     }
     const { likes, position, replaces = false } = vote

@@ -247,7 +247,7 @@ async function store(
   bytes: AsyncIterable<Uint8Array>,
 ) {
   const { node, driver, blobs, maxPictureBytes } = deps
-  if (!(await driver.hasRoom())) throw new CodedError(driver.noSpace)
+  if (!(await driver.hasRoom())) throw new CodedError(driver.noSpace())
   const staged = await stopOnFailure(deps, blobs.receive(bytes, maxPictureBytes))
   const picture = { ...staged, likes: 0, uploadTime: Date.now() }
   try {
@@ -290,7 +290,7 @@ function stage(deps: ServiceDependencies) {
       throw new CodedError('UNKNOWN_COORDINATOR')
     }
     widenWindow(call, TRANSFER_WINDOW_BYTES, LARGE_CHUNK_BYTES)
-    if (!(await driver.hasRoom())) throw new CodedError(driver.noSpace)
+    if (!(await driver.hasRoom())) throw new CodedError(driver.noSpace())
     const staged = await stopOnFailure(deps, staging.receive(id, bytes, maxPictureBytes))
     // The call has ended if the disk was stalled meanwhile.
     if (!call.writableEnded) {

@@ -9,7 +9,7 @@ export type DriverLog<R, S> = Pick<
 >
 
 /** What they need to know of the data directory. The simulation has none. */
-export type DriverGuard = Pick<DirectoryGuard, 'isDisplaced' | 'onChange'>
+export type DriverGuard = Pick<DirectoryGuard, 'isDisplaced' | 'onChange' | 'refused'>
 
 /** A driver's time. A real node leaves both out; the simulation passes its virtual clock and varies the ticks. */
 export interface DriverTiming {

@@ -12,6 +12,7 @@ async function entryOf(command: string, triedFrom: number, oldest: number): Prom
   const proposer = new Proposer<null>({
     member: {
       isDisplaced: false,
+      refusal: () => assert.fail(),
       leadership: { role: 'leader' },
       membership: { clusterId: () => 'c', allSupport: (kind) => (KINDS[kind] ?? 0) <= oldest },
       request: async (inputOf) => {

@@ -10,7 +10,7 @@ import { Refused } from './pending-requests.ts'
 import type { WriteTracer } from './write-tracer.ts'
 
 export interface ProposerDependencies<Outcome> {
-  readonly member: Pick<LocalMember<Outcome>, 'request' | 'isDisplaced'> & {
+  readonly member: Pick<LocalMember<Outcome>, 'request' | 'isDisplaced' | 'refusal'> & {
     readonly leadership: Pick<LocalMember['leadership'], 'role'>
     readonly membership: Pick<LocalMember['membership'], 'clusterId' | 'allSupport'>
   }
@@ -43,7 +43,7 @@ export class Proposer<Outcome> {
       throw new CodedError('INVALID_ARGUMENT', 'the command cannot be read')
     }
     const isLeader = leadership.role === 'leader'
-    if (isLeader && member.isDisplaced) throw new CodedError('DATA_DIR_LOST')
+    if (isLeader && member.isDisplaced) throw member.refusal()
     // Checks the kind of the write itself, even if a retry entry wraps it.
     if (isLeader && !membership.allSupport(write.command))
       throw new CodedError('UPGRADE_UNFINISHED')

@@ -41,6 +41,7 @@ function router(situation: Situation): Router {
   return new Router({
     member: {
       isDisplaced: false,
+      refusal: () => assert.fail(),
       id: 1,
       isOutside: false,
       isEnded: false,
@@ -181,6 +182,7 @@ test('rolling upgrade: the leader does not use the newer log entry type for retr
   const proposer = new Proposer<number>({
     member: {
       isDisplaced: false,
+      refusal: () => assert.fail(),
       leadership: { role: 'leader' },
       membership: { clusterId: () => 'c', allSupport: (kind) => known.includes(kind) },
       request: async (input) => {

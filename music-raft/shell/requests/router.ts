@@ -21,7 +21,7 @@ export interface Write extends Proposal {
 }
 
 export interface RouterDependencies {
-  readonly member: Pick<LocalMember, 'id' | 'isOutside' | 'isEnded' | 'isDisplaced'> & {
+  readonly member: Pick<LocalMember, 'id' | 'isOutside' | 'isEnded' | 'isDisplaced' | 'refusal'> & {
     readonly leadership: Pick<Leadership, 'leaderId' | 'waitForNewLeader'>
     readonly loop: Pick<Status, 'lastApplied' | 'tick'> | null
   }
@@ -81,7 +81,7 @@ export class Router {
       const write = unknown === null ? asked : { ...asked, triedFrom }
       if (member.isEnded) throw unknown ?? new CodedError('STOPPING')
       if (member.isOutside) throw unknown ?? new NoMember()
-      if (member.isDisplaced) throw unknown ?? new CodedError('DATA_DIR_LOST')
+      if (member.isDisplaced) throw unknown ?? member.refusal()
       const leader = leadership.leaderId
       if (leader === null && !asked.isPatient) throw unknown ?? new Refused('notLeader', null)
       try {
