@@ -43,7 +43,7 @@ export interface NodeOptions<Outcome> {
   readonly log: Logger
   /** Called when the disk has been accepted. null: what happens is not recorded. */
   readonly openRecording?: () => Promise<Recording | null>
-  readonly tracer?: WriteTracer
+  readonly tracer?: WriteTracer | undefined
 }
 
 /**

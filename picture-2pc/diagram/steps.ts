@@ -150,7 +150,7 @@ function noteSteps(event: PictureTraceEvent): readonly NoteStep[] {
     case 'deliveryFailed':
       return [note(event, 'bad', `has no Ack of ${event.from}: ${event.reason}`)]
     case 'stillInDoubt':
-      return [note(event, 'fault', 'in doubt: the picture stays locked')]
+      return [note(event, 'bad', 'in doubt: the picture stays locked')]
     case 'contradicted':
       return [note(event, 'bad', `hears ${event.decision}, but the opposite was decided by hand`)]
     default:

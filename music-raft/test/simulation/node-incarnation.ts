@@ -59,7 +59,8 @@ export class NodeIncarnation {
     }
     this.#watchMachine()
     const log = world.logger(node.id)
-    const replicated = await openNode({ machine, platform, settings: node.settings, log })
+    const tracer = world.workload.tracer?.(node.id, life)
+    const replicated = await openNode({ machine, platform, settings: node.settings, log, tracer })
     if (life.isOver) return
     const { nodeId } = replicated.disk.identity
     if (nodeId !== node.id) world.fail(`n${node.id} runs on the disk of another node`)

@@ -4,6 +4,7 @@ import type { RequestIdentity } from '../../queue/validate.ts'
 import type { Entry } from '../../raft/messages.ts'
 import type { ReplicatedNode } from '../../shell/assembly.ts'
 import type { Platform } from '../../shell/platform.ts'
+import type { WriteTracer } from '../../shell/requests/write-tracer.ts'
 import type { NodeSettings } from '../../shell/settings.ts'
 import type { StateMachine } from '../../shell/state-machine.ts'
 import type { Model } from '../linearizability/history.ts'
@@ -44,6 +45,8 @@ export interface Workload<
   readonly timing?: Pick<NodeSettings, 'heartbeatTicks' | 'requestTimeoutMs'>
   /** A new one for each start of a process. */
   machine(clock: Clock): Machine
+  /** A new one for each start of a process. */
+  tracer?(id: number, clock: Clock): WriteTracer
   /** Starts `node`. */
   start(node: ReplicatedNode, machine: Machine, platform: Platform): Service<Input, Output>
   /** The next request of a client. */

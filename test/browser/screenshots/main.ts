@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
 import { buildPages } from '../pages.ts'
 import { openBrowser, Tab } from '../tab.ts'
+import { deleteScenario } from './delete.ts'
 import { labScenario } from './lab.ts'
 import { picturesScenario } from './pictures.ts'
 import { raftScenario } from './raft.ts'
@@ -13,6 +14,7 @@ import type { Scenario, Studio } from './scenario.ts'
 const OUT = join(import.meta.dirname, '../../../../docs/screenshots')
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  delete: deleteScenario,
   lab: labScenario,
   pictures: picturesScenario,
   raft: raftScenario,

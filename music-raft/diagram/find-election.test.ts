@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { sentenceOf } from '../../common/sequence/words.ts'
+import type { RaftEvent } from '../raft/ready.ts'
+import { Tracers } from '../server/traces/tracers.ts'
+import { findElection } from './find-election.ts'
+import { raftSequence } from './sequence.ts'
+
+/** Three nodes with the shipped tracers. Node 1 has won term 1. */
+function cluster() {
+  let now = 0
+  const nodes = ['1', '2', '3'].map((node) => new Tracers({ node, wallTime: () => now }))
+  const tell = (id: number, time: number, ...events: RaftEvent[]) => {
+    now = time
+    for (const event of events)
+      for (const each of nodes[id - 1]?.observers ?? []) each.event?.(event)
+  }
+  const campaign = (id: number, time: number, term: number) =>
+    tell(
+      id,
+      time,
+      { kind: 'electionTimeout', term: term - 1 },
+      { kind: 'roleChanged', role: 'candidate', term, leaderId: null, reason: 'electionTimeout' },
+    )
+  const draw = (which: string) => {
+    const records = nodes.flatMap(({ store }) => store.read('election').records)
+    const found = findElection({ nodes: [], records, faults: [] }, which)
+    if ('missing' in found) return [found.missing]
+    const sequence = raftSequence(found)
+    return [sequence.title, ...sequence.rows.map((row) => sentenceOf(row, sequence))]
+  }
+  campaign(1, 1000, 1)
+  tell(1, 1010, { kind: 'becameLeader', term: 1, index: 1 })
+  for (const id of [2, 3]) tell(id, 1020, { kind: 'leaderChanged', term: 1, leaderId: 1 })
+  return { tell, campaign, draw }
+}
+
+test('the terms of a split vote are one election, by whichever of them it is asked for', () => {
+  const { tell, campaign, draw } = cluster()
+  campaign(2, 5000, 2)
+  campaign(3, 5001, 2)
+  campaign(2, 7000, 3)
+  tell(2, 7010, { kind: 'becameLeader', term: 3, index: 2 })
+  assert.equal(draw('')[0], 'Election for term 3: Node 2 wins')
+  assert.ok(draw('').includes('Node 3: candidate in term 2, votes for itself'))
+  assert.deepEqual(draw('2'), draw('3'))
+  assert.match(draw('4').join(), /No election for term 4 is kept.*: 1, 3\./)
+})
+
+test('the attempts of a node that is cut off are the latest election only when the leader has resigned', () => {
+  const { tell, draw } = cluster()
+  tell(3, 5000, { kind: 'electionTimeout', term: 1 })
+  assert.equal(draw('')[0], 'Election for term 1: Node 1 wins')
+  assert.equal(draw('2')[0], 'Election for term 2: no winner is known')
+  tell(1, 6000, {
+    kind: 'roleChanged',
+    role: 'follower',
+    term: 1,
+    leaderId: null,
+    reason: 'quorumLost',
+  })
+  assert.deepEqual(draw(''), draw('2'))
+})
+
+test('an attempt that was given up long before is no part of the election that follows', () => {
+  const { tell, campaign, draw } = cluster()
+  tell(3, 5000, { kind: 'electionTimeout', term: 1 })
+  tell(3, 6000, { kind: 'leaderChanged', term: 1, leaderId: 1 })
+  campaign(2, 900_000, 2)
+  tell(2, 900_010, { kind: 'becameLeader', term: 2, index: 2 })
+  assert.deepEqual(draw('').slice(0, 2), [
+    'Election for term 2: Node 2 wins',
+    'Node 2: election timeout',
+  ])
+  assert.doesNotMatch(draw('').join(), /Node 3/)
+})
