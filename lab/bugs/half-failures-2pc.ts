@@ -11,7 +11,7 @@ function seenBySimulation(what: RegExp) {
   )
 }
 
-/** Known bugs by which the pictures fail beside a node that half works. */
+/** Known bugs by which the pictures fail beside a node with a gray failure. */
 export const halfFailures2pc: readonly Mutation[] = [
   {
     id: 'P21-hung-disk-unnoticed',

@@ -16,7 +16,7 @@ function seenBySimulation(what: RegExp) {
   )
 }
 
-/** Known bugs by which the music fails beside a node that half works. */
+/** Known bugs by which the music fails beside a node with a gray failure. */
 export const halfFailuresRaft: readonly Mutation[] = [
   {
     id: 'L12-unreachable-leader-stays',

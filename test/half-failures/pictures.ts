@@ -78,7 +78,7 @@ export const FAULTS = {
   },
 } as const satisfies Record<string, Fault>
 
-/** A cluster with one node whose disk and links can half work. `CHECKOUT` names the checkout of another build to run. */
+/** A cluster with one node whose disk and links can have gray failures. `CHECKOUT` names the checkout of another build to run. */
 export async function startWith(node: string, env: Readonly<Record<string, string>> = {}) {
   const { CHECKOUT } = process.env
   const cluster = await PictureCluster.create({

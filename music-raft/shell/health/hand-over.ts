@@ -70,7 +70,7 @@ export function handOver(reason: HandOver['reason'], { timing }: Facts): HandOve
 function whyStopped(facts: Facts, savingTicks: number): HandOver['reason'] | null {
   if (savingTicks >= facts.deadlineTicks) return 'diskStalled'
   const active = activeVoters(facts)
-  // A leader that half works is better than none. A snapshot that is under way would have to begin again.
+  // A leader with a gray failure is better than none. A snapshot that is under way would have to begin again.
   const able = active.filter(({ state }) => state !== 'snapshot')
   const couldElect = isMajority(facts.raft, able.length) || active.some((it) => it.hearsCandidate)
   if (!couldElect) return null

@@ -1,7 +1,7 @@
 import type { Random } from '../../../lab/world/random.ts'
 import type { NodeName } from '../../protocol/messages.ts'
 
-/** A part that half works, and stays so. `ms`: how much longer each forced write, or each message, takes. */
+/** A gray failure of a part, which lasts. `ms`: how much longer each forced write, or each message, takes. */
 export type LastingFault = { readonly node: NodeName } & (
   | { readonly kind: 'hung disk' }
   | { readonly kind: 'slow disk' | 'slow link'; readonly ms: number }
