@@ -34,11 +34,23 @@ export async function bundle(folder, ofPages) {
  * @param {string} folder
  */
 async function bundleOne(program, folder) {
-  const outfile = join(folder, `${program}.js`)
-  const { metafile } = await build({
+  const options = bundleOptions(program, folder)
+  const { outfile } = options
+  const { metafile } = await build(options)
+  writeFileSync(outfile, withPlainComments(readFileSync(outfile, 'utf8')))
+  return Object.keys(metafile.inputs)
+}
+
+/**
+ * @param {string} program
+ * @param {string} folder
+ * @returns {import('esbuild').BuildOptions}
+ */
+export function bundleOptions(program, folder) {
+  return {
     absWorkingDir: root,
     entryPoints: [`${program}.ts`],
-    outfile,
+    outfile: join(folder, `${program}.js`),
     bundle: true,
     platform: 'node',
     target: 'node20.19',
@@ -50,9 +62,7 @@ async function bundleOne(program, folder) {
     sourcesContent: false,
     metafile: true,
     plugins: [keepFolders(join(root, dirname(program)))],
-  })
-  writeFileSync(outfile, withPlainComments(readFileSync(outfile, 'utf8')))
-  return Object.keys(metafile.inputs)
+  }
 }
 
 /**

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { end, missingPackages, root } from '../cli/ready.mjs'
 
-const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc')
+export const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc')
 
 /** The folder for compiled tests and the programs that use them. Nothing in it is shipped. */
 export const testBuild = join(root, '.test-build')
@@ -28,11 +28,15 @@ export async function runNode(...words) {
   return code ?? 1
 }
 
-/** Brings the test build up to date, or ends this process with the compiler's exit code. */
-export async function compileTests() {
+/**
+ * Brings the test build up to date, or ends this process with the compiler's exit code. The compiler writes its output
+ * even if it finds errors, so with `despiteErrors` this goes on. Resolves with whether there were any.
+ */
+export async function compileTests({ despiteErrors = false } = {}) {
   removeStale(testBuild)
   const code = await compile('tsconfig.json', testBuild)
-  if (code !== 0) process.exit(code)
+  if (code !== 0 && !despiteErrors) process.exit(code)
+  return code !== 0
 }
 
 /**

@@ -5,7 +5,7 @@
 //   .long.test.ts   npm run test:long: these start the most processes, fill disks, or run thousands of simulations
 //   .compose.ts     npm run test:compose, which needs a container engine
 //   .swarm.ts       npm run test:swarm, which needs three machines
-// npm test -- WORD… runs every test file whose path contains one of the words.
+// npm test -- WORD… runs every test file whose path contains one of the words, even if there are type errors.
 import { readdirSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -25,7 +25,7 @@ function tierOf(path) {
 
 // The plain gRPC clients of tests would ask the proxy of a company for processes on this machine.
 process.env.no_grpc_proxy = 'localhost,127.0.0.1'
-await compileTests()
+const hasErrors = await compileTests({ despiteErrors: words.length > 0 })
 const tests = readdirSync(testBuild, { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile() && entry.name.endsWith(suffix))
   .map((entry) => relative(testBuild, join(entry.parentPath, entry.name)).split(sep).join('/'))
@@ -51,3 +51,7 @@ process.exitCode = await runNode(
   `--test-reporter=${pathToFileURL(join(import.meta.dirname, 'test-reporter.mjs'))}`,
   ...tests.map((path) => join(testBuild, path)),
 )
+if (hasErrors)
+  console.error(
+    'The compiler found errors, listed above the tests. They fail npm test and npm run check.',
+  )

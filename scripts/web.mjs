@@ -15,11 +15,15 @@ export const pages = { raft: 'music-raft', pictures: 'picture-2pc' }
 /** Builds the pages and the lab into a folder, each under its name. Resolves with the files that went into them. */
 export async function buildPages(folder) {
   const files = []
-  const live = Object.keys(pages).map((name) =>
-    build({ ...configOf(name, join(folder, name)), plugins: [tooOld(), notices(files)] }),
-  )
+  const live = Object.keys(pages).map((name) => buildPage(name, folder, files))
   await Promise.all([...live, buildLab(join(folder, 'lab'), files)])
   return files
+}
+
+/** Builds the page of one cluster into the folder, under its name, and adds its sources to `files`. */
+export function buildPage(name, folder, files, settings = {}) {
+  const config = configOf(name, join(folder, name))
+  return build({ ...config, ...settings, plugins: [tooOld(), notices(files)] })
 }
 
 /** The lab is one file that needs nothing else, so that it can be mailed and opened from a disk. */

@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs'
 import { access, constants, mkdir } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { messageOf } from '../../common/errors.ts'
 import {
   clusters,
@@ -18,7 +20,8 @@ import { NODE_ENVIRONMENT, nodeFlagsFor } from '../processes/node-flags.ts'
 import { readTlsSetup } from '../tls/tls-setup.ts'
 import { logsIn } from './log-files.ts'
 import { offerRecordings } from './recordings.ts'
-import { type SupervisedMember, supervise } from './supervise.ts'
+import { newerSource } from './stale-build.ts'
+import { type Supervised, type SupervisedMember, supervise } from './supervise.ts'
 
 const BUILD = join(import.meta.dirname, '../..')
 
@@ -108,7 +111,18 @@ export async function start(
     environment,
     called,
     gateway: hasGateway ? { port: gatewayPort(data), room, data } : null,
+    ...(await afterEdits()),
   })
+}
+
+/** In a checkout, `npm run dev` follows the sources, and `npm start` says when its build is behind them. */
+async function afterEdits(): Promise<Pick<Supervised, 'follow' | 'newerSource'>> {
+  if (basename(BUILD).startsWith('dist-dev-')) {
+    const { follow } = await import(pathToFileURL(join(BUILD, '../scripts/dev/watch.mjs')).href)
+    return { follow }
+  }
+  const hasSources = basename(BUILD) === 'dist' && existsSync(join(BUILD, '../tsconfig.json'))
+  return hasSources ? { newerSource: (main) => newerSource(BUILD, main) } : {}
 }
 
 /** The address for the guests. HOST chooses among several, and the nodes stay on loopback. Rejects if there can be no room. */

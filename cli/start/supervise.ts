@@ -34,6 +34,17 @@ export interface Supervised {
   readonly called?: CommandFormatter
   /** Null: only the nodes listen. */
   readonly gateway?: GatewayOptions | null
+  /** Names a source of this program that is newer than its build. */
+  readonly newerSource?: (main: string) => Promise<string | null>
+  /** Called when the nodes have been started. */
+  readonly follow?: (running: Running) => void
+}
+
+/** What `npm run dev` needs of the running clusters. */
+export interface Running {
+  readonly say: (text: string) => void
+  /** Restarts the nodes of some programs, except those that somebody has killed or stopped. Resolves with their names. */
+  readonly restart: (isChanged: (main: string) => boolean, why: string) => Promise<string[]>
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
@@ -54,6 +65,8 @@ export async function supervise({
   environment = {},
   called = byNpm,
   gateway: wanted = null,
+  newerSource,
+  follow,
 }: Supervised): Promise<number> {
   const { stdout } = process
   let stop: (why: string) => void = () => undefined
@@ -79,9 +92,11 @@ export async function supervise({
     say(`The first leader is elected. ${pages}`)
   }
   const orSay = (done: Promise<void>) => done.catch((error) => say(messageOf(error)))
+  const restarting = new Set<string>()
   const served = members.map((member, index) => {
     const { name, main, flags = [], env, joining } = member
     const key = joining === undefined ? String(index + 1) : '0'
+    let isFirstStart = joining === undefined // the sixth node may be started at any time
     const options: NodeProcessOptions = {
       name,
       main,
@@ -94,6 +109,7 @@ export async function supervise({
         if (!hadLeader && line.includes(' became LEADER ')) sayPages()
       },
       ended: (how) => {
+        if (restarting.delete(name)) return
         const press = endKeys === null ? '' : `press ${key}, or `
         if (!stopping.signal.aborted)
           say(`${name} is dead: ${how}. To start it: ${press}${called(`nodes start ${name}`)}`)
@@ -102,6 +118,13 @@ export async function supervise({
       prepare: async () => {
         await portsFree([member], host, say)
         files.begin(name)
+        const newer = isFirstStart ? null : await newerSource?.(main)
+        isFirstStart = false
+        if (newer) {
+          say(
+            `${name} runs the old code: ${newer} is newer than its build. Press Ctrl-C and start again, or use npm run dev.`,
+          )
+        }
       },
     }
     const node =
@@ -123,6 +146,30 @@ export async function supervise({
       if (stopping.signal.aborted) return
       await Promise.all(next.map(({ process }) => orSay(process.launch())))
     }
+  }
+  const restart: Running['restart'] = async (isChanged, why) => {
+    const chosen = served
+      .filter(({ member }) => isChanged(member.main) && !stopping.signal.aborted)
+      .map((each) => each.process)
+      .filter(({ state, failure }) => state !== 'dead' || failure !== null)
+    const names = chosen.map(({ name }) => name)
+    if (names.length === 0) return names
+    say(`${why}: restarting ${names.join(', ')}`)
+    // All stop before any starts, so that old and new code never meet.
+    const alive = chosen.filter(({ state }) => state !== 'dead')
+    for (const { name } of alive) restarting.add(name)
+    await Promise.all(alive.map((node) => node.stop()))
+    if (stopping.signal.aborted) return names
+    await Promise.all(chosen.map((node) => orSay(node.launch())))
+    const serving = chosen.filter(({ state }) => state === 'running')
+    say(`The new code runs on ${serving.length} of ${chosen.length} restarted nodes.`)
+    return names
+  }
+  const sayLines = (text: string): void => {
+    const [first = '', ...others] = text.split('\n')
+    if (stopping.signal.aborted) return
+    say(first)
+    for (const line of others) view.own(`    ${line}`)
   }
 
   endKeys = readKeys(
@@ -161,7 +208,7 @@ export async function supervise({
   pinFooter()
   const checking = room === null ? undefined : setInterval(checkAddress, ADDRESS_CHECK_MS)
   const pinning = screen.isTerminal ? setInterval(pinFooter, FOOTER_INTERVAL_MS) : undefined
-  void startInTurn()
+  void startInTurn().then(() => follow?.({ say: sayLines, restart }))
 
   const why = await stopRequested
   stopping.abort()
