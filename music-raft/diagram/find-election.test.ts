@@ -30,6 +30,7 @@ function cluster() {
     return [sequence.title, ...sequence.rows.map((row) => sentenceOf(row, sequence))]
   }
   campaign(1, 1000, 1)
+  tell(1, 1010, { kind: 'roleChanged', role: 'leader', term: 1, leaderId: 1, reason: 'won' })
   tell(1, 1010, { kind: 'becameLeader', term: 1, index: 1 })
   for (const id of [2, 3]) tell(id, 1020, { kind: 'leaderChanged', term: 1, leaderId: 1 })
   return { tell, campaign, draw }
