@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { newTrack } from '../music-raft/queue/test/tracks.ts'
 import { MAX_TRACKS_AT_ONCE, type NewTrack } from '../music-raft/queue/validate.ts'
 import { nodeAt } from './load/client.ts'
 import { latencies } from './load/closed-loop.ts'
@@ -52,12 +53,12 @@ export async function bulkLoad(system: RaftSystem): Promise<Run> {
 }
 
 function songAt(at: number): NewTrack {
-  return {
+  return newTrack({
     id: `song-${at}`,
     title: `A title of middling length, ${at}`,
     artist: `An artist with a name, ${at % 1000}`,
     duration: 120 + (at % 240),
-  }
+  })
 }
 
 function queueLoader(system: RaftSystem): Loader {

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { newTrack } from '../music-raft/queue/test/tracks.ts'
 import { DEADLINE_MS } from './load/client.ts'
 import { EtcdClient } from './load/etcd.ts'
 import { shippedClient } from './shipped-client.ts'
@@ -39,7 +40,7 @@ function queueWriter(system: RaftSystem): Writer {
   const client = shippedClient(system)
   const write = async () => {
     const id = randomUUID()
-    const track = { id, title: 'A title', artist: 'An artist', duration: 180 }
+    const track = newTrack({ id, title: 'A title', artist: 'An artist', duration: 180 })
     const { answer } = await client.addTrack(track, { clientId: id, requestId: 1 })
     if (answer.code !== 'APPLIED') throw new Error(`${system.name}: ${answer.message}`)
   }

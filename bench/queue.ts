@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import type { Operation } from '../music-raft/queue/command.ts'
 import { QueueMachine } from '../music-raft/queue/queue.ts'
+import { newTrack } from '../music-raft/queue/test/tracks.ts'
 import { DEFAULT_LIMITS } from '../music-raft/queue/validate.ts'
 import { encodeSnapshot, SnapshotReader } from '../music-raft/server/wire/queue-snapshot.ts'
 import { machine } from './machine.ts'
@@ -59,7 +60,8 @@ function measure(size: number): Row {
   const add = () => {
     added += 1
     const texts = { title: `Song number ${added}`, artist: `Artist ${added % 5000}` }
-    apply({ kind: 'ADD', id: `${added}`, ...texts, duration: 200, maxTracks: maxTracks + 1 })
+    const track = newTrack({ id: `${added}`, ...texts, duration: 200 })
+    apply({ kind: 'ADD', ...track, maxTracks: maxTracks + 1 })
   }
   while (added < size) add()
   // Votes as in a real queue: most tracks have none, and few have many.

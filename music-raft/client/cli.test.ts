@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { after, afterEach, before, test } from 'node:test'
 import { status } from '@grpc/grpc-js'
 import { needsLinux, needsShell } from '../../test/needs.ts'
+import { listedTrack } from '../queue/test/tracks.ts'
 import { run } from './program.ts'
 import { timedId } from './session.ts'
 import { FakeCluster, FakeTerminal } from './test/fake-cluster.ts'
@@ -442,4 +443,4 @@ test('music-queue: if standard output cannot be written, the command exits with 
   closeSync(full)
 })
 
-const TRACK_FIELDS = { id: 'x', title: '', artist: '', votes: 0, duration: 0 }
+const TRACK_FIELDS = listedTrack({ id: 'x', title: '', artist: '', votes: 0, duration: 0 })

@@ -5,6 +5,7 @@ import { after, afterEach, before, test } from 'node:test'
 import { status } from '@grpc/grpc-js'
 import { createLogger } from '../../common/process/logger.ts'
 import { freePort } from '../../test/ports.ts'
+import { newTrack } from '../queue/test/tracks.ts'
 import { QueueClient } from './client.ts'
 import type { Endpoint } from './endpoints.ts'
 import { CallFailed } from './retry.ts'
@@ -13,7 +14,7 @@ import { FakeCluster } from './test/fake-cluster.ts'
 const { log } = createLogger({ node: '0', level: 'silent', format: 'json' })
 const CLIENT = '2894e6fd-267d-42d8-9b3e-8c383bed93ce'
 const identity = { clientId: CLIENT, requestId: 41 }
-const track = { id: 'a', title: 'A', artist: 'B', duration: 1 }
+const track = newTrack({ id: 'a', title: 'A', artist: 'B', duration: 1 })
 
 let cluster: FakeCluster
 let clients: QueueClient[] = []

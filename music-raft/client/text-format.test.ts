@@ -1,8 +1,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { listedTrack } from '../queue/test/tracks.ts'
 import { queueResponseText, tracksText, trackText } from './text-format.ts'
 
-const track = { id: '8', title: 'Forwarding Test', artist: 'Me', votes: 0, duration: 180 }
+const track = listedTrack({
+  id: '8',
+  title: 'Forwarding Test',
+  artist: 'Me',
+  votes: 0,
+  duration: 180,
+})
 
 test('a queue response is printed in protobuf text format, as the legacy client printed it', () => {
   const answer = { message: 'Queued by Leader', queue: [track], position: 1, total: 1, code: 'OK' }
@@ -13,7 +20,7 @@ test('a queue response is printed in protobuf text format, as the legacy client 
 })
 
 test('the client’s text format omits fields with default values, and prints negative numbers', () => {
-  assert.equal(trackText({ id: '', title: '', artist: '', votes: 0, duration: 0 }), '')
+  assert.equal(trackText(listedTrack({ id: '', title: '', artist: '', votes: 0, duration: 0 })), '')
   assert.equal(
     trackText({ ...track, title: '', votes: -2 }),
     'id: "8"\nartist: "Me"\nvotes: -2\nduration: 180\n',

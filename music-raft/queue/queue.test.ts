@@ -3,9 +3,10 @@ import { test } from 'node:test'
 import { messageOf } from './outcome.ts'
 import { QueueMachine } from './queue.ts'
 import { ADD, ADDS, PLAY, REMOVE, Replica, VOTE } from './test/support.ts'
+import { listedTrack } from './test/tracks.ts'
 import { MAX_VOTES, MIN_VOTES } from './track.ts'
 
-const added = { id: 'a', title: 'Title of a', artist: 'Me', votes: 0, duration: 100 }
+const added = listedTrack({ id: 'a', title: 'Title of a', artist: 'Me', votes: 0, duration: 100 })
 
 test('queue: a new track is queued last with no votes, and the reply is "Queued by Leader"', () => {
   const replica = new Replica()

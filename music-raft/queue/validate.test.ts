@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
+import { newTrack } from './test/tracks.ts'
 import {
   checkIdentity,
   checkNewTrack,
@@ -12,7 +13,7 @@ import {
   utf8Length,
 } from './validate.ts'
 
-const track = { id: '1', title: 'T', artist: 'A', duration: 1 }
+const track = newTrack({ id: '1', title: 'T', artist: 'A', duration: 1 })
 
 function refusal(check: () => unknown): string {
   let message = ''

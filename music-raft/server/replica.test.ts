@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { newTrack } from '../queue/test/tracks.ts'
 import { encodeEntry } from '../shell/entry-codec.ts'
 import { Replica } from './replica.ts'
 import { decodeCommand, encodeCommand } from './wire/queue-command.ts'
 
 const identity = { clientId: 'c', requestId: 1, maxSessions: 10 }
-const track = { id: 't', title: 'T', artist: 'A', duration: 1 }
+const track = newTrack({ id: 't', title: 'T', artist: 'A', duration: 1 })
 const data = encodeCommand({ identity, operation: { kind: 'ADD', maxTracks: 10, ...track } })
 
 test('applying a no-op entry or the entry that sets the cluster id runs no queue command', () => {

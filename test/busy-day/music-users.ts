@@ -6,6 +6,7 @@ import { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { restoreBackup } from '../../music-raft/operator/command.ts'
+import { listedTrack } from '../../music-raft/queue/test/tracks.ts'
 import { readRaftConfig } from '../../music-raft/server/config.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
 import type { QueueList__Output } from '../../protos/types/queue/QueueList.ts'
@@ -27,7 +28,13 @@ interface Acknowledged {
 
 function song(index: number): Track__Output {
   const [title, artist] = [`Song ${index}`, `Artist ${index % 700}`]
-  return { id: `song-${index}`, title, artist, votes: 0, duration: 120 + (index % 200) }
+  return listedTrack({
+    id: `song-${index}`,
+    title,
+    artist,
+    votes: 0,
+    duration: 120 + (index % 200),
+  })
 }
 
 async function page(node: Node, request: object): Promise<QueueList__Output> {

@@ -9,6 +9,7 @@ import { test } from 'node:test'
 import { pack } from 'tar-stream'
 import { KINDS } from '../../common/operator/backup-file.ts'
 import { writeBackup } from '../../common/operator/backup-writer.ts'
+import { listedTrack } from '../../music-raft/queue/test/tracks.ts'
 import { encodeSnapshot } from '../../music-raft/server/wire/queue-snapshot.ts'
 import { backupEntry } from '../../picture-2pc/shell/backup-entry.ts'
 import { needsLinux } from '../needs.ts'
@@ -39,11 +40,13 @@ async function writePictures(path: string): Promise<void> {
 async function writeMusic(path: string): Promise<void> {
   const queue = Array.from({ length: SONGS }, (_, index) => {
     return {
-      id: `${index}`,
-      title: 'T'.repeat(200),
-      artist: 'A',
-      duration: 9,
-      votes: 0,
+      ...listedTrack({
+        id: `${index}`,
+        title: 'T'.repeat(200),
+        artist: 'A',
+        duration: 9,
+        votes: 0,
+      }),
       order: index + 1,
     }
   })

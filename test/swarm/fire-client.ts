@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { createLogger } from '../../common/process/logger.ts'
 import { QueueClient } from '../../music-raft/client/client.ts'
 import { parseEndpoints } from '../../music-raft/client/endpoints.ts'
+import { newTrack } from '../../music-raft/queue/test/tracks.ts'
 
 /** Much longer than any pause that is acceptable. If a request fails, it has failed after all its retries. */
 const TIMEOUT_MS = 60_000
@@ -84,7 +85,7 @@ export class FireClient {
     try {
       for (let requestId = 1; !this.#stop.signal.aborted; requestId += 1) {
         const id = `${name}-${requestId}`
-        const track = { id, title: name, artist: 'fire', duration: requestId % 600 }
+        const track = newTrack({ id, title: name, artist: 'fire', duration: requestId % 600 })
         const identity = { clientId, requestId }
         const added = await this.#timed(() => this.#client.addTrack(track, identity))
         // The answer is never "already queued", because a repeated request gets the answer to the first one.

@@ -1,4 +1,5 @@
 // The command line while a node stops, or its machine is gone.
+
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -9,6 +10,7 @@ import { type TestContext, test } from 'node:test'
 import { promisify } from 'node:util'
 import { removeFolder, temporaryFolder } from '../../../test/leftovers.ts'
 import { needsLinux } from '../../../test/needs.ts'
+import { listedTrack } from '../../queue/test/tracks.ts'
 import { run } from '../program.ts'
 import { FakeCluster, FakeTerminal } from './fake-cluster.ts'
 
@@ -22,7 +24,7 @@ for (const command of ['vote', 'load']) {
     })
     const file = join(folder, 'songs.csv')
     await writeFile(file, 'title,artist\nRetry,Me\n')
-    cluster.tracks.push({ id: 'a', title: 'A', artist: '', votes: 0, duration: 0 })
+    cluster.tracks.push(listedTrack({ id: 'a', title: 'A', artist: '', votes: 0, duration: 0 }))
     cluster.behave = ({ rpc }) => {
       if (rpc.startsWith('Get')) return 'serve'
       cluster.drain(1)

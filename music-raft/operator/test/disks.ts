@@ -1,6 +1,7 @@
 import type { FileSystem } from '../../../common/disk/file-system.ts'
 import { writeIdentity } from '../../../common/disk/identity.ts'
 import type { Operation } from '../../queue/command.ts'
+import { listedTrack, newTrack } from '../../queue/test/tracks.ts'
 import { encodeConfiguration } from '../../raft/configuration.ts'
 import { CONFIG, type Entry, NOOP } from '../../raft/messages.ts'
 import { type RaftConfig, readRaftConfig } from '../../server/config.ts'
@@ -30,7 +31,11 @@ export function request(requestId: number, operation: Operation): Uint8Array {
 }
 
 export function add(id: string): Operation {
-  return { kind: 'ADD', id, title: `T ${id}`, artist: 'A', duration: 1, maxTracks: 100 }
+  return {
+    kind: 'ADD',
+    ...newTrack({ id, title: `T ${id}`, artist: 'A', duration: 1 }),
+    maxTracks: 100,
+  }
 }
 
 function entry(index: number, term: number, command: string, data: Uint8Array): Entry {
@@ -105,7 +110,10 @@ export async function oldDisk(directory: string, options: DiskOptions = {}): Pro
 /** The unpacked backup of a queue with this many tracks. */
 export function backupOf(count: number): Buffer {
   const queue = Array.from({ length: count }, (_, i) => {
-    return { id: `song-${i}`, title: `Song ${i}`, artist: 'A', votes: 0, duration: 1, order: i + 1 }
+    return {
+      ...listedTrack({ id: `song-${i}`, title: `Song ${i}`, artist: 'A', votes: 0, duration: 1 }),
+      order: i + 1,
+    }
   })
   const state = { hash: 7, lastOrder: count, queue, history: [], sessions: [] }
   return Buffer.concat([...encodeSnapshot(state)])

@@ -4,17 +4,19 @@ import type { Command, Operation } from '../command.ts'
 import type { Outcome } from '../outcome.ts'
 import { QueueMachine } from '../queue.ts'
 import { DEFAULT_LIMITS, type NewTrack, type RequestIdentity } from '../validate.ts'
+import { newTrack } from './tracks.ts'
 
 const { maxTracks, maxHistory, maxSessions } = DEFAULT_LIMITS
 
 type Identity = RequestIdentity & Partial<SessionRequest>
 
-const track = (id: string): NewTrack => ({
-  id,
-  title: `Title of ${id}`,
-  artist: 'Me',
-  duration: 100,
-})
+const track = (id: string): NewTrack =>
+  newTrack({
+    id,
+    title: `Title of ${id}`,
+    artist: 'Me',
+    duration: 100,
+  })
 
 export const ADD = (id: string, more: Partial<Operation & { kind: 'ADD' }> = {}): Operation => ({
   kind: 'ADD',

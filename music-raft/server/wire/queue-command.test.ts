@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import { ADD, client, commandOf, crowded, PLAY } from '../../queue/test/support.ts'
+import { newTrack } from '../../queue/test/tracks.ts'
 import {
   MAX_DURATION,
   MAX_ID_BYTES,
@@ -38,7 +39,7 @@ test('invalid bytes decode to no command, without throwing', () => {
 /** As many tracks as fit into a request, each with the longest texts. */
 const longest = Array.from({ length: MAX_TRACKS_AT_ONCE }, (_, i): NewTrack => {
   const [id, text] = [`${i}`.padEnd(MAX_ID_BYTES, 'i'), 'x'.repeat(MAX_TEXT_BYTES)]
-  return { id, title: text, artist: text, duration: MAX_DURATION }
+  return newTrack({ id, title: text, artist: text, duration: MAX_DURATION })
 })
 const largest = commandOf({ kind: 'ADDS', maxTracks: MAX_TRACKS_AT_ONCE, tracks: longest })
 

@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { MAX_MESSAGE_BYTES } from '../../../common/rpc/proto.ts'
 import type { Operation } from '../../queue/command.ts'
 import { QueueMachine } from '../../queue/queue.ts'
+import { newTrack } from '../../queue/test/tracks.ts'
 import { MAX_ID_BYTES, MAX_TEXT_BYTES } from '../../queue/validate.ts'
 import { MAX_TRACK_BYTES } from '../lists.ts'
 import { encodeList, MAX_LIST_TRACKS } from './queue-list.ts'
@@ -15,7 +16,12 @@ const ALL = { offset: 0, limit: MAX_LIST_TRACKS }
 function queueOf(count: number, idLength: number, text: string): QueueMachine {
   const machine = new QueueMachine()
   const tracks = Array.from({ length: count }, (_, at) => {
-    return { id: String(at).padStart(idLength, '0'), title: text, artist: text, duration: 86_400 }
+    return newTrack({
+      id: String(at).padStart(idLength, '0'),
+      title: text,
+      artist: text,
+      duration: 86_400,
+    })
   })
   machine.apply({ identity: null, operation: { kind: 'ADDS', maxTracks: count, tracks } })
   return machine

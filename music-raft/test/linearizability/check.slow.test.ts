@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
+import { newTrack } from '../../queue/test/tracks.ts'
 import { check } from './check.ts'
 import type { Model, Operation } from './history.ts'
 import type { QueueInput, QueueOperation, QueueOutput } from './queue-history.ts'
 import { queueModel } from './queue-model.ts'
 
-const track = (id: string) => ({ id, title: 'T', artist: 'A', duration: 1 })
+const track = (id: string) => newTrack({ id, title: 'T', artist: 'A', duration: 1 })
 const add = (id: string): QueueInput => ({ rpc: 'AddTrack', track: track(id) })
 const play: QueueInput = { rpc: 'PlayNext' }
 const queue: QueueInput = { rpc: 'GetQueue' }

@@ -1,13 +1,8 @@
+import type { Track } from '../../queue/track.ts'
 import type { Operation } from './history.ts'
 
 /** A track as clients see it. */
-export interface ObservedTrack {
-  readonly id: string
-  readonly title: string
-  readonly artist: string
-  readonly votes: number
-  readonly duration: number
-}
+export type ObservedTrack = Track
 
 /** Tracks left out at the front, and tracks at most; a limit of 0 is none. */
 export interface ObservedPage {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { newTrack } from '../../queue/test/tracks.ts'
 import type { QueueInput } from '../linearizability/queue-history.ts'
 import { nameOf } from './plan.ts'
 import { queueOf } from './queue-workload.ts'
@@ -8,7 +9,7 @@ import type { Answer, Call } from './workload.ts'
 import type { World } from './world.ts'
 
 const TIMEOUT_MS = 20_000
-const track = { id: 't', title: '', artist: '', duration: 1 }
+const track = newTrack({ id: 't', title: '', artist: '', duration: 1 })
 
 async function quietCluster(): Promise<World> {
   const world = quietWorld({ voters: 3, requestTimeoutMs: TIMEOUT_MS })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { CorruptLog, OlderCopy } from '../../../common/disk/storage-errors.ts'
+import { newTrack } from '../../queue/test/tracks.ts'
 import type { NodeId } from '../../raft/messages.ts'
 import type { QueueInput } from '../linearizability/queue-history.ts'
 import { Checks } from './checkers/all.ts'
@@ -25,7 +26,7 @@ function ask(node: NodeProcess, input: QueueInput, answer: (answer: Answer) => v
 async function add(node: NodeProcess, ids: string): Promise<void> {
   for (const id of ids) {
     const answers: string[] = []
-    const track = { id, title: '', artist: '', duration: 1 }
+    const track = newTrack({ id, title: '', artist: '', duration: 1 })
     ask(node, { rpc: 'AddTrack', track }, ({ kind }) => answers.push(kind))
     await until(node.world, `${id} is answered`, () => answers.length > 0)
     assert.deepEqual(answers, ['done'])

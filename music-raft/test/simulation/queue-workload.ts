@@ -4,6 +4,8 @@ import { CodedError } from '../../../common/errors.ts'
 import type { Random } from '../../../lab/world/random.ts'
 import type { Operation } from '../../queue/command.ts'
 import type { QueueMachine } from '../../queue/queue.ts'
+import { newTrack } from '../../queue/test/tracks.ts'
+import { plain } from '../../queue/track.ts'
 import { DEFAULT_LIMITS } from '../../queue/validate.ts'
 import { Replica } from '../../server/replica.ts'
 import { encodeCommand } from '../../server/wire/queue-command.ts'
@@ -44,7 +46,7 @@ export const queueWorkload: Workload<Replica, QueueInput, QueueOutput> = {
   read: { rpc: 'GetQueue' },
   probe: (client) => ({
     rpc: 'AddTrack',
-    track: { id: `probe-${client}`, title: '', artist: '', duration: 1 },
+    track: newTrack({ id: `probe-${client}`, title: '', artist: '', duration: 1 }),
   }),
   isRead: ({ rpc }) => rpc.startsWith('Get'),
   hasRequestIds: true,
@@ -80,7 +82,8 @@ function inputOf(random: Random, { reads, tracks }: ClientModel, client: string)
     const rpc = random.pick(['GetQueue', 'GetQueue', 'GetHistory', 'GetMetadata'] as const)
     return rpc === 'GetMetadata' ? { rpc, id } : { rpc }
   }
-  const trackOf = (id: string) => ({ id, title: `title of ${id}`, artist: client, duration: 100 })
+  const trackOf = (id: string) =>
+    newTrack({ id, title: `title of ${id}`, artist: client, duration: 100 })
   const rpc = random.pick(WRITES)
   switch (rpc) {
     case 'AddTrack':
@@ -153,9 +156,7 @@ function listed({ tracks, total }: ReturnType<QueueMachine['queuePage']>): Queue
 }
 
 function shown(track: ObservedTrack | null) {
-  if (track === null) return null
-  const { id, title, artist, votes, duration } = track
-  return { id, title, artist, votes, duration }
+  return track === null ? null : plain(track)
 }
 
 /** What a client reads in the encoded response to a write. */

@@ -8,6 +8,7 @@ import type { Track__Output } from '../../../protos/types/queue/Track.ts'
 import type { Outcome } from '../../../test/proof/torture/round.ts'
 import { QueueClient, type RequestIdentity } from '../../client/client.ts'
 import { CallFailed, type CallResult } from '../../client/retry.ts'
+import { newTrack } from '../../queue/test/tracks.ts'
 import type { QueueInput, QueueOperation, QueueOutput } from '../linearizability/queue-history.ts'
 import type { TortureNodes } from './nodes.ts'
 
@@ -134,7 +135,7 @@ export class TortureClient {
     this.#added += 1
     const id = known ?? `${this.name}.${this.#added}`
     this.#shared.ids.push(id)
-    return { id, title: `Track ${id}`, artist: 'A', duration: 60 }
+    return newTrack({ id, title: `Track ${id}`, artist: 'A', duration: 60 })
   }
 }
 

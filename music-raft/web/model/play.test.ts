@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { listedTrack } from '../../queue/test/tracks.ts'
 import { outcomeOf } from './outbox.ts'
 import { playAttempts } from './play.ts'
 
@@ -17,7 +18,7 @@ async function play(next: string | null, ...answers: (readonly [number, object])
       return outcomeOf(status, body)
     },
     read: async () => {
-      const track = { id: next ?? '', title: '', artist: '', votes: 0, duration: 0 }
+      const track = listedTrack({ id: next ?? '', title: '', artist: '', votes: 0, duration: 0 })
       return { items: [track], total: 1, confirmed: next !== null }
     },
   })

@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { listedTrack } from '../../queue/test/tracks.ts'
 import type { Track } from '../../queue/track.ts'
 import { readPages } from './whole-queue.ts'
 
 function queueOf(length: number): Track[] {
-  return Array.from({ length }, (_, at) => ({
-    id: `${at}`,
-    title: '',
-    artist: '',
-    votes: 0,
-    duration: 0,
-  }))
+  return Array.from({ length }, (_, at) =>
+    listedTrack({
+      id: `${at}`,
+      title: '',
+      artist: '',
+      votes: 0,
+      duration: 0,
+    }),
+  )
 }
 
 /** Reads the ids, and calls `between` after each page. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { newTrack } from '../../../queue/test/tracks.ts'
 import { MAX_TRACKS_AT_ONCE } from '../../../queue/validate.ts'
 import { afterBatch, NOT_BEGUN, nextBatch } from '../batches.ts'
 import { MAX_ROWS, readPlaylist } from '../playlist.ts'
@@ -9,7 +10,7 @@ const read = (text: string) =>
   readPlaylist(new File([text], 'list.csv'), {}, new AbortController().signal)
 
 const tracks = (title: string) =>
-  Array.from({ length: 600 }, (_, at) => ({ id: `t${at}`, title, artist: '', duration: 1 }))
+  Array.from({ length: 600 }, (_, at) => newTrack({ id: `t${at}`, title, artist: '', duration: 1 }))
 
 test('playlist import: a batch of tracks stays within the 64 KiB request limit, even if encoding expands their titles', () => {
   assert.equal(nextBatch(tracks('short'), NOT_BEGUN).length, MAX_TRACKS_AT_ONCE)
