@@ -49,7 +49,7 @@ function pictureRequest(name: string): object {
   return { ...vote, data: Buffer.of(1), messages: [{ callId: 1, voteRequest: vote }] }
 }
 
-/** Calls all methods again and again, until the result is called. That resolves with the methods that a node has answered. */
+/** Calls all methods again and again, until the result is called. That resolves with the methods that a node has answered, also with the code of each refusal. */
 function callAll(address: string, methods: readonly Method[], requestOf: (path: string) => object) {
   const answered = new Set<string>()
   let isOver = false
@@ -65,7 +65,8 @@ function callAll(address: string, methods: readonly Method[], requestOf: (path: 
           const ended = once(call.resume(), 'status').catch(() => undefined)
           call.on('data', () => answered.add(path))
           call.on('error', (error: grpc.ServiceError) => {
-            if (error.metadata.get('x-error-code').length > 0) answered.add(path)
+            for (const code of error.metadata.get('x-error-code'))
+              answered.add(path).add(`${path} ${code}`)
           })
           call.write(requestOf(path))
           if (!method.requestStream || round % 2 === 0) call.end()
@@ -120,7 +121,7 @@ test('a music node survives every RPC, also a cancelled one, while it starts and
   context.after(clients)
   const from = child.lines.length
   await startAndStop(child, /serves clients on port/)
-  assert((await peers()).has('/raft.RaftService/InstallSnapshot'))
+  assert((await peers()).has('/raft.RaftService/InstallSnapshot STARTING'))
   assert((await clients()).has('/admin.AdminService/Status'))
   assert(!child.lines.slice(from).some((line) => /another cluster/.test(line)))
   assert(readdirSync(dataFolder).filter((name) => name.startsWith('snapshot')).length <= 4)
@@ -131,7 +132,7 @@ test('a node of the library survives every RPC, also a cancelled one, while it s
   const cluster = await Cluster.start(context, machine, 3)
   await cluster.close()
   await silentAt(context, cluster.peers[3] ?? '')
-  const peers = callAll(cluster.peers[1] ?? '', PEER, () => raftRequest(machine.name))
+  const peers = callAll(cluster.peers[1] ?? '', PEER, () => raftRequest(`user/${machine.name}`))
   context.after(peers)
   for (const runMs of [0, 300, 2500]) {
     const node = await cluster.open(1)
@@ -139,7 +140,7 @@ test('a node of the library survives every RPC, also a cancelled one, while it s
     await node.close()
     await node.stopped
   }
-  assert((await peers()).has('/raft.RaftService/InstallSnapshot'))
+  assert((await peers()).has('/raft.RaftService/InstallSnapshot STARTING'))
   assert.deepEqual(cluster.linesWith(/a handler failed/), [])
 })
 
