@@ -100,7 +100,7 @@ export function bindRaftService(options: RaftServiceOptions): BoundService {
         try {
           endpoint.receive(message)
         } catch (error) {
-          await snapshot.discard(message.snapshot)
+          await snapshot.discard(message.snapshot).catch(() => undefined) // the next start deletes it
           throw error
         }
         // The core gets the message in a later turn, so its response cannot come before this.

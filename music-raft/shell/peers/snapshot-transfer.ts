@@ -177,6 +177,8 @@ export async function receiveSnapshot(
     )
     if (received !== null) return { ...header, snapshot: received }
   } catch (error) {
+    // A node that stops cancels its calls, and then gives up its directory.
+    if (call.cancelled) throw new CodedError('CALLER_GONE')
     throw error instanceof DiskFull ? new CodedError('DISK_FULL') : error
   }
   return invalid('the snapshot is not what was announced')
