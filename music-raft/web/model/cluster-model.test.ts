@@ -22,9 +22,25 @@ import { lineOf } from './words.ts'
 
 test('cluster page: the view shows the leader, its term, and when it was elected, converted to the browser’s clock', () => {
   const { model, now } = cluster()
-  const { leadership, voters, votersHeard, commitIndex } = clusterView(model, now())
+  const { leadership, voters, commitIndex } = clusterView(model, now())
   assert.deepEqual(leadership, { kind: 'leader', id: 1, term: 3, since: BEGIN + AHEAD })
-  assert.deepEqual([voters, votersHeard, commitIndex], [3, 3, 20])
+  assert.deepEqual([voters, commitIndex], [3, 20])
+})
+
+test('cluster page: the voters heard are those that the leader hears, although the page hears all', () => {
+  const { model, tellers, take, now } = cluster()
+  const heardIf = (contactsMs: readonly number[], cutOff: readonly string[] = []) => {
+    const members = leader().members.map((it, at) => ({
+      ...it,
+      lastContactMs: contactsMs[at] ?? -1,
+    }))
+    take(tellers[0].status(leader({ members, cutOff })))
+    return clusterView(model, now()).votersHeard
+  }
+  assert.equal(heardIf([0, 50, 50]), 3)
+  assert.equal(heardIf([0, 50, 60_000]), 2)
+  assert.equal(heardIf([0, 50, 50], ['2']), 2)
+  assert.equal(heardIf([0, -1, -1]), 1)
 })
 
 test('cluster page: the view follows an election through the states that the nodes report', () => {
