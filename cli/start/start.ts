@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs'
 import { access, constants, mkdir } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { basename, join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { messageOf } from '../../common/errors.ts'
 import {
   clusters,
@@ -111,16 +110,15 @@ export async function start(
     environment,
     called,
     gateway: hasGateway ? { port: gatewayPort(data), room, data } : null,
-    ...(await afterEdits()),
+    ...afterEdits(),
   })
 }
 
 /** In a checkout, `npm run dev` follows the sources, and `npm start` says when its build is behind them. */
-async function afterEdits(): Promise<Pick<Supervised, 'follow' | 'newerSource'>> {
-  if (basename(BUILD).startsWith('dist-dev-')) {
-    const { follow } = await import(pathToFileURL(join(BUILD, '../scripts/dev/watch.mjs')).href)
-    return { follow }
-  }
+function afterEdits(): Pick<Supervised, 'follow' | 'newerSource'> {
+  // scripts/dev.mjs runs this program in its own process. A production build must import no computed path.
+  const follow: Supervised['follow'] = Reflect.get(globalThis, Symbol.for('votelab.follow'))
+  if (follow !== undefined) return { follow }
   const hasSources = basename(BUILD) === 'dist' && existsSync(join(BUILD, '../tsconfig.json'))
   return hasSources ? { newerSource: (main) => newerSource(BUILD, main) } : {}
 }
