@@ -45,7 +45,7 @@ function wrapped(text: string, columns: number): string {
  * All but these characters mean something to Mermaid, to its HTML, or to the Markdown around it. A colon is harmless only
  * before a space, and not in `wrap:`, which is an option.
  */
-const SPECIAL = /[^\p{L}\p{M}\p{N} ,.'()[\]_\-·§…“”:]|:(?! )|(?<=wrap):|ﬂ/gu
+const SPECIAL = /[^\p{L}\p{M}\p{N} ,.'()[\]_\-·§…“”:]|:(?! )|w(?=rap:)|ﬂ/gu
 
 function escaped(text: string): string {
   return text.replace(SPECIAL, (character) => `#${character.codePointAt(0)};`)
