@@ -51,10 +51,8 @@ test('after the leader is killed, the page shows the new leader and term, and sh
   await raft.happened('becameLeader', next, new RegExp(`term ${await term(next)}$`))
   // The star of the election opens its diagram.
   await raft.page.getByRole('button', { name: '10 min' }).click()
-  await raft.page
-    .getByRole('button', { name: /won the election/ })
-    .last()
-    .press('Enter')
+  const star = `Node ${next.id} won the election of term ${await term(next)}.`
+  await raft.page.getByRole('button', { name: star }).press('Enter')
   const diagram = raft.page.getByRole('dialog', { name: 'An election' })
   await diagram.getByText(`Election for term ${await term(next)}: Node ${next.id} wins`).waitFor()
   await diagram.getByText(`Node ${leader.id} does not answer`).waitFor()
