@@ -132,6 +132,7 @@ export class JsonApi {
   /** A page polls, so reads are logged at `debug` only. */
   #logCall({ mutates, name }: HttpMethod, info: Parameters<LogFormatter['receives']>[0]): void {
     const { log, formatter } = this.#deps
+    if (mutates) formatter.tap?.('received', info)
     const { text, fields } = (mutates ? formatter : defaultFormatter).receives(info)
     const facts = { peer: info.peer, rpc: name, direction: 'in', over: 'http', ...fields }
     if (mutates) log.info(facts, text)
