@@ -33,7 +33,12 @@ export const EVENTS_AT_EACH_END = 100
 /** The oldest records are left out of an answer that would be longer. */
 const MAX_JSON_BYTES = 3 * 1024 * 1024
 
-type Stamped<Body> = TraceHead & { readonly sequence: number } & Body
+/** Few events are ever read, so they are put together only then. */
+interface Stamped<Body> {
+  readonly sequence: number
+  readonly time: number
+  readonly body: Body
+}
 
 /** The events of a node about its latest elections, writes and transactions. They are in memory only. */
 export class TraceStore<Body extends { readonly kind: string }> {
@@ -62,14 +67,13 @@ export class TraceStore<Body extends { readonly kind: string }> {
   /** Adds what has just happened to the records with these keys. A new record pushes out the oldest. */
   add(subject: Subject, keys: readonly string[], body: Body): void {
     this.#sequence += 1
-    const event = { node: this.node, sequence: this.#sequence, time: this.wallTime(), ...body }
+    const event = { sequence: this.#sequence, time: this.wallTime(), body }
     const records = this.#records[subject]
     for (const key of keys) {
       const record = records.get(key) ?? new BoundedRecord<Body>()
       records.set(key, record)
       record.add(event)
-      const [oldest = ''] = records.keys()
-      if (records.size > MAX_RECORDS[subject]) records.delete(oldest)
+      if (records.size > MAX_RECORDS[subject]) records.delete(records.keys().next().value ?? '')
     }
   }
 
@@ -81,7 +85,7 @@ export class TraceStore<Body extends { readonly kind: string }> {
       node,
       startedAt: this.#startedAt,
       now: this.wallTime(),
-      records: records.map(([key, { events }]) => ({ key, events })),
+      records: records.map(([key, record]) => ({ key, events: record.eventsAt(node) })),
       faults: this.#faults().map((fault) => ({ node, ...fault })),
     }
   }
@@ -104,16 +108,20 @@ class BoundedRecord<Body> {
   add(event: Stamped<Body>): void {
     this.#events.push(event)
     if (this.#events.length <= 2 * EVENTS_AT_EACH_END) return
-    for (const { node, sequence, time } of this.#events.splice(EVENTS_AT_EACH_END, 1)) {
-      this.#gap ??= { node, sequence, time, kind: 'gap', count: 0 }
-      this.#gap.count += 1
+    for (const { sequence, time } of this.#events.splice(EVENTS_AT_EACH_END, 1)) {
+      this.#gap ??= { sequence, time, body: { kind: 'gap', count: 0 } }
+      this.#gap.body.count += 1
     }
   }
 
-  get events(): KeptRecord<TraceHead & Body>['events'] {
-    const events: KeptRecord<TraceHead & Body>['events'] = this.#events
-    return this.#gap === null
-      ? [...events]
-      : events.toSpliced(EVENTS_AT_EACH_END, 0, { ...this.#gap })
+  eventsAt(node: string): KeptRecord<TraceHead & Body>['events'] {
+    const whole = <Kind>({ sequence, time, body }: Stamped<Kind>) => ({
+      node,
+      sequence,
+      time,
+      ...body,
+    })
+    const events: KeptRecord<TraceHead & Body>['events'] = this.#events.map(whole)
+    return this.#gap === null ? events : events.toSpliced(EVENTS_AT_EACH_END, 0, whole(this.#gap))
   }
 }

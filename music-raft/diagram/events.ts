@@ -76,31 +76,36 @@ export function entryKey({ index, term }: LogPosition): string {
 export function messageEnd(direction: Direction, message: Message): MessageEnd {
   const { type, from, to, term, sequence: number } = message
   const end = { kind: 'message', direction, type, from, to, term, number } as const
+  // A spread with further fields would take V8 many times as long.
+  return Object.assign(end, decidingFields(message))
+}
+
+function decidingFields(message: Message): Partial<MessageEnd> {
   switch (message.type) {
     case 'RequestVote': {
       const { preVote, lastLogIndex, lastLogTerm } = message
-      return { ...end, preVote, lastLogIndex, lastLogTerm }
+      return { preVote, lastLogIndex, lastLogTerm }
     }
     case 'RequestVoteResponse':
-      return { ...end, preVote: message.preVote, success: message.voteGranted }
+      return { preVote: message.preVote, success: message.voteGranted }
     case 'AppendEntries': {
       const { prevLogIndex, prevLogTerm, leaderCommit } = message
-      return { ...end, entries: message.entries.length, prevLogIndex, prevLogTerm, leaderCommit }
+      return { entries: message.entries.length, prevLogIndex, prevLogTerm, leaderCommit }
     }
     case 'AppendEntriesResponse': {
       const { success, matchIndex, conflictIndex, conflictTerm } = message
-      return { ...end, success, matchIndex, conflictIndex, conflictTerm }
+      return { success, matchIndex, conflictIndex, conflictTerm }
     }
     case 'InstallSnapshot': {
       const { lastIncludedIndex, lastIncludedTerm } = message.snapshot
-      return { ...end, snapshot: { lastIncludedIndex, lastIncludedTerm } }
+      return { snapshot: { lastIncludedIndex, lastIncludedTerm } }
     }
     case 'InstallSnapshotResponse':
-      return { ...end, success: message.installed, lastIncludedIndex: message.lastIncludedIndex }
+      return { success: message.installed, lastIncludedIndex: message.lastIncludedIndex }
     case 'ReadIndexResponse':
-      return { ...end, success: message.success, readIndex: message.readIndex }
+      return { success: message.success, readIndex: message.readIndex }
     case 'ReadIndex':
     case 'TimeoutNow':
-      return end
+      return {}
   }
 }

@@ -20,7 +20,7 @@ import { textOf } from '../wire/queue-command.ts'
 
 /** An entry is followed for so long after it was applied here, because slower nodes still acknowledge it. */
 const LINGER_MS = 1000
-/** At most so many entries are followed at a time. Each message is compared with each of them. */
+/** At most so many entries are followed at a time. */
 const MAX_FOLLOWED = 64
 
 /** An entry whose events are kept. */
@@ -28,23 +28,31 @@ interface Followed extends LogPosition {
   /** The first entry of a leader belongs to its election. */
   readonly subject: Subject
   readonly key: string
-  /** For each peer, the numbers of the requests with this entry that have no response yet. */
-  readonly asked: Map<NodeId, number[]>
   /** The peers with which the entry is acknowledged, in either direction. */
   readonly acknowledged: Set<NodeId>
   /** It is in this node's log. An entry that has only arrived may have been rejected. */
   isHeld: boolean
-  isCommitted: boolean
-  appliedAt: number | null
+  /** Later messages are not kept. Null: it is not applied yet. */
+  endsAt: number | null
+}
+
+/** An AppendEntries with such entries. */
+interface Request {
+  readonly sequence: number
+  readonly carried: readonly Followed[]
 }
 
 /** Keeps what happens to entries: to all at a person's pace, and to a sample under load. */
 export class EntryTracer implements Observer {
   readonly #store: TraceStore<RaftTraceBody>
   readonly #sampler = new Sampler()
+  /** In the order of their indexes. */
   #followed: Followed[] = []
+  /** For each peer, the requests in either direction that have no response yet. */
+  readonly #unanswered = new Map<NodeId, Request[]>()
   /** The traced calls that the core has not answered yet. */
   readonly #proposed = new Map<RequestId, string>()
+  #commitIndex: LogIndex = 0
   #lastApplied: LogIndex = 0
   /** Called when a traced call has become an entry. */
   onAppended: (call: string, position: LogPosition) => void = () => undefined
@@ -95,8 +103,7 @@ export class EntryTracer implements Observer {
   }
 
   saved(saves: readonly Save[]): void {
-    for (const followed of this.#followed) {
-      if (!saves.some(({ entries }) => holds(entries, followed))) continue
+    for (const followed of saves.flatMap(({ entries }) => this.#among(entries))) {
       followed.isHeld = true
       this.#keep([followed], { kind: 'stored', index: followed.index, term: followed.term })
     }
@@ -104,23 +111,23 @@ export class EntryTracer implements Observer {
 
   event(event: RaftEvent): void {
     if (event.kind === 'committed') {
-      for (const followed of this.#followed) {
-        if (followed.isCommitted || followed.index > event.index) continue
-        followed.isCommitted = true
+      for (const followed of this.#from(this.#commitIndex + 1)) {
+        if (followed.index > event.index) break
         if (followed.isHeld && event.storedOn !== undefined) this.#keep([followed], event)
       }
+      this.#commitIndex = event.index
     } else if (event.kind === 'truncated') {
       this.#drop(({ index, isHeld }) => isHeld && index >= event.from, event)
     } else if (event.kind === 'snapshotInstalled') {
-      this.#drop(({ index, appliedAt }) => appliedAt === null && index <= event.index, event)
+      this.#drop(({ index, endsAt }) => endsAt === null && index <= event.index, event)
     }
   }
 
   applied({ index, term, command, data }: Entry): void {
     this.#lastApplied = index
-    for (const followed of this.#followed) {
-      if (followed.index !== index) continue
-      followed.appliedAt = this.#store.wallTime()
+    for (const followed of this.#from(index)) {
+      if (followed.index !== index) break
+      followed.endsAt = this.#store.wallTime() + LINGER_MS
       if (followed.term !== term || followed.subject !== 'write') continue
       const text = truncate(textOf(command, data))
       this.#keep([followed], { kind: 'applied', index, term, command, text })
@@ -133,7 +140,7 @@ export class EntryTracer implements Observer {
   }
 
   #follow({ index, term, command }: Entry): Followed {
-    const known = this.#followed.find((each) => each.index === index && each.term === term)
+    const known = this.#from(index).find((each) => each.index === index && each.term === term)
     if (known !== undefined) return known
     const isFirst = command === NOOP
     const followed: Followed = {
@@ -141,46 +148,69 @@ export class EntryTracer implements Observer {
       term,
       subject: isFirst ? 'election' : 'write',
       key: isFirst ? String(term) : entryKey({ index, term }),
-      asked: new Map(),
       acknowledged: new Set(),
       isHeld: false,
-      isCommitted: false,
-      appliedAt: null,
+      endsAt: null,
     }
-    this.#followed = [...this.#followed.slice(1 - MAX_FOLLOWED), followed]
+    if (this.#followed.length >= MAX_FOLLOWED) this.#followed.shift()
+    this.#followed.splice(this.#placeOf(index), 0, followed)
     return followed
   }
 
   #request(direction: 'sent' | 'received', message: AppendEntries, peer: NodeId): void {
-    this.#forgetApplied()
-    const carried = this.#followed.filter((followed) => holds(message.entries, followed))
+    const carried = this.#among(message.entries).filter((followed) => this.#isRecent(followed))
     if (carried.length === 0) return
-    for (const { asked } of carried) {
-      asked.set(peer, [...(asked.get(peer) ?? []).slice(-8), message.sequence])
-    }
+    const unanswered = this.#unanswered.get(peer)?.slice(1 - MAX_FOLLOWED) ?? []
+    unanswered.push({ sequence: message.sequence, carried })
+    this.#unanswered.set(peer, unanswered)
     this.#keep(carried, messageEnd(direction, message))
   }
 
   /** It counts if its request had the entry, or if it is the first to acknowledge the entry. */
   #response(direction: 'sent' | 'received', message: AppendEntriesResponse, peer: NodeId): void {
+    const unanswered = this.#unanswered.get(peer)
+    if (unanswered === undefined) return
     const { success, matchIndex, sequence } = message
-    const answered = this.#followed.filter(({ index, asked, acknowledged }) => {
-      const isFirst = success && matchIndex >= index && asked.has(peer) && !acknowledged.has(peer)
-      if (isFirst) acknowledged.add(peer)
-      return isFirst || asked.get(peer)?.includes(sequence)
+    const answered = new Set<Followed>()
+    const rest = unanswered.filter((request) => {
+      const recent = request.carried.filter((followed) => this.#isRecent(followed))
+      for (const followed of recent) {
+        const isFirst = success && matchIndex >= followed.index && !followed.acknowledged.has(peer)
+        if (isFirst) followed.acknowledged.add(peer)
+        if (isFirst || request.sequence === sequence) answered.add(followed)
+      }
+      return recent.length > 0 && request.sequence !== sequence
     })
-    if (answered.length > 0) this.#keep(answered, messageEnd(direction, message))
+    if (rest.length === 0) this.#unanswered.delete(peer)
+    else this.#unanswered.set(peer, rest)
+    if (answered.size > 0) this.#keep([...answered], messageEnd(direction, message))
   }
 
-  #forgetApplied(): void {
-    if (this.#followed.length === 0) return
-    const before = this.#store.wallTime() - LINGER_MS
-    this.#followed = this.#followed.filter(({ appliedAt }) => (appliedAt ?? before) >= before)
+  #isRecent({ endsAt }: Followed): boolean {
+    return endsAt === null || endsAt >= this.#store.wallTime()
+  }
+
+  /** The place of the first one with at least this index. It is usually near the end. */
+  #placeOf(index: LogIndex): number {
+    return this.#followed.findLastIndex((followed) => followed.index < index) + 1
+  }
+
+  #from(index: LogIndex): readonly Followed[] {
+    return this.#followed.slice(this.#placeOf(index))
+  }
+
+  /** `entries` have no gaps. */
+  #among(entries: readonly Entry[]): readonly Followed[] {
+    const first = entries[0]?.index
+    if (first === undefined) return []
+    return this.#from(first).filter(({ index, term }) => entries[index - first]?.term === term)
   }
 
   /** These entries have left the log. */
   #drop(isGone: (followed: Followed) => boolean, event: RaftEvent): void {
-    this.#keep(this.#followed.filter(isGone), event)
+    const gone = this.#followed.filter(isGone)
+    this.#keep(gone, event)
+    for (const followed of gone) followed.endsAt = Number.NEGATIVE_INFINITY
     this.#followed = this.#followed.filter((followed) => !isGone(followed))
   }
 
@@ -190,10 +220,4 @@ export class EntryTracer implements Observer {
       if (keys.length > 0) this.#store.add(subject, keys, body)
     }
   }
-}
-
-/** `entries` have no gaps. */
-function holds(entries: readonly Entry[], { index, term }: LogPosition): boolean {
-  const place = index - (entries[0]?.index ?? 0)
-  return place >= 0 && place < entries.length && entries[place]?.term === term
 }
