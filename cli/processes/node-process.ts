@@ -117,6 +117,8 @@ export class NodeProcess {
     // Another program may have paused it too.
     if (process.platform !== 'win32') this.#resume(child)
     this.#note('stop')
+    // Without this, the node would log that npm start has ended.
+    if (child.connected && !this.#closed) child.send('stop', () => undefined)
     if (child.connected) child.disconnect()
     const late = setTimeout(() => {
       this.#options.print(`does not stop within ${STOP_TIMEOUT_MS} ms and is killed`)

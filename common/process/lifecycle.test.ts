@@ -69,12 +69,13 @@ test('a process exits with 2 on a configuration error, 1 on a failed start, and 
 for (const [event, why] of [
   ['SIGTERM', 'SIGTERM'],
   ['SIGINT', 'SIGINT'],
+  ['message', 'request'],
   ['disconnect', 'the end of npm start'],
 ] as const) {
   test(`on ${event}, a process shuts down gracefully with exit code 0, even during startup`, async () => {
     const done: string[] = []
     const { code, lines } = await run(async (_fatal, process) => {
-      process.emit(event)
+      process.emit(event, 'stop')
       await Promise.resolve()
       done.push('started')
       return { close: async () => void done.push('closed') }

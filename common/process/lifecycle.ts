@@ -80,8 +80,9 @@ export async function runUntilStopped({
     stop = resolve
   })
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stop(signal))
-  // npm start has an IPC channel to each process that it runs. The channel closes whenever npm start ends, even after a
-  // crash.
+  // npm start has an IPC channel to each process that it runs. Its only message is the request to stop. The channel
+  // closes whenever npm start ends, even after a crash.
+  process.on('message', (message) => message === 'stop' && stop('request'))
   process.on('disconnect', () => stop('the end of npm start'))
   if (process.connected === false) stop('the end of npm start')
   const own = ownCertificates()
