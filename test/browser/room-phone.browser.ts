@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Browser, Locator } from 'playwright-core'
+import type { Browser, Locator, Page } from 'playwright-core'
 import { eventually } from '../child.ts'
 import { needsNamespaces } from '../room/machine.ts'
-import { GUESTS, Room } from '../room/room.ts'
+import { GUESTS, LAPTOP, Room } from '../room/room.ts'
 import { chromiumOrInstall } from './chromium.ts'
 import { RaftPage } from './raft-page.ts'
 import { openBrowser, SIZES } from './tab.ts'
@@ -132,5 +132,38 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
       `reads: ${(bytes / tookMs).toFixed(1)} kB/s, the whole link: ${inAll.toFixed(1)} kB/s`,
     )
     assert.ok(bytes > 0 && bytes / tookMs <= 5, `${bytes} bytes in ${tookMs} ms`)
+  })
+
+  /** In kB/s. `act` is called five times a second, and the phone loses its connections every ten seconds. */
+  async function rateWithReconnections(page: Page, act: () => Promise<unknown>): Promise<number> {
+    let streams = 0
+    page.on('response', (answer) => {
+      if (answer.url().includes('/events')) streams += 1
+    })
+    const [began, receivedBefore] = [performance.now(), receivedBytes()]
+    for (let lost = 1; lost <= 2; lost += 1) {
+      const [program, namespace] = room.phones.enter
+      execFileSync(program, [namespace, 'ss', '--kill', 'dst', LAPTOP], { stdio: 'ignore' })
+      await Promise.all(Array.from({ length: 50 }, (_, at) => sleep(200 * (at + 1)).then(act)))
+      await eventually('the page has connected again', () => streams >= lost)
+    }
+    return (receivedBytes() - receivedBefore) / (performance.now() - began)
+  }
+
+  test('after twenty elections, a phone that connects again every ten seconds receives under 10 kB/s', async (t) => {
+    for (let elections = 0; elections < 20; elections += 1) {
+      const transfer = () => room.teacher.call('admin/TransferLeadership', { to: '0' })
+      await eventually('another node leads', async () => (await transfer()).status === 200)
+    }
+    await room.ready()
+    for (const view of ['Queue', 'Cluster'] as const) {
+      await using raft = await open()
+      await raft.show(view)
+      const rate = await rateWithReconnections(raft.page, () =>
+        call('VoteTrack', { id: idOf(100), up: true }),
+      )
+      t.diagnostic(`${view}: ${rate.toFixed(1)} kB/s`)
+      assert.ok(rate < 10, `${view}: ${rate} kB/s`)
+    }
   })
 })

@@ -51,6 +51,18 @@ test('both Compose clusters accept writes when built from a clone made under uma
   })
 })
 
+test('votelab diagram in a container draws that delete, that song and the election', async () => {
+  const drawn = (node: string, subject: string) =>
+    compose.run(['exec', '-T', node, 'votelab', 'diagram', subject])
+  for (const node of ['http-node1', 'grpc-node1']) {
+    const text = await drawn(node, 'transaction')
+    assert.match(text, /delete demo.png, committed.*VoteRequest.*GlobalCommit/s)
+    assert.doesNotMatch(text, /does not answer/)
+  }
+  assert.match(await drawn('raft-node2', 'write'), /AddTrack “Retry”.*appends.*commits/s)
+  assert.match(await drawn('raft-node1', 'election'), /Node \d wins.*RequestVote/s)
+})
+
 test('the nginx gateway resolves the Raft nodes’ host names and serves their web page', async () => {
   const page = () => command('curl', '--noproxy', '*', '-sS', 'localhost:18080/')
   await eventually('the page comes', async () => /<!doctype html>/i.test(await page()))
