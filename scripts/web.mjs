@@ -1,7 +1,7 @@
 // The pages: where their sources are, and how they are built.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { build } from 'vite'
+import { build, mergeConfig } from 'vite'
 import { brokenCores } from './lab-cores.mjs'
 import { noticesOf } from './notices.mjs'
 
@@ -23,7 +23,8 @@ export async function buildPages(folder) {
 /** Builds the page of one cluster into the folder, under its name, and adds its sources to `files`. */
 export function buildPage(name, folder, files, settings = {}) {
   const config = configOf(name, join(folder, name))
-  return build({ ...config, ...settings, plugins: [tooOld(), notices(files)] })
+  const plugins = [tooOld(), notices(files)]
+  return build(mergeConfig({ ...config, plugins }, settings))
 }
 
 /** The lab is one file that needs nothing else, so that it can be mailed and opened from a disk. */
@@ -73,13 +74,16 @@ function labConfig(folder) {
 
 /** Adds the script with which an older browser says so. It is a file of its own, because that browser may not parse the bundle. */
 function tooOld() {
-  const fileName = 'too-old.js'
   const names = oldestBrowsers.map((each) => each.join(' '))
   const choice = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names)
+  return ownScript('too-old.js', shared('too-old.js').replace('OLDEST_BROWSERS', choice))
+}
+
+/** Adds a script to a page as it is. Its name there has a hash of the source. */
+export function ownScript(fileName, source) {
   return {
-    name: 'too-old',
+    name: fileName,
     buildStart() {
-      const source = shared(fileName).replace('OLDEST_BROWSERS', choice)
       this.emitFile({ type: 'asset', name: fileName, source })
     },
     transformIndexHtml(_html, { bundle }) {

@@ -80,7 +80,7 @@ test('npm run dev restarts the nodes whose code was saved, despite type errors b
     const rule = "if (this.byName.get(filename)?.likes === 1) return 'TOO_POPULAR'\n"
     const edited = source.replace('const refusal = this.refusal(', `${rule}$&`)
     writeFileSync(join(copy, RULES), edited)
-    await dev.says(/The new code runs on 3 of 3/)
+    assert.doesNotMatch(await dev.says(/The new code runs on 3 of 3/), /the end of npm start/)
     await eventually('they vote no', async () => (await like()).includes('TOO_POPULAR'))
     assert.equal(await at.processOf('http-node1'), coordinator)
     await dev.says(/Type errors.*TOO_POPULAR/s)

@@ -1,10 +1,10 @@
 // What `npm run dev` builds, and what it does after a save. cli/start/start.ts calls `follow`.
 import { execFile } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { root } from '../../cli/ready.mjs'
-import { buildPage, pages } from '../web.mjs'
+import { buildPage, ownScript, pages } from '../web.mjs'
 import { Program, update } from './programs.mjs'
 import { Saves } from './saves.mjs'
 import { TypeCheck } from './type-check.mjs'
@@ -26,6 +26,7 @@ const supervisor = ['cli/main', 'cli/terminal/printer-main'].map(
 const OF_SUPERVISOR = /^cli\/|\/gateway\//
 /** For each page, the scripts that went into it. A page that is missing here could not be built. */
 const inPage = new Map()
+const RELOAD = readFileSync(join(import.meta.dirname, 'reload.js'), 'utf8')
 const saves = new Saves(root)
 
 export async function buildFirst() {
@@ -47,7 +48,7 @@ export async function buildFirst() {
 export async function follow({ say, restart }) {
   const ofNodes = new TypeCheck('tsconfig.build.json', say)
   const ofPages = new TypeCheck('tsconfig.web.json', say)
-  say('Save a source file, and the nodes that run it restart with their data.')
+  say('Save a source file: the nodes that run it restart with their data, and pages reload.')
   void ofNodes.request()
   /** What was saved since the last build that succeeded. */
   const saved = new Set()
@@ -102,7 +103,7 @@ async function updatePages(paths, say) {
   })
   for (const name of outdated) {
     await updatePage(name).then(
-      () => say(`The page of ${pages[name]} is built: reload it in the browser.`),
+      () => say(`The page of ${pages[name]} is built, and reloads by itself.`),
       ({ message }) => say(`The page of ${pages[name]} stays as it was:\n${message}`),
     )
   }
@@ -113,8 +114,11 @@ async function updatePages(paths, say) {
 async function updatePage(name) {
   const files = []
   inPage.delete(name)
-  // Vite would write over the footer of the terminal.
-  await buildPage(name, join(folder, 'web'), files, { logLevel: 'silent' })
+  await buildPage(name, join(folder, 'web'), files, {
+    logLevel: 'silent', // Vite would write over the footer of the terminal
+    build: { minify: false, sourcemap: true },
+    plugins: [ownScript('reload.js', `${RELOAD}// ${Date.now()}\n`)],
+  })
   inPage.set(name, new Set(files.map((file) => relative(root, file).replaceAll(sep, '/'))))
 }
 
