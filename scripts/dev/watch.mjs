@@ -116,7 +116,7 @@ async function updatePage(name) {
   inPage.delete(name)
   await buildPage(name, join(folder, 'web'), files, {
     logLevel: 'silent', // Vite would write over the footer of the terminal
-    build: { minify: false, sourcemap: true },
+    build: { minify: false, sourcemap: true, emptyOutDir: false }, // the old page is served meanwhile
     plugins: [ownScript('reload.js', `${RELOAD}// ${Date.now()}\n`)],
   })
   inPage.set(name, new Set(files.map((file) => relative(root, file).replaceAll(sep, '/'))))
