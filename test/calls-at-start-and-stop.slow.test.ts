@@ -49,7 +49,7 @@ function pictureRequest(name: string): object {
   return { ...vote, data: Buffer.of(1), messages: [{ callId: 1, voteRequest: vote }] }
 }
 
-/** Calls all methods again and again, until the result is called. That resolves with the methods that a node has answered, also with the code of each refusal. */
+/** Calls all methods again and again, until `end`. `answered`: the methods that a node has answered, also with the code of each refusal. */
 function callAll(address: string, methods: readonly Method[], requestOf: (path: string) => object) {
   const answered = new Set<string>()
   let isOver = false
@@ -78,11 +78,11 @@ function callAll(address: string, methods: readonly Method[], requestOf: (path: 
       client.close()
     }
   })()
-  return async (): Promise<ReadonlySet<string>> => {
+  const end = async () => {
     isOver = true
     await calling
-    return answered
   }
+  return { answered, end }
 }
 
 /** A peer that accepts connections and never answers makes a start take a second longer. */
@@ -95,9 +95,21 @@ async function silentAt(context: TestContext, address: string): Promise<void> {
   context.after(() => void server.close())
 }
 
-/** Stops it at several moments after its start, and at last when it has run for a while. */
-async function startAndStop(child: Child, hasStarted: RegExp): Promise<void> {
-  for (const runMs of [0, 300, 2500]) {
+const AT_START = '/raft.RaftService/InstallSnapshot STARTING'
+
+/** For how long a node runs, each time. On a busy machine the calls can miss a start, so there are more until one is hit. */
+function* runs(wasHit: () => boolean): Generator<number> {
+  yield* [0, 300, 2500]
+  for (let more = 0; more < 10 && !wasHit(); more += 1) yield 2500
+  assert(wasHit(), 'the expected call was never answered')
+}
+
+async function startAndStop(
+  child: Child,
+  hasStarted: RegExp,
+  wasHit: () => boolean,
+): Promise<void> {
+  for (const runMs of runs(wasHit)) {
     const started = child.line(hasStarted, { from: child.lines.length })
     child.start()
     await started
@@ -117,12 +129,12 @@ test('a music node survives every RPC, also a cancelled one, while it starts and
   const { child, peerAddress, port, dataFolder } = cluster.node(1)
   const peers = callAll(peerAddress, PEER, () => raftRequest(''))
   const clients = callAll(`127.0.0.1:${port}`, CLIENT, () => ({ ...raftRequest(''), id: '2' }))
-  context.after(peers)
-  context.after(clients)
+  context.after(peers.end)
+  context.after(clients.end)
   const from = child.lines.length
-  await startAndStop(child, /serves clients on port/)
-  assert((await peers()).has('/raft.RaftService/InstallSnapshot STARTING'))
-  assert((await clients()).has('/admin.AdminService/Status'))
+  const wasHit = () =>
+    peers.answered.has(AT_START) && clients.answered.has('/admin.AdminService/Status')
+  await startAndStop(child, /serves clients on port/, wasHit)
   assert(!child.lines.slice(from).some((line) => /another cluster/.test(line)))
   assert(readdirSync(dataFolder).filter((name) => name.startsWith('snapshot')).length <= 4)
 })
@@ -133,14 +145,14 @@ test('a node of the library survives every RPC, also a cancelled one, while it s
   await cluster.close()
   await silentAt(context, cluster.peers[3] ?? '')
   const peers = callAll(cluster.peers[1] ?? '', PEER, () => raftRequest(`user/${machine.name}`))
-  context.after(peers)
-  for (const runMs of [0, 300, 2500]) {
+  context.after(peers.end)
+  for (const runMs of runs(() => peers.answered.has(AT_START))) {
     const node = await cluster.open(1)
     await sleep(runMs)
     await node.close()
     await node.stopped
   }
-  assert((await peers()).has('/raft.RaftService/InstallSnapshot STARTING'))
+  await peers.end()
   assert.deepEqual(cluster.linesWith(/a handler failed/), [])
 })
 
@@ -151,8 +163,9 @@ test('a participant and a coordinator survive every RPC, also a cancelled one, w
     [cluster.coordinator, cluster.coordinatorGrpcPort, methodsOf(DECISIONS)],
   ] as const) {
     const calls = callAll(`127.0.0.1:${port}`, methods, pictureRequest)
-    context.after(calls)
-    await startAndStop(child, /serves on port/)
-    assert((await calls()).has('/coordinator.DecisionService/DecisionRequest'))
+    context.after(calls.end)
+    const wasHit = () => calls.answered.has('/coordinator.DecisionService/DecisionRequest')
+    await startAndStop(child, /serves on port/, wasHit)
+    await calls.end()
   }
 })
