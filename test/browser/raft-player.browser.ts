@@ -115,7 +115,7 @@ for (const screen of SCREENS) {
     await raft.assertLooksRight('the form with an id')
   })
 
-  test(`${screen.size}: the cluster view starts with logs and messages collapsed; the queue view has no fault injection buttons`, async (t) => {
+  test(`${screen.size}: the cluster view starts with the logs collapsed; the queue view has no fault injection buttons`, async (t) => {
     await using raft = await RaftPage.open(browser, leader, screen)
     const { page } = raft
     await eventually('all are heard', async () => (await raft.heard()) === 3)
@@ -125,15 +125,13 @@ for (const screen of SCREENS) {
       .waitFor()
     t.diagnostic(`${await page.evaluate('document.documentElement.scrollHeight')} px long`)
     assert.equal(await page.getByText(/^(Heard|Work)$/).count(), 0)
-    const parts = { Logs: `log-${leader.id}`, Messages: 'messages-lanes' }
-    for (const [name, part] of Object.entries(parts)) {
-      assert.equal(await page.getByTestId(part).count(), 0)
-      await page.getByRole('button', { name, exact: true, expanded: false }).press('Enter')
-      await page.getByTestId(part).waitFor()
-    }
+    const log = page.getByTestId(`log-${leader.id}`)
+    assert.equal(await log.count(), 0)
+    await page.getByRole('button', { name: 'Logs', exact: true, expanded: false }).press('Enter')
+    await log.waitFor()
     await raft.assertLooksRight('the unfolded cluster')
     await page.keyboard.press('Space')
-    await page.getByTestId(parts.Messages).waitFor({ state: 'detached' })
+    await log.waitFor({ state: 'detached' })
     await raft.show('Queue')
     await page.getByTestId('playing').waitFor()
     assert.equal(await page.getByTestId(/^commands-/).count(), 0)
