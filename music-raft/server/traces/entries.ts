@@ -152,7 +152,8 @@ export class EntryTracer implements Observer {
       isHeld: false,
       endsAt: null,
     }
-    if (this.#followed.length >= MAX_FOLLOWED) this.#followed.shift()
+    const oldest = this.#followed.length >= MAX_FOLLOWED ? this.#followed.shift() : undefined
+    if (oldest !== undefined) oldest.endsAt = Number.NEGATIVE_INFINITY
     this.#followed.splice(this.#placeOf(index), 0, followed)
     return followed
   }
