@@ -27,8 +27,10 @@ async function swap(one: Child, other: Child | undefined): Promise<void> {
   to.start()
 }
 
-function ready(node: Node): Promise<void> {
+/** `released`: its process of an older build. That may end if a snapshot arrives while it starts, as UPGRADING.md says. */
+function ready(node: Node, released?: Child): Promise<void> {
   return eventually(`node ${node.id} is ready`, async () => {
+    if (released?.running === false && released.exits.at(-1)?.code === 70) released.start()
     return (await node.http('/readyz').catch(() => null))?.status === 200
   })
 }
@@ -43,13 +45,13 @@ for (const commit of RELEASES) {
     })
     const before = cluster.nodes.map(({ child }) => older(commit, MUSIC_MAIN, child))
     for (const child of before) child.start()
-    await Promise.all(cluster.nodes.map(ready))
+    await Promise.all(cluster.nodes.map((node) => ready(node)))
     const workload = Workload.start(cluster, 'song')
     try {
       // Two go forward, both go back, and then all go forward.
       for (const id of [1, 2, 1, 2, 3, 2, 1]) {
         await swap(cluster.node(id).child, before[id - 1])
-        await ready(cluster.node(id))
+        await ready(cluster.node(id), before[id - 1])
         const enough = workload.acknowledged.length + 10
         await eventually('clients have added some', () => workload.acknowledged.length > enough)
       }
@@ -67,7 +69,7 @@ test('during a rolling upgrade, the new PlayTrack RPC is refused until all nodes
   const [old, fresh] = [cluster.node(1), cluster.node(2)]
   const before = older(WITHOUT_PLAY_TRACK, MUSIC_MAIN, old.child)
   for (const child of [before, fresh.child, cluster.node(3).child]) child.start()
-  await Promise.all(cluster.nodes.map(ready))
+  await Promise.all(cluster.nodes.map((node) => ready(node)))
   for (const id of ['a', 'b', 'c', 'd']) await fresh.add(id)
   const play = async (id: string, more = {}) => {
     const sent = { 'x-client-id': crypto.randomUUID(), 'x-request-id': '1', ...more }
