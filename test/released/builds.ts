@@ -35,13 +35,14 @@ export function folderOf(commit: string): string {
   return join(builds, commit)
 }
 
+/** The output of the older builds of a process. */
+export function logOf(name: string): string {
+  return join(builds, `${name}.log`)
+}
+
 /** The same process, with the build of that commit. */
 export function older(commit: string, main: string, { name, environment }: Child): Child {
-  const child = new Child(
-    name,
-    shipped(join(builds, commit), main, join(builds, `${name}.log`)),
-    environment,
-  )
+  const child = new Child(name, shipped(join(builds, commit), main, logOf(name)), environment)
   after(() => child.end('SIGKILL'))
   return child
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -10,7 +11,7 @@ import { PictureCluster, SHIPPED } from '../../picture-2pc/test/cluster.ts'
 import { settled, TIMEOUTS } from '../../picture-2pc/test/crash-cluster.ts'
 import { type Child, eventually } from '../child.ts'
 import { sampleOf } from '../thorough.ts'
-import { build, older, ROOT } from './builds.ts'
+import { build, logOf, older, ROOT } from './builds.ts'
 import { NEWEST } from './releases.ts'
 
 const MUSIC_MAIN = 'music-raft/server/main.js'
@@ -27,10 +28,16 @@ async function swap(one: Child, other: Child | undefined): Promise<void> {
   to.start()
 }
 
-/** `released`: its process of an older build. That may end if a snapshot arrives while it starts, as UPGRADING.md says. */
+/** A release may end if a snapshot arrives while it starts, as UPGRADING.md says. No other end is excused. */
+function hasEndedOnSnapshot({ name, running }: Child): boolean {
+  const crash = /InstallSnapshot.*This node is starting.*\n.*FATAL.*The caller gave up.*\n$/
+  return !running && crash.test(readFileSync(logOf(name), 'utf8'))
+}
+
+/** `released`: its process of an older build. */
 function ready(node: Node, released?: Child): Promise<void> {
   return eventually(`node ${node.id} is ready`, async () => {
-    if (released?.running === false && released.exits.at(-1)?.code === 70) released.start()
+    if (released !== undefined && hasEndedOnSnapshot(released)) released.start()
     return (await node.http('/readyz').catch(() => null))?.status === 200
   })
 }
