@@ -3,7 +3,7 @@
 const own = document.currentScript.getAttribute('src')
 
 async function reloadIfOutdated() {
-  const response = await fetch('.')
+  const response = await fetch('.', { signal: AbortSignal.timeout(2000) })
   if (response.ok && !(await response.text()).includes(own)) location.reload()
 }
 
