@@ -76,7 +76,7 @@ export function entryKey({ index, term }: LogPosition): string {
 export function messageEnd(direction: Direction, message: Message): MessageEnd {
   const { type, from, to, term, sequence: number } = message
   const end = { kind: 'message', direction, type, from, to, term, number } as const
-  // A spread with further fields would take V8 many times as long.
+  // This runs for each kept message, and a spread would copy it.
   return Object.assign(end, decidingFields(message))
 }
 
