@@ -3,6 +3,7 @@ import type { LogIndex } from '../../raft/messages.ts'
 import { quorum } from '../../raft/quorum.ts'
 import type { Status } from '../../raft/status.ts'
 import { electionTimeoutMs, type NodeSettings, type Timing } from '../settings.ts'
+import { Arrivals } from './arrivals.ts'
 
 // The health policy asks two questions: can this node serve (overdue.ts), and would another leader do better
 // (hand-over.ts)? Both are pure functions of the facts that this file collects. Times are ticks of the core, which
@@ -31,7 +32,7 @@ export interface Facts {
   readonly dueIndex: LogIndex
   /** How long the oldest read has waited under the present leader. */
   readonly readTicks: number
-  /** For how long entries on this node's disk have waited, while none was committed before its deadline. */
+  /** For how long entries on this node's disk have waited, while none was committed within the deadline of getting there. */
   readonly uncommittedTicks: number
   /** How long the oldest entry has waited for this node's disk, if others had committed it within an election timeout. */
   readonly unsavedTicks: number
@@ -49,9 +50,10 @@ export class FactCollector {
   #leaderSinceTick = 0
   /** The ticks at which it learned of its last three leaders. */
   #leaderTicks: readonly number[] = []
-  /** At `tick`, the entries up to `index` were known. One for each tick at most, and only within the deadline. */
-  #arrivals: { readonly tick: number; index: LogIndex }[] = []
-  #dueIndex: LogIndex = 0
+  /** When this node learned of each entry. */
+  readonly #known: Arrivals
+  /** When each entry reached this node's disk. */
+  readonly #saved: Arrivals
   #committedTick = 0
   /** The entries up to `index` were committed promptly, but are not on this disk. The newest arrived at `tick`. */
   #unsaved: { readonly tick: number; readonly index: LogIndex }[] = []
@@ -60,6 +62,8 @@ export class FactCollector {
     this.#timing = settings
     this.#deadlineTicks = Math.floor(deadlineMs(settings) / settings.tickMs) - ROUNDING_TICKS
     this.#backoffTicks = this.#deadlineTicks
+    this.#known = new Arrivals(this.#deadlineTicks)
+    this.#saved = new Arrivals(this.#deadlineTicks)
   }
 
   /** Call it at each tick at which there is work. */
@@ -72,15 +76,17 @@ export class FactCollector {
       this.#leaderSinceTick = tick
       if (raft.leaderId !== null) this.#leaderTicks = [...this.#leaderTicks.slice(-2), tick]
       this.#committedTick = tick
-      this.#arrivals = []
-      this.#dueIndex = 0
+      this.#known.clear()
+      this.#saved.clear()
       this.#unsaved = []
     }
-    this.#noteEntries(Math.max(raft.lastIndex, raft.leaderCommit), tick)
+    this.#known.note(Math.max(raft.lastIndex, raft.leaderCommit), tick)
+    this.#saved.note(raft.savedIndex, tick)
     this.#noteUnsaved(raft, last.commitIndex)
-    // Followers that are as fast as this node's own disk hold up nothing.
+    // The followers are timed from when this node's own disk had an entry. If all disks are slow, no other leader would
+    // commit sooner.
     const wasIdle = last.commitIndex >= last.savedIndex
-    if (wasIdle || commitIndex > Math.max(last.commitIndex, this.#dueIndex)) {
+    if (wasIdle || commitIndex > Math.max(last.commitIndex, this.#saved.dueIndex)) {
       this.#committedTick = tick
     }
     this.#wasServed ||= isServed(raft)
@@ -90,7 +96,7 @@ export class FactCollector {
       timing: this.#timing,
       deadlineTicks: this.#deadlineTicks,
       backoffTicks: this.#backoffTicks,
-      dueIndex: this.#dueIndex,
+      dueIndex: this.#known.dueIndex,
       readTicks: Math.min(raft.readTicks, tick - this.#leaderSinceTick),
       uncommittedTicks: commitIndex < raft.savedIndex ? tick - this.#committedTick : 0,
       unsavedTicks: tick - (this.#unsaved[0]?.tick ?? tick),
@@ -112,22 +118,11 @@ export class FactCollector {
   #noteUnsaved({ tick, commitIndex, savedIndex }: Status, lastCommitIndex: LogIndex): void {
     while ((this.#unsaved[0]?.index ?? Number.POSITIVE_INFINITY) <= savedIndex)
       this.#unsaved.shift()
-    const isNew = commitIndex > Math.max(lastCommitIndex, savedIndex, this.#dueIndex)
+    const isNew = commitIndex > Math.max(lastCommitIndex, savedIndex, this.#known.dueIndex)
     if (!isNew || this.#unsaved.length >= this.#deadlineTicks) return
-    const arrived = this.#arrivals.find(({ index }) => index >= commitIndex)?.tick ?? tick
+    const arrived = this.#known.tickOf(commitIndex) ?? tick
     if (tick - arrived > this.#timing.electionTimeoutMinTicks) return
     this.#unsaved.push({ tick: arrived, index: commitIndex })
-  }
-
-  #noteEntries(index: LogIndex, tick: number): void {
-    const arrivals = this.#arrivals
-    const newest = arrivals.at(-1)
-    if (newest?.tick === tick) newest.index = index
-    else if (index !== (newest?.index ?? this.#dueIndex)) arrivals.push({ tick, index })
-    while (tick - (arrivals[0]?.tick ?? tick) >= this.#deadlineTicks) {
-      this.#dueIndex = arrivals.shift()?.index ?? 0
-    }
-    this.#dueIndex = Math.min(this.#dueIndex, index) // the log may have been truncated
   }
 }
 

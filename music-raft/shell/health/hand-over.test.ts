@@ -106,6 +106,32 @@ describe('a leader whose entries reach nobody', () => {
   })
 })
 
+describe('a leader whose followers have slow disks', () => {
+  /** For 20 s there is a write at every tick, which each disk stores so many ticks later. */
+  function keepsLeading(leaderTicks: number, followerTicks: number): boolean {
+    const cluster = led(3)
+    const leader = cluster.server(1)
+    for (const server of cluster.alive) server.slowDisk = true
+    for (let tick = 0; tick < 200 && leader.status.role === 'leader'; tick += 1) {
+      cluster.propose(1, 'song')
+      cluster.settle()
+      for (const server of cluster.alive) {
+        if (tick >= (server === leader ? leaderTicks : followerTicks)) server.completeSave()
+      }
+      cluster.tick()
+    }
+    return leader.status.role === 'leader'
+  }
+
+  for (const leaderTicks of [0, 10, 20, 30, 40]) {
+    test(`a leader whose disk is ${leaderTicks / 10} s behind the writes hands over only if the followers are a further 5 s behind`, () => {
+      const lags = [0, 10, 20, 30, 40, 45, 50, 60]
+      const tolerated = lags.filter((lag) => keepsLeading(leaderTicks, leaderTicks + lag))
+      assert.deepEqual(tolerated, [0, 10, 20, 30, 40, 45])
+    })
+  }
+})
+
 test('lost ReadIndex responses do not make a leader give up leadership', () => {
   const cluster = led(3)
   cluster.filter = ({ type }) => type !== 'ReadIndexResponse'
