@@ -171,6 +171,37 @@ test(
 )
 
 test(
+  'gallery: a transaction’s dialog that is opened before its events have arrived stays open and then shows them',
+  NEEDS_SHARP,
+  async () => {
+    await using pictures = await open('small')
+    const { page } = pictures
+    await page.addInitScript(`{
+      const { read } = ReadableStreamDefaultReader.prototype
+      ReadableStreamDefaultReader.prototype.read = async function () {
+        const chunk = await read.call(this)
+        await window.held
+        return chunk
+      }
+    }`)
+    await page.reload()
+    await pictures.connected('live')
+    await page.getByRole('button', { name: 'Open b tall.jpg' }).click()
+    await viewed(page, 'b tall.jpg')
+    await page.evaluate('void (window.held = new Promise((resolve) => (window.release = resolve)))')
+    await page.keyboard.press('l')
+    await page
+      .getByTestId('viewer')
+      .getByRole('button', { name: /^Committed/ })
+      .click()
+    await page.getByText('This page has no events of this transaction.').waitFor()
+    await page.evaluate('window.release()')
+    await page.getByTestId('details').getByText('VoteCommit').first().waitFor()
+    await pictures.tab.assertSound()
+  },
+)
+
+test(
   'gallery: a link opens a picture in the viewer, where swiping sideways changes the picture and swiping down closes it',
   NEEDS_SHARP,
   async () => {

@@ -12,6 +12,8 @@ interface DialogProps {
   onClose(): void
 }
 
+let openedLast: HTMLDialogElement | null = null
+
 /** A modal dialog. It is open as long as it is rendered. Afterwards the focus returns to where it was. */
 export function Dialog({ title, wide, children, foot, testId, onClose }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null)
@@ -20,15 +22,21 @@ export function Dialog({ title, wide, children, foot, testId, onClose }: DialogP
   useLayoutEffect(() => {
     const element = dialog.current
     element?.showModal()
+    openedLast = element
     return () => element?.close()
   }, [])
+  // Its removal causes a `close` event too, but later. That must not close a dialog which has replaced it.
+  const closed = ({ target }: Event) => {
+    const isReplaced = dialog.current === null && target !== openedLast
+    if (!isReplaced) onClose()
+  }
   return (
     <dialog
       ref={dialog}
       class={wide === true ? 'dialog wide' : 'dialog'}
       aria-labelledby={id}
       data-testid={testId}
-      onClose={onClose}
+      onClose={closed}
     >
       <div class="dialog-head">
         <h2 id={id}>{title}</h2>
