@@ -84,6 +84,21 @@ test('a user of the library gets none of the lines about single entries', () => 
   assert.deepEqual(printed, [])
 })
 
+test('a node that becomes a follower logs why, and whom it follows if it knows', () => {
+  const printed = written('pretty', (log) => {
+    const logger = new EventLogger(log, 5)
+    const change = { kind: 'roleChanged', role: 'follower' } as const
+    logger.event({ ...change, term: 3, leaderId: 2, reason: 'leaderFound' })
+    logger.event({ ...change, term: 4, leaderId: null, reason: 'higherTerm' })
+    logger.event({ kind: 'leaderChanged', term: 4, leaderId: 1 })
+  })
+  assert.deepEqual(printed, [
+    'Node 5 Transition to FOLLOWER term=3 · §3.4 there is a leader, follows Node 2',
+    'Node 5 Transition to FOLLOWER term=4 · §3.3 a higher term began',
+    'Node 5 follows Node 1 in term 4',
+  ])
+})
+
 test('only an election that a leader has asked for is logged as a leadership transfer', () => {
   const printed = written('pretty', (log) => {
     const logger = new EventLogger(log, 5)
