@@ -81,6 +81,19 @@ for (const screen of SCREENS) {
   })
 }
 
+test('a playlist that is dropped onto the preview of another one replaces it', async () => {
+  await using raft = await RaftPage.open(browser, leader)
+  const dialog = raft.page.getByRole('dialog', { name: 'Load a playlist' })
+  for (const title of ['First', 'Second']) {
+    await raft.drop(`${title}.csv`, `Title,Artist,Length\n${title},Dropped,3:00\n`)
+    await dialog.getByRole('row', { name: `${title} Dropped 3:00` }).waitFor()
+  }
+  await dialog.getByRole('button', { name: 'Add 1 song' }).click()
+  await raft.page.getByTestId('load').getByText('1 added.').waitFor()
+  assert.deepEqual(await songsOf('Dropped'), ['Second 180'])
+  await raft.tab.assertSound()
+})
+
 test('playlist import: a CSV row whose id clashes with another queued song is skipped, unless the user chooses to ignore the id column', async () => {
   await using raft = await RaftPage.open(browser, leader)
   const { page } = raft

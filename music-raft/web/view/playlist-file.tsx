@@ -61,7 +61,7 @@ export function ChoosePlaylist() {
 export function OfferedPlaylist() {
   const current = offered.value
   const close = () => {
-    if (offered.peek() === current) offered.value = null
+    offered.value = null
   }
   return (
     <>
