@@ -32,7 +32,7 @@ export interface Facts {
   readonly dueIndex: LogIndex
   /** How long the oldest read has waited under the present leader. */
   readonly readTicks: number
-  /** For how long entries on this node's disk have waited, while none was committed within the deadline of getting there. */
+  /** For how long entries have waited, while none was committed within the deadline after it reached this node's disk. */
   readonly uncommittedTicks: number
   /** How long the oldest entry has waited for this node's disk, if others had committed it within an election timeout. */
   readonly unsavedTicks: number
