@@ -14,11 +14,28 @@ import { needsShell } from './needs.ts'
 const FOUND = /is lost, so this node is not ready · .*Do not stop it.*votelab doctor/
 const REFUSED = /was moved, replaced or deleted/
 const directoryOf = (child: Child): string => child.environment['DATA_DIR'] ?? assert.fail()
-const remove = (path: string): void => rmSync(path, { recursive: true, maxRetries: 5 })
+
+/** A running node may add or remove a file after `act` has listed its directory. Then `act` begins again. */
+function besideNode(act: () => void): void {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      act()
+      return
+    } catch (error) {
+      if (attempt === 10 || !/ENOTEMPTY|ENOENT/.test(String(error))) throw error
+    }
+  }
+}
+
+const remove = (path: string): void =>
+  besideNode(() => rmSync(path, { recursive: true, force: true }))
 
 const ACCIDENTS = {
   'copied, deleted and linked': (path: string) => {
-    cpSync(path, `${path}-copy`, { recursive: true, filter: (it) => !it.endsWith('.tmp') })
+    besideNode(() => {
+      remove(`${path}-copy`)
+      cpSync(path, `${path}-copy`, { recursive: true, filter: (it) => !it.endsWith('.tmp') })
+    })
     remove(path)
     symlinkSync(`${path}-copy`, path)
   },
