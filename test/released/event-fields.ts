@@ -1,6 +1,9 @@
 // The fields of the events that the releases sent. This file is only compiled: if an event loses a field, the compiler names
 // it here. A release adds its new kinds and fields, and nothing is ever taken away.
+import type { CommonEvent, Trace } from '../../common/sequence/trace.ts'
+import type { AppliedWrite, RaftTraceEvent } from '../../music-raft/diagram/events.ts'
 import type { RaftStreamEvent } from '../../music-raft/server/event-stream/types.ts'
+import type { PictureTraceEvent } from '../../picture-2pc/diagram/events.ts'
 import type { PictureStreamEvent } from '../../picture-2pc/shell/event-stream/types.ts'
 
 /** The names of the fields, with a dot before the fields of a field or of its items. */
@@ -150,4 +153,60 @@ export const PICTURE_EVENTS: FieldsByKind<PictureStreamEvent> = {
   status: [...PICTURE_STATE],
   stillInDoubt: ['filename', 'retryInMs', 'transactionId'],
   voted: ['from', 'transactionId', 'vote.likes', 'vote.reason', 'vote.replaces', 'vote.vote'],
+}
+
+export const TRACE: readonly Paths<Trace>[] = [
+  'events.node',
+  'events.time',
+  'nodes.absence',
+  'nodes.aheadMs',
+  'nodes.node',
+  'nodes.startedAt',
+  'subject',
+  'which',
+]
+
+export const APPLIED_WRITE: readonly Paths<AppliedWrite>[] = ['command', 'index', 'text', 'time']
+
+export const COMMON_TRACE_EVENTS: FieldsByKind<CommonEvent> = {
+  fault: ['fault', 'forMs', 'from'],
+  gap: ['count'],
+}
+
+export const RAFT_TRACE_EVENTS: FieldsByKind<RaftTraceEvent> = {
+  answered: ['call', 'code'],
+  appended: ['call', 'command', 'index', 'term'],
+  applied: ['command', 'index', 'term', 'text'],
+  called: ['call', 'rpc', 'text'],
+  forwarded: ['attempt', 'call', 'code', 'direction', 'index', 'peer', 'rpc', 'term'],
+  forwardFailed: ['attempt', 'call', 'code', 'peer'],
+  message: [
+    'conflictIndex',
+    'conflictTerm',
+    'direction',
+    'entries',
+    'from',
+    'lastIncludedIndex',
+    'lastLogIndex',
+    'lastLogTerm',
+    'leaderCommit',
+    'matchIndex',
+    'number',
+    'preVote',
+    'prevLogIndex',
+    'prevLogTerm',
+    'readIndex',
+    'snapshot.lastIncludedIndex',
+    'snapshot.lastIncludedTerm',
+    'success',
+    'term',
+    'to',
+    'type',
+  ],
+  stored: ['firstIndex', 'index', 'term'],
+}
+
+export const PICTURE_TRACE_EVENTS: FieldsByKind<PictureTraceEvent> = {
+  answered: ['outcome', 'transactionId'],
+  message: ['filename', 'operation', 'reason'],
 }

@@ -24,6 +24,7 @@ const RELEASED = [
   'ec95a8b8',
   'c5c72d9b',
   '2521509a',
+  '33c21bcb',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
