@@ -4,6 +4,7 @@ import type { RaftNode } from '../raft/node.ts'
 import type { Input, RaftEvent, Ready, Save } from '../raft/ready.ts'
 import type { Status } from '../raft/status.ts'
 import { INTERNAL_KINDS } from './entry-kinds.ts'
+import type { PromiseFilter } from './integrity/promise-filter.ts'
 import type { Observer } from './observer.ts'
 import type { Transport } from './peers/network.ts'
 import type { PendingRequests } from './requests/pending-requests.ts'
@@ -42,6 +43,8 @@ export interface ReadyLoopDependencies<Outcome> {
   }
   readonly machine: Pick<StateMachine<Outcome>, 'apply' | 'restore'>
   readonly compactor: Pick<Compactor, 'applied' | 'maybeSnapshot' | 'replaceDamaged' | 'stop'>
+  /** May withhold or change a message. Observers see only what it lets out. */
+  readonly promises?: PromiseFilter
   readonly peers: Pick<Transport, 'send'>
   readonly requests: PendingRequests<Outcome>
   readonly observers: Iterable<Observer>
@@ -78,6 +81,7 @@ export class ReadyLoop<Outcome> {
   readonly #storage: ReadyLoopDependencies<Outcome>['storage']
   readonly #machine: ReadyLoopDependencies<Outcome>['machine']
   readonly #compactor: ReadyLoopDependencies<Outcome>['compactor']
+  readonly #promises: PromiseFilter | null
   readonly #peers: ReadyLoopDependencies<Outcome>['peers']
   readonly #requests: PendingRequests<Outcome>
   readonly #observers: Iterable<Observer>
@@ -120,6 +124,7 @@ export class ReadyLoop<Outcome> {
     this.#storage = deps.storage
     this.#machine = deps.machine
     this.#compactor = deps.compactor
+    this.#promises = deps.promises ?? null
     this.#peers = deps.peers
     this.#requests = deps.requests
     this.#observers = deps.observers
@@ -424,7 +429,9 @@ export class ReadyLoop<Outcome> {
 
   #send(messages: readonly Message[]): void {
     if (this.#isStopped) return
-    for (const message of messages) {
+    for (const wanted of messages) {
+      const message = this.#promises === null ? wanted : this.#promises.outgoing(wanted)
+      if (message === null) continue
       for (const observer of this.#observers) observer.sent?.(message)
       this.#peers.send(message)
     }

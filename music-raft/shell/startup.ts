@@ -1,6 +1,5 @@
 import type { Logger } from '../../common/process/logger.ts'
 import { NO_CONFIGURATION } from '../raft/configuration.ts'
-import type { Message } from '../raft/messages.ts'
 import { RaftNode } from '../raft/node.ts'
 import { type Discovery, discoverCluster, NEW_CLUSTER } from './bootstrap/discover-cluster.ts'
 import type { SecondClusterGuard } from './bootstrap/second-cluster-guard.ts'
@@ -143,16 +142,13 @@ export class Startup<Outcome> {
   #loop(core: RaftNode): ReadyLoop<Outcome> {
     const { settings, platform, machine, member, disk, transport, lostWrites, fatal } = this.#deps
     const promises = new PromiseFilter(member)
-    const send = (message: Message): void => {
-      const allowed = promises.outgoing(message)
-      if (allowed !== null) transport.send(lostWrites.outgoing(allowed))
-    }
     return new ReadyLoop({
       core,
       storage: disk.storage,
       machine,
       compactor: this.#compactor(core),
-      peers: { send },
+      promises,
+      peers: { send: (message) => transport.send(lostWrites.outgoing(message)) },
       requests: member.requests,
       observers: member.observers,
       clock: platform.clock,
