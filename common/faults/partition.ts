@@ -7,6 +7,8 @@ interface OpenCall {
 }
 
 const REFUSED = { code: grpc.status.UNAVAILABLE, details: 'these two nodes are cut off' } as const
+/** Ends a stream that was open before the partition. That refuses no RPC: all that came on it were taken. */
+export const STREAM_CUT = { ...REFUSED, details: `${REFUSED.details} now` } as const
 
 /** Simulates a network partition between this node and others. */
 class Partition {
@@ -91,8 +93,9 @@ const endWhenPartitioned: grpc.ServerInterceptor = (method, call) => {
   }
   const listener = new grpc.ServerListenerBuilder()
     .withOnReceiveMetadata((metadata, next) => {
-      const end = () => call.sendStatus({ ...REFUSED, metadata: new grpc.Metadata() })
-      open = { peer: String(metadata.get(CALLER)[0]), end }
+      const peer = String(metadata.get(CALLER)[0])
+      const status = method.requestStream && !partition.isCutOffFrom(peer) ? STREAM_CUT : REFUSED
+      open = { peer, end: () => call.sendStatus({ ...status, metadata: new grpc.Metadata() }) }
       next(metadata)
       partition.watch(open)
     })

@@ -1,4 +1,5 @@
 import * as grpc from '@grpc/grpc-js'
+import { STREAM_CUT } from '../faults/partition.ts'
 import { countRpc } from '../process/compile-early.ts'
 import type { Logger } from '../process/logger.ts'
 import { RateLimiter } from '../rate-limiter.ts'
@@ -136,7 +137,8 @@ export function logReceived(
         next(message)
       },
       sendStatus: (sent, next) => {
-        if (sent.code !== grpc.status.OK) logRefusal(log, seen, sent)
+        const isRefusal = sent.code !== grpc.status.OK && sent.details !== STREAM_CUT.details
+        if (isRefusal) logRefusal(log, seen, sent)
         next(sent)
       },
     })

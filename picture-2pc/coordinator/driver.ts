@@ -37,6 +37,7 @@ import { PendingCalls } from '../shell/pending-calls.ts'
 import { reasonOf } from '../shell/reason.ts'
 import { DiskSpaceMonitor } from '../shell/storage/disk-space-monitor.ts'
 import { detectStalls } from '../shell/storage/stalls.ts'
+import { logAbort } from './log-lines.ts'
 import { type ParticipantLink, Refused } from './participant-link.ts'
 import { SlowParticipants } from './slow-participants.ts'
 import { Turns } from './turns.ts'
@@ -295,6 +296,7 @@ export class Driver {
         )
         break
       case 'reply':
+        if (output.outcome.decision === 'abort') logAbort(this.#deps.log, output.outcome)
         this.#calls.settle(output.callId, output)
         break
       case 'answer':
