@@ -19,7 +19,7 @@ export interface Fault {
 /** This exceeds the election and vote timeouts, so the other nodes notice the pause. */
 export const PAUSE_MS = 6000
 /** A node ends or pauses itself only after this time, so that its response has been sent. */
-const REPLY_GRACE_MS = 100
+export const REPLY_GRACE_MS = 100
 /** More nodes than a cluster has. */
 const MAX_NAMED = 16
 
@@ -55,11 +55,11 @@ export class FaultInjector {
 
   /** This node has told another to kill itself. That one will not remember it. */
   killed(node: string): void {
-    this.#note({ fault: 'kill', node })
+    this.#note({ fault: 'kill', node }, Date.now() + REPLY_GRACE_MS)
   }
 
-  #note(fault: Omit<FaultEvent, 'kind'> & { readonly node?: string }): void {
-    this.history.push({ kind: 'fault', time: Date.now(), ...fault })
+  #note(fault: Omit<FaultEvent, 'kind'> & { readonly node?: string }, time = Date.now()): void {
+    this.history.push({ kind: 'fault', time, ...fault })
     if (this.history.length > MAX_FAULTS) this.history.shift()
   }
 

@@ -4,7 +4,7 @@ import type { NamedAddress } from '../process/config.ts'
 import type { Logger } from '../process/logger.ts'
 import { createClient, hasStatus } from '../rpc/client.ts'
 import { defaultFormatter } from '../rpc/logging.ts'
-import { type FaultInjector, faultService } from './fault-injector.ts'
+import { type FaultInjector, faultService, REPLY_GRACE_MS } from './fault-injector.ts'
 
 export interface NodeCommandsOptions {
   /** This node. */
@@ -29,7 +29,7 @@ const FAULT_TIMEOUT_MS = 5000
 /**
  * The commands of the buttons on a page. This node forwards each command to the target node, which injects the fault
  * into itself. So it works the same with and without containers. A dead node is started by `npm start`. In a container,
- * the restart policy does that.
+ * the restart policy does that. A kill is left to `npm start` if that runs the node, because it remembers the kill.
  */
 export class NodeCommands {
   readonly #options: NodeCommandsOptions
@@ -50,12 +50,20 @@ export class NodeCommands {
    */
   async run(node: string, command: string, from: string): Promise<void> {
     const { faults, addresses, log, node: own, processName = (name) => name } = this.#options
-    if (command === 'start') return this.#start(node)
+    if (command === 'start') return this.#order(node, 'start', START_TIMEOUT_MS)
     if (faults === null) throw new CodedError('NO_ROUTE')
     const fault = { kind: command, nodes: from === '' ? [] : from.split(',') }
+    const isSupervisedKill = command === 'kill' && this.about.control
+    if (node === own && isSupervisedKill) {
+      setTimeout(async () => {
+        if (!(await this.#hasKilled(own))) faults.inject(fault)
+      }, REPLY_GRACE_MS)
+      return
+    }
     if (node === own) return faults.inject(fault)
     const other = addresses.find(({ name }) => name === node)
     if (other === undefined) throw new CodedError('UNKNOWN_NODE')
+    if (isSupervisedKill && (await this.#hasKilled(node))) return
     const client = createClient(faultService, other.address, {
       log,
       node: own,
@@ -78,12 +86,23 @@ export class NodeCommands {
     }
   }
 
-  async #start(node: string): Promise<void> {
+  #hasKilled(node: string): Promise<boolean> {
+    return this.#order(node, 'kill', FAULT_TIMEOUT_MS).then(
+      () => true,
+      () => false,
+    )
+  }
+
+  /** Asks `npm start` to do it. */
+  async #order(node: string, command: 'start' | 'kill', timeoutMs: number): Promise<void> {
     const { config, processName = (name) => name } = this.#options
     if (config.CONTROL_URL === undefined) throw new CodedError('NO_ROUTE')
-    const url = new URL(`/nodes/${encodeURIComponent(processName(node))}/start`, config.CONTROL_URL)
+    const url = new URL(
+      `/nodes/${encodeURIComponent(processName(node))}/${command}`,
+      config.CONTROL_URL,
+    )
     const headers = { authorization: `Bearer ${config.CONTROL_SECRET}` }
-    const signal = AbortSignal.timeout(START_TIMEOUT_MS)
+    const signal = AbortSignal.timeout(timeoutMs)
     const answer = await fetch(url, { method: 'POST', headers, signal }).catch((error: unknown) => {
       throw new CodedError('NODE_NOT_MOVED', `npm start does not answer: ${messageOf(error)}`)
     })

@@ -2,7 +2,10 @@ import { drawingOf, FONT, type Shape, shape } from './drawing.ts'
 import type { Sequence } from './sequence.ts'
 import { printable, sentenceOf } from './words.ts'
 
-/** The diagram as a file that needs nothing else: no style sheet, no script, no font. */
+/**
+ * The diagram as a file that needs nothing else: no style sheet, no script, no font. It is ASCII and declares no encoding,
+ * because `>` in Windows PowerShell reads it in a code page and writes it as UTF-16.
+ */
 export function toSvg(sequence: Sequence): string {
   const { width, title, heads, rows, remarks } = drawingOf(sequence)
   const bands: Shape[] = []
@@ -20,7 +23,7 @@ export function toSvg(sequence: Sequence): string {
     shape('rect', { width, height, fill: '#ffffff' }),
     ...bands,
   )
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${xmlOf(svg)}\n`
+  return `<?xml version="1.0"?>\n${xmlOf(svg)}\n`
 }
 
 function xmlOf(node: Shape | string): string {
@@ -36,5 +39,5 @@ function xmlOf(node: Shape | string): string {
 }
 
 function escaped(text: string): string {
-  return text.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`)
+  return text.replace(/[&<>"]|[^\n -~]/gu, (character) => `&#${character.codePointAt(0)};`)
 }

@@ -1,4 +1,5 @@
 import type { Row, Sequence, Tone } from './sequence.ts'
+import { silencesOf } from './silences.ts'
 import { labelOf, printable, remarksOf, timeOf, wrap } from './words.ts'
 
 /** A label is not wrapped to fewer columns than this, however narrow the terminal is. */
@@ -33,9 +34,13 @@ export function toText(sequence: Sequence, columns = Number.POSITIVE_INFINITY): 
       return place % 2 === turn ? line.padEnd(begin) + name : line
     }, ''),
   )
+  const silences = silencesOf(sequence)
   const body = rows.flatMap((row) => {
     const [first, ...more] = wrap(labelOf(row), ({ length }) => length <= labelColumns - 2)
     return [
+      ...(silences.has(row)
+        ? [`${' '.repeat(left)}${'┈'.repeat(lifelines.length)}  ${silences.get(row)}`]
+        : []),
       `${timeOf(row, sequence).padEnd(left)}${draw(row, lifelines, columnOf)}  ${first}`,
       ...more.map((line) => `${' '.repeat(left)}${lifelines}    ${line}`),
     ]

@@ -56,8 +56,11 @@ function isPartOf(node: string, given: unknown): boolean {
     typeof event.node === 'string' && Number.isFinite(event.time)
   return (
     part.node === node &&
-    Number.isFinite(part.now + part.startedAt) &&
+    Number.isFinite(part.now + part.startedAt + (part.upMs ?? 0)) &&
     part.faults.every(isEvent) &&
-    part.records.every(({ key, events }) => typeof key === 'string' && events.every(isEvent))
+    [...part.records, ...(part.memberChanges ?? [])].every(
+      ({ key, events, beganAt = 0 }) =>
+        typeof key === 'string' && Number.isFinite(beganAt) && events.every(isEvent),
+    )
   )
 }

@@ -1,17 +1,23 @@
-import type { FaultEvent, KeptRecord, Subject, TraceHead } from '../sequence/trace.ts'
+import type { FaultEvent, KeptRecord, Skipped, Subject, TraceHead } from '../sequence/trace.ts'
 
-/** What one node answers when it is asked for its events. Times are by its own clock. */
+/** What one node answers when it is asked for its events. Times are by its own clock. Release 1.2.0 lacks what is optional. */
 export interface Part<Event extends TraceHead = TraceHead> {
   readonly node: string
   readonly startedAt: number
   readonly now: number
+  /** How long its process has run, by a monotonic clock. */
+  readonly upMs?: number
   readonly records: readonly KeptRecord<Event>[]
+  /** They come with the writes, but apart from them, so that no release takes one for the latest write. */
+  readonly memberChanges?: readonly KeptRecord<Event>[]
+  readonly skipped?: Skipped
   readonly faults: readonly (TraceHead & FaultEvent)[]
 }
 
 export interface TraceStoreOptions {
   readonly node: string
   readonly wallTime?: () => number
+  readonly monotonicTime?: () => number
   /** The faults that this node knows of. Those without a `node` were injected into itself. */
   readonly faults?: () => readonly (FaultEvent & {
     readonly node?: string
@@ -19,11 +25,14 @@ export interface TraceStoreOptions {
   })[]
 }
 
+export type RecordKind = Subject | 'memberChange'
+
 /**
- * So many records are kept. Each subject has its own, so that writes push out no election. An election has one for each
+ * So many records are kept. Each kind has its own, so that writes push out no election. An election has one for each
  * of its terms, and a write one for its call and one for its entry.
  */
-export const MAX_RECORDS: Readonly<Record<Subject, number>> = {
+export const MAX_RECORDS: Readonly<Record<RecordKind, number>> = {
+  memberChange: 16,
   election: 64,
   write: 128,
   transaction: 64,
@@ -34,7 +43,7 @@ export const EVENTS_AT_EACH_END = 100
 const MAX_JSON_BYTES = 3 * 1024 * 1024
 
 /** Few events are ever read, so they are put together only then. */
-interface Stamped<Body> {
+export interface Stamped<Body> {
   readonly sequence: number
   readonly time: number
   readonly body: Body
@@ -44,19 +53,31 @@ interface Stamped<Body> {
 export class TraceStore<Body extends { readonly kind: string }> {
   readonly node: string
   readonly wallTime: () => number
+  /** The tracers note here what their samplers leave out. */
+  readonly skipped = { afterSequence: -1, index: 0 }
+  readonly #monotonicTime: () => number
   readonly #startedAt: number
+  readonly #upSince: number
   readonly #faults: NonNullable<TraceStoreOptions['faults']>
-  readonly #records: Readonly<Record<Subject, Map<string, BoundedRecord<Body>>>> = {
+  readonly #records: Readonly<Record<RecordKind, Map<string, BoundedRecord<Body>>>> = {
+    memberChange: new Map(),
     election: new Map(),
     write: new Map(),
     transaction: new Map(),
   }
   #sequence = 0
 
-  constructor({ node, wallTime = Date.now, faults = () => [] }: TraceStoreOptions) {
+  constructor({
+    node,
+    wallTime = Date.now,
+    monotonicTime = () => performance.now(),
+    faults = () => [],
+  }: TraceStoreOptions) {
     this.node = node
     this.wallTime = wallTime
     this.#startedAt = wallTime()
+    this.#monotonicTime = monotonicTime
+    this.#upSince = monotonicTime()
     this.#faults = faults
   }
 
@@ -64,28 +85,53 @@ export class TraceStore<Body extends { readonly kind: string }> {
     return this.#records[subject].has(key)
   }
 
-  /** Adds what has just happened to the records with these keys. A new record pushes out the oldest. */
-  add(subject: Subject, keys: readonly string[], body: Body): void {
+  /** A call or a transaction has just begun, and is not kept. */
+  skip(): void {
+    this.skipped.afterSequence = this.#sequence
+  }
+
+  /** Adds what has just happened to the records with these keys. */
+  add(kind: RecordKind, keys: readonly string[], body: Body): void {
+    const event = this.stamp(body)
+    for (const key of keys) this.put(kind, key, event)
+  }
+
+  /** Gives what has just happened its time and its place among the events. It is kept only after `put`. */
+  stamp(body: Body): Stamped<Body> {
     this.#sequence += 1
-    const event = { sequence: this.#sequence, time: this.wallTime(), body }
-    const records = this.#records[subject]
-    for (const key of keys) {
-      const record = records.get(key) ?? new BoundedRecord<Body>()
+    return { sequence: this.#sequence, time: this.wallTime(), body }
+  }
+
+  /** A new record pushes out the oldest. */
+  put(kind: RecordKind, key: string, event: Stamped<Body>): void {
+    const records = this.#records[kind]
+    let record = records.get(key)
+    if (record === undefined) {
+      record = new BoundedRecord(this.#monotonicTime())
       records.set(key, record)
-      record.add(event)
-      if (records.size > MAX_RECORDS[subject]) records.delete(records.keys().next().value ?? '')
+      if (records.size > MAX_RECORDS[kind]) records.delete(records.keys().next().value ?? '')
     }
+    record.add(event)
   }
 
   /** Null: only the faults. */
   read(subject: Subject | null): Part<TraceHead & Body> {
     const { node } = this
-    const records = subject === null ? [] : [...this.#records[subject]]
+    const [now, monotonic] = [this.wallTime(), this.#monotonicTime()]
+    const recordsOf = (kind: RecordKind) =>
+      [...this.#records[kind]].map(([key, record]) => ({
+        key,
+        beganAt: now - (monotonic - record.since),
+        events: record.eventsAt(node),
+      }))
     return {
       node,
       startedAt: this.#startedAt,
-      now: this.wallTime(),
-      records: records.map(([key, record]) => ({ key, events: record.eventsAt(node) })),
+      now,
+      upMs: monotonic - this.#upSince,
+      records: subject === null ? [] : recordsOf(subject),
+      ...(subject === 'write' && { memberChanges: recordsOf('memberChange') }),
+      skipped: { ...this.skipped },
       faults: this.#faults().map((fault) => ({ node, ...fault })),
     }
   }
@@ -102,8 +148,14 @@ export class TraceStore<Body extends { readonly kind: string }> {
 
 /** A node that is cut off, or in doubt, tries again for ever. Then the middle of its record is only counted. */
 class BoundedRecord<Body> {
+  /** By the monotonic clock. */
+  readonly since: number
   readonly #events: Stamped<Body>[] = []
   #gap: Stamped<{ readonly kind: 'gap'; count: number }> | null = null
+
+  constructor(since: number) {
+    this.since = since
+  }
 
   add(event: Stamped<Body>): void {
     this.#events.push(event)

@@ -1,6 +1,6 @@
 // Finds one transaction among the events that the nodes keep. Their keys are the ids of transactions.
+import { beginOf, hasSkippedSince } from '../../common/sequence/latest.ts'
 import {
-  commonClock,
   eventsOf,
   type Found,
   type Kept,
@@ -16,14 +16,14 @@ const MAX_NAMED = 20
 
 /** `which`: its id, or the beginning of it. '': the latest transaction. */
 export function findTransaction(
-  { records, nodes, faults }: Kept<PictureTraceEvent>,
+  kept: Kept<PictureTraceEvent>,
   which: string,
 ): Found<PictureTraceEvent> {
-  const timeOf = commonClock(nodes)
+  const { records, nodes, faults, skipped = [] } = kept
   const all = [...new Set(records.map(({ key }) => key))]
     .map((id) => {
-      const events = eventsOf(records.filter(({ key }) => key === id))
-      return { id, events, begin: Math.min(...events.map(timeOf)) }
+      const own = records.filter(({ key }) => key === id)
+      return { id, own, events: eventsOf(own), begin: beginOf(own, kept) }
     })
     .sort((a, b) => b.begin - a.begin)
   const exact = all.filter(({ id }) => id === which)
@@ -31,8 +31,20 @@ export function findTransaction(
     exact.length > 0 ? exact : all.filter(({ id }) => id.startsWith(which.toLowerCase()))
   const [found] = fitting
   if (found !== undefined && (which === '' || fitting.length === 1)) {
+    const { id, own, events } = found
+    const isSampled = skipped.some(
+      ({ node, afterSequence }) =>
+        afterSequence >= 0 && !events.some((event) => event.node === node),
+    )
     return withFaults(
-      { subject: 'transaction', which: found.id, nodes, events: found.events },
+      {
+        subject: 'transaction',
+        which: id,
+        nodes,
+        events,
+        ...(isSampled && { sampled: true }),
+        ...(which === '' && hasSkippedSince(own, kept) && { laterNotKept: true }),
+      },
       faults,
     )
   }

@@ -1,7 +1,7 @@
 import { type ComponentChildren, h, type VNode } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { type Band, drawingOf, FONT, type Shape } from '../../sequence/drawing.ts'
-import { toMermaid } from '../../sequence/mermaid.ts'
+import { fitMermaid } from '../../sequence/mermaid.ts'
 import type { Sequence } from '../../sequence/sequence.ts'
 import { toSvg } from '../../sequence/svg.ts'
 import { printable, remarksOf, sentenceOf, timeOf } from '../../sequence/words.ts'
@@ -30,7 +30,7 @@ export function SequenceDialog(props: SequenceDialogProps) {
       <span class="sequence-said" role="status">
         {said}
       </span>
-      <Button icon="copy" onClick={() => void copy(toMermaid(sequence)).then(say)}>
+      <Button icon="copy" onClick={() => void copy(sequence).then(say)}>
         Copy as Mermaid
       </Button>
       <Button icon="download" onClick={() => save(toSvg(sequence), `${filename}.svg`)}>
@@ -50,21 +50,32 @@ export function SequenceDialog(props: SequenceDialogProps) {
   )
 }
 
+/** In pixels. A dialog that is not open yet cannot be measured. */
+const DIALOG_MARGINS = 64
+
 /** The names of the lanes stay in sight while the rows scroll. A screen reader gets the rows as a list. */
 function Figure({ sequence }: { readonly sequence: Sequence }) {
-  const { width, heads, rows } = useMemo(() => drawingOf(sequence), [sequence])
+  const figure = useRef<HTMLElement>(null)
+  const [room, setRoom] = useState(window.innerWidth)
+  useLayoutEffect(() => {
+    const measure = () => setRoom(figure.current?.clientWidth || window.innerWidth - DIALOG_MARGINS)
+    measure()
+    window.addEventListener('resize', measure)
+    return () => window.removeEventListener('resize', measure)
+  }, [])
+  const { width, heads, rows } = useMemo(() => drawingOf(sequence, room), [sequence, room])
   const band = ({ height, shapes }: Band, name: string) => (
     <svg class={name} viewBox={`0 0 ${width} ${height}`} aria-hidden="true" {...FONT}>
       {shapes.map(render)}
     </svg>
   )
   return (
-    <figure class="sequence">
+    <figure class="sequence" ref={figure}>
       <figcaption>
         <bdi>{printable(sequence.title)}</bdi>
       </figcaption>
       <Scroll class="table-scroll" label="The diagram">
-        <div style={{ minWidth: `${width * 0.75}px`, maxWidth: `${width * 1.25}px` }}>
+        <div style={{ maxWidth: `${width * 1.25}px` }}>
           {band(heads, 'sequence-heads')}
           {band(rows, 'sequence-rows')}
         </div>
@@ -89,10 +100,12 @@ function render(node: Shape | string): VNode | string {
 }
 
 /** Resolves with what the viewer is told. */
-async function copy(text: string): Promise<string> {
+async function copy(sequence: Sequence): Promise<string> {
+  const { text, shortened } = fitMermaid(sequence)
+  const copied = shortened === null ? 'Copied.' : `Copied. ${shortened}`
   try {
     await navigator.clipboard.writeText(text)
-    return 'Copied.'
+    return copied
   } catch {
     // The page of a guest is no secure context, so it has no navigator.clipboard.
     const fill = (event: ClipboardEvent) => {
@@ -102,7 +115,7 @@ async function copy(text: string): Promise<string> {
     document.addEventListener('copy', fill)
     const isCopied = document.execCommand('copy')
     document.removeEventListener('copy', fill)
-    return isCopied ? 'Copied.' : 'This browser does not let the page copy.'
+    return isCopied ? copied : 'This browser does not let the page copy.'
   }
 }
 

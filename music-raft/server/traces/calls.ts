@@ -42,7 +42,10 @@ export class CallTracer implements WriteTracer {
   /** The same function, but it traces the calls that the sampler chooses. */
   around(write: ReplicatedNode['write']): ReplicatedNode['write'] {
     return (asked, timeoutMs) => {
-      if (!this.#sampler.keeps(asked.data, this.#store.wallTime())) return write(asked, timeoutMs)
+      if (!this.#sampler.keeps(asked.data, this.#store.wallTime())) {
+        this.#store.skip()
+        return write(asked, timeoutMs)
+      }
       this.#calls += 1
       const call = `${this.#prefix}-${this.#calls}`
       const text = truncate(textOf(asked.command, asked.data))

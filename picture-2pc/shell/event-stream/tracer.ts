@@ -27,7 +27,9 @@ export class TransactionTracer {
     const { store } = this
     if (store.has('transaction', id)) return true
     if (what === 'began' || (what === 'VoteRequest' && direction === 'received')) {
-      return this.#sampler.keeps(id, store.wallTime())
+      const isKept = this.#sampler.keeps(id, store.wallTime())
+      if (!isKept) store.skip()
+      return isKept
     }
     if (!LASTING.has(what)) return false
     const now = store.wallTime()

@@ -1,0 +1,36 @@
+// A note is written for one node. These are its words when several nodes share it.
+
+/** The first word of a clause, if it is a verb or a role. Text in quotation marks is matched so that it is skipped. */
+const CLAUSE_HEAD = /“.*?”|(?<=^|[,:] |, and |^only now )(?:[a-z]+s|follower|candidate)\b/g
+
+const IRREGULAR: Readonly<Record<string, string>> = {
+  is: 'are',
+  has: 'have',
+  was: 'were',
+  does: 'do',
+  its: 'their',
+  this: 'this',
+  follower: 'followers',
+  candidate: 'candidates',
+}
+
+/** `is cut off` becomes `are cut off`, and `aborts, unlocks` becomes `abort, unlock`. */
+export function plural(note: string): string {
+  return note
+    .replace(
+      CLAUSE_HEAD,
+      (word) =>
+        IRREGULAR[word] ?? word.replace(/ies$/, 'y').replace(/(?<=ch|sh|ss)es$|(?<!s)s$/, ''),
+    )
+    .replace(/\bitself\b/, 'themselves')
+    .replace(/\bits disk\b/, 'their disks')
+    .replace(/(?<=^have \d+ of \d+ votes)/, ' each')
+}
+
+/** `Nodes 1, 2`, or `grpc-node1, 2`. */
+export function listNames(names: readonly string[]): string {
+  const sorted = names.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }))
+  const [stem = '', ...others] = new Set(sorted.map((name) => name.replace(/\d+$/, '')))
+  if (others.length > 0 || sorted.includes(stem)) return sorted.join(', ')
+  return stem.replace(/ $/, 's ') + sorted.map((name) => name.slice(stem.length)).join(', ')
+}
