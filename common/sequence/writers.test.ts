@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { toMermaid } from './mermaid.ts'
+import { drawingOf } from './drawing.ts'
+import { fitMermaid, toMermaid } from './mermaid.ts'
+import type { Sequence } from './sequence.ts'
+import { shareRows } from './share.ts'
 import { toSvg } from './svg.ts'
 import { HOSTILE_NAMES, sequenceWith } from './test/hostile.ts'
 import { toText } from './text.ts'
@@ -34,4 +37,62 @@ test('a name adds no line, control character, element or statement to any format
     assert.doesNotMatch(mermaid.replace(/#\d+;|<br\/>/g, ''), /[;#<%$`]/)
     assert.deepEqual(tags(svg), tags(toSvg(plain)))
   }
+})
+
+/** The same note at these times, in the two lanes in turn. */
+function notesAt(
+  times: readonly number[],
+  text = 'waits',
+  clock: Sequence['clock'] = 'utc',
+): Sequence {
+  const note = { kind: 'note', text, tone: 'plain', count: 1 } as const
+  const rows = times.map((time, place) => ({ ...note, time, lane: place % 2 === 0 ? 'a' : 'b' }))
+  return { ...sequenceWith('x'), rows, clock }
+}
+
+test('the SVG is ASCII, declares no encoding and stretches no text', () => {
+  for (const name of HOSTILE_NAMES)
+    assert.doesNotMatch(toSvg(sequenceWith(name)), /[^\n -~]|encoding|textLength/)
+})
+
+test('equal notes of two nodes share a height, in the plural', () => {
+  for (const [one, several] of [
+    ['is cut off from Node 3', 'are cut off from Node 3'],
+    ['applies log[3]', 'apply log[3]'],
+    ['no longer in doubt: aborts, unlocks', 'no longer in doubt: abort, unlock'],
+    ['in doubt: the picture stays locked', 'in doubt: the picture stays locked'],
+    ['starts, and knows only what is on its disk', 'start, and know only what is on their disks'],
+    ['candidate in term 2, votes for itself', 'candidates in term 2, vote for themselves'],
+    ['has 2 of 5 votes in term 4', 'have 2 of 5 votes each in term 4'],
+  ]) {
+    assert.ok(toSvg(notesAt([0, 1], one)).includes(`>Nodes 1, 2: ${several}<`), several)
+  }
+})
+
+test('rows of different steps never share a height, and steps have no silence between them', () => {
+  assert.equal(shareRows(notesAt([1, 1], 'waits', 'steps')).length, 1)
+  assert.equal(shareRows(notesAt([1, 2], 'waits', 'steps')).length, 2)
+  assert.doesNotMatch(toSvg(notesAt([1, 9000], 'waits', 'steps')), /later/)
+})
+
+test('every format marks a silence of more than three seconds', () => {
+  for (const write of [toText, toMermaid, toSvg]) {
+    assert.doesNotMatch(write(notesAt([0, 3000])), /later/)
+    assert.match(write(notesAt([0, 3001, 603_001])), /3 s later.*10 min later/s)
+  }
+})
+
+test('Mermaid gets the last rows that fit into 50,000 characters, and says so', () => {
+  const rows = (count: number) => notesAt([...new Array(count - 1).fill(0), 9000])
+  assert.equal(fitMermaid(rows(1990)).shortened, null)
+  const text = toMermaid(rows(2000))
+  const { length } = text.replaceAll('\n', '\r\n')
+  assert.ok(length > 49_950 && length <= 50_000, `${length}`)
+  const kept = text.split('waits').length - 1
+  assert.match(text, new RegExp(`Only the last ${kept} of 2000 steps.*9 s later`, 's'))
+})
+
+test('six lanes fit the screen of a phone', () => {
+  const lanes = [...'abcdef'].map((id) => ({ id, name: `Node ${id}` }))
+  assert.ok(drawingOf({ ...sequenceWith('x'), lanes }, 320).width <= 320)
 })

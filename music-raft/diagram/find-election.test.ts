@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sentenceOf } from '../../common/sequence/words.ts'
+import type { Message } from '../raft/messages.ts'
 import type { RaftEvent } from '../raft/ready.ts'
 import { Tracers } from '../server/traces/tracers.ts'
 import { findElection } from './find-election.ts'
@@ -33,7 +34,30 @@ function cluster() {
   tell(1, 1010, { kind: 'roleChanged', role: 'leader', term: 1, leaderId: 1, reason: 'won' })
   tell(1, 1010, { kind: 'becameLeader', term: 1, index: 1 })
   for (const id of [2, 3]) tell(id, 1020, { kind: 'leaderChanged', term: 1, leaderId: 1 })
-  return { tell, campaign, draw }
+  /** Node `from` times out, and gets the pre-vote of node 3. Without `isKept` it has forgotten that. */
+  const preVote = (from: number, time: number, isKept: boolean) => {
+    const head = { term: 2, sequence: time, preVote: true }
+    const last = { lastLogIndex: 1, lastLogTerm: 1 }
+    const request = { ...head, ...last, type: 'RequestVote', from, to: 3 } as Message
+    const reply = {
+      ...head,
+      type: 'RequestVoteResponse',
+      from: 3,
+      to: from,
+      voteGranted: true,
+    } as Message
+    now = time
+    if (isKept) tell(from, time, { kind: 'electionTimeout', term: 1 })
+    const [asker, voter] = [
+      isKept ? nodes[from - 1]?.observers[0] : undefined,
+      nodes[2]?.observers[0],
+    ]
+    asker?.sent?.(request)
+    voter?.received?.(request)
+    voter?.sent?.(reply)
+    asker?.received?.(reply)
+  }
+  return { tell, campaign, preVote, draw }
 }
 
 test('the terms of a split vote are one election, by whichever of them it is asked for', () => {
@@ -74,4 +98,33 @@ test('an attempt that was given up long before is no part of the election that f
     'Node 2: election timeout',
   ])
   assert.doesNotMatch(draw('').join(), /Node 3/)
+})
+
+test('pre-votes that lead to nothing are one counted note, however many there are', () => {
+  const notes = (rounds: number, isKept: boolean) => {
+    const { preVote, draw } = cluster()
+    for (let round = 1; round <= rounds; round += 1) preVote(2, round * 2000, isKept)
+    return draw('2').slice(1)
+  }
+  assert.deepEqual(notes(9, true), ['Node 2: election timeout, too few pre-votes (9 times)'])
+  assert.ok(
+    notes(5000, true).includes('Node 2: election timeout, too few pre-votes (at least 66 times)'),
+  )
+  assert.ok(notes(5000, true).length <= 2)
+  assert.deepEqual(notes(9, false), ['Node 3: grants Node 2 a pre-vote (9 times)'])
+  assert.deepEqual(notes(5000, false), ['Node 3: grants Node 2 a pre-vote (at least 100 times)'])
+})
+
+test('the old leader steps down in the figure, although that is an hour later', () => {
+  const { tell, campaign, draw } = cluster()
+  campaign(2, 5000, 2)
+  tell(2, 5010, { kind: 'becameLeader', term: 2, index: 2 })
+  tell(1, 3_600_000, {
+    kind: 'roleChanged',
+    role: 'follower',
+    term: 2,
+    leaderId: null,
+    reason: 'higherTerm',
+  })
+  assert.equal(draw('').at(-1), 'Node 1: steps down as leader, follower in term 2')
 })

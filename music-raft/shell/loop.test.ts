@@ -5,6 +5,7 @@ import { CodedError } from '../../common/errors.ts'
 import { eventually } from '../../test/child.ts'
 import type { Message, SnapshotMetadata } from '../raft/messages.ts'
 import type { Save } from '../raft/ready.ts'
+import { PromiseFilter } from './integrity/promise-filter.ts'
 import type { ReadyLoopDependencies } from './loop.ts'
 import { PendingRequests } from './requests/pending-requests.ts'
 import { add, ListMachine } from './test/list-machine.ts'
@@ -287,4 +288,24 @@ test('a client write that is already in the log fails with OUTCOME_UNKNOWN if th
   await settle()
   requests.rejectAll(new CodedError('STOPPING'))
   await assert.rejects(write, { code: 'OUTCOME_UNKNOWN' })
+})
+
+test('observers see only what leaves a node whose directory is displaced', async (t) => {
+  const [seen, sent]: [Message[], Message[]] = [[], []]
+  const { loop } = openLoop({
+    core: newCore(0.999),
+    tickMs: 1000,
+    promises: new PromiseFilter({ isDisplaced: true }),
+    peers: { send: (message) => void sent.push(message) },
+    observers: [{ sent: (message) => void seen.push(message) }],
+  })
+  t.after(() => loop.stop())
+  loop.start()
+  for (const message of [vote(2, 1), append(0, ['a'], 0)]) loop.submit({ kind: 'receive', message })
+  await eventually('it has responded', () => sent.length > 0)
+  assert.deepEqual(
+    sent.map((message) => 'matchIndex' in message && message.matchIndex),
+    [0],
+  )
+  assert.deepEqual(seen, sent)
 })

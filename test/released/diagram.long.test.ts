@@ -13,6 +13,8 @@ import { build, older } from './builds.ts'
 
 const WITHOUT_TRACES = '2521509a'
 const skip = build(WITHOUT_TRACES)
+const WITH_TRACES = '33c21bcb'
+const withTraces = { skip: build(WITH_TRACES) }
 const WIDE = 400
 
 async function drawnBy(node: Node, subject: string): Promise<string> {
@@ -73,5 +75,50 @@ test('in a mixed picture cluster, the diagram of a delete shows an older partici
   assert.match(text, /VoteRequest.*arrival unknown.*VoteCommit.*sending unknown/s)
   assert.match(text, new RegExp(`${old.name} runs a release that keeps no events`))
   assert.equal(text.split('forces “prepare”').length - 1, 2)
+  await before.end()
+})
+
+test(
+  'with a music node of the first release that keeps events, both builds give whole traces',
+  withTraces,
+  async () => {
+    await using cluster = await RaftCluster.create({ size: 3, env: LONG_TIMEOUTS })
+    const [old, fresh] = [cluster.node(1), cluster.node(2)]
+    const before = older(WITH_TRACES, 'music-raft/server/main.js', old.child)
+    for (const child of [before, fresh.child, cluster.node(3).child]) child.start()
+    for (const node of [old, fresh, cluster.node(3)]) {
+      await eventually(
+        'it is ready',
+        async () => (await node.http('/readyz').catch(() => null))?.status === 200,
+      )
+    }
+    for (const called of [old, fresh]) {
+      await called.add(`song-${called.id}`)
+      for (const asked of [old, fresh]) {
+        const whole = new RegExp(`AddTrack “[^”]*song-${called.id}.*(applies.*){3}`, 's')
+        await eventually('all have applied it', async () =>
+          whole.test(await drawnBy(asked, 'write')),
+        )
+        assert.match(await drawnBy(asked, 'election'), /wins: leader/)
+      }
+    }
+    await before.end()
+  },
+)
+
+test('with a participant of that release, a delete is drawn whole', withTraces, async () => {
+  await using cluster = await PictureCluster.create()
+  const [old, ...others] = cluster.participants
+  assert(old !== undefined)
+  const before = older(WITH_TRACES, SHIPPED.participantMain, old)
+  for (const child of [before, ...others, cluster.coordinator]) child.start()
+  await cluster.ready()
+  await cluster.upload('demo.png', 'bytes')
+  await cluster.deleteEverywhere('demo.png')
+  const found = foundIn<PictureTraceEvent>((await cluster.get('/trace?of=transaction')).body)
+  assert(found !== null && !('missing' in found))
+  const text = toText(pictureSequence(found), WIDE)
+  assert.match(text, /delete demo.png, committed.*(forces “prepare”.*){3}/s)
+  assert.doesNotMatch(text, /unknown/)
   await before.end()
 })

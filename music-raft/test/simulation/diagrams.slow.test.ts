@@ -9,6 +9,7 @@ import { findRaftTrace } from '../../diagram/find.ts'
 import { raftSequence } from '../../diagram/sequence.ts'
 import { Tracers } from '../../server/traces/tracers.ts'
 import { describeMessage } from '../../shell/message-words.ts'
+import { Truth } from './diagram-truth.ts'
 import { planOf } from './plan.ts'
 import { queueWorkload } from './queue-workload.ts'
 import { World } from './world.ts'
@@ -25,6 +26,7 @@ async function run(seed: number) {
   const running = new Map<string, Tracers>()
   const byClock = new Map<Clock, Tracers>()
   const sent = new Set<string>()
+  const truth = new Truth()
   const moments: [Subject, Kept<RaftTraceEvent>][] = []
   let [events, calls] = [0, 0]
   const look = () => {
@@ -35,8 +37,10 @@ async function run(seed: number) {
       aheadMs: aheadMsOf(node),
     }))
     for (const subject of ['election', 'write'] as const) {
-      const records = [...running.values()].flatMap(({ store }) => store.read(subject).records)
-      moments.push([subject, { nodes, records, faults: [] }])
+      const parts = [...running.values()].map(({ store }) => store.read(subject))
+      const records = parts.flatMap((part) => part.records)
+      const memberChanges = parts.flatMap((part) => part.memberChanges ?? [])
+      moments.push([subject, { nodes, records, memberChanges, faults: [] }])
     }
   }
   const workload: typeof queueWorkload = {
@@ -47,7 +51,7 @@ async function run(seed: number) {
         events += 1
         return 1e8 + aheadMsOf(node) + Math.floor(world.scheduler.now) + events * 1e-7
       }
-      const tracers = new Tracers({ node, wallTime })
+      const tracers = new Tracers({ node, wallTime, monotonicTime: wallTime })
       running.set(node, tracers)
       byClock.set(clock, tracers)
       return tracers.calls
@@ -55,11 +59,11 @@ async function run(seed: number) {
     start(node, machine, platform) {
       const tracers = byClock.get(platform.clock)
       assert.ok(tracers !== undefined)
-      node.observe(...tracers.observers, {
+      node.observe(...tracers.observers, truth.observer(tracers.store.node), {
         sent: (message) =>
           void sent.add(`${message.from} ${message.to} ${describeMessage(message)}`),
       })
-      const traced = tracers.calls.around(node.write)
+      const traced = tracers.calls.around(truth.around(node.write))
       const write: typeof traced = (...request) => {
         calls += 1
         if (calls % CALLS_BETWEEN === 0) look()
@@ -72,7 +76,7 @@ async function run(seed: number) {
   await world.run()
   assert.equal(world.failure, null)
   look()
-  return { moments, sent }
+  return { moments, sent, truth }
 }
 
 function check(trace: Trace<RaftTraceEvent>, sent: ReadonlySet<string>): readonly string[] {
@@ -110,17 +114,18 @@ function check(trace: Trace<RaftTraceEvent>, sent: ReadonlySet<string>): readonl
   return labels
 }
 
-test('in simulated clusters whose clocks are hours apart, every drawn arrow was sent, and no effect stands above its cause', async (t) => {
+test('in simulated clusters whose clocks are hours apart, every drawn arrow was sent, notes and answers are true, and no effect stands above its cause', async (t) => {
   const labels = new Set<string>()
   let diagrams = 0
   for (let seed = 1; seed <= SEEDS; seed += 1) {
-    const { moments, sent } = await run(seed)
+    const { moments, sent, truth } = await run(seed)
     for (const [subject, kept] of moments.slice(-12)) {
       const numbers = new Set(kept.records.flatMap(({ key }) => /^\d+(?= |$)/.exec(key) ?? []))
       for (const which of ['', ...[...numbers].slice(-20)]) {
         const found = findRaftTrace(kept, subject, which)
         if ('missing' in found) continue
         for (const label of check(found, sent)) labels.add(label)
+        truth.check(raftSequence(found), found, kept)
         diagrams += 1
       }
     }
@@ -130,6 +135,9 @@ test('in simulated clusters whose clocks are hours apart, every drawn arrow was 
   for (const words of [
     /vote refused.*: §/,
     /forwarded/,
+    /steps down/,
+    /too few pre-votes/,
+    /Answer · (?!OK)/,
     /rejected/,
     /arrival unknown/,
     /sending unknown/,

@@ -20,14 +20,51 @@ function replyName(reply: Reply | null): string | null {
   return reply?.kind === 'answer' ? `DecisionReply ${reply.answer.toUpperCase()}` : null
 }
 
+const ADDRESS = '192.0.2.7:50051'
+
+/** The errors of a real network name addresses. */
+function withAddress(event: PictureTraceBody): PictureTraceBody {
+  const reason = `connect ECONNREFUSED ${ADDRESS}`
+  if (event.kind === 'deliveryFailed') return { ...event, reason }
+  const isSilence = event.kind === 'voted' && event.vote.vote === 'none'
+  return isSilence ? { ...event, vote: { vote: 'none', reason } } : event
+}
+
+function factOf(event: PictureTraceBody): string {
+  if (event.kind === 'decided') return event.decision
+  if (event.kind === 'voted') return `${event.vote.vote} from ${event.from}`
+  return event.kind === 'deliveryFailed' ? `no Ack from ${event.from}` : event.kind
+}
+
+/** The fact that each note claims. */
+const CLAIMS: readonly (readonly [RegExp, string])[] = [
+  [/^forces “prepare”.*/, 'prepared'],
+  [/.*forces “commit”.*/, 'commit'],
+  [/.*(decides abort|aborts).*/, 'abort'],
+  [/^has no vote of (\S+):.*/, 'none from $1'],
+  [/^has no Ack of (\S+):.*/, 'no Ack from $1'],
+  [/^(in doubt|has asked again).*/, 'stillInDoubt'],
+  [/^hears.*/, 'contradicted'],
+]
+
+function claimOf(note: string): string {
+  const [pattern, fact] = CLAIMS.find(([each]) => each.test(note)) ?? assert.fail(note)
+  return note.replace(pattern, fact)
+}
+
 /** Gives the shipped tracer the events of the cores, and the messages of the simulated network in place of gRPC's. */
 function listen(t: TestContext, world: World) {
   const tracers = new Map<string, TransactionTracer>()
   const sent = new Set<string>()
+  /** What the cores did: the transaction, the node, and the kind of event with its decision or its peer. */
+  const facts = new Set<string>()
   const calls = new WeakMap<Request, { from: string; number: number; transactionId: string }>()
   let [count, numbers] = [0, 0]
   const tell = (node: string, event: PictureTraceBody) => {
-    if (event.kind !== 'message') return tracers.get(node)?.observe(event)
+    if (event.kind !== 'message') {
+      if ('transactionId' in event) facts.add(`${event.transactionId} ${node} ${factOf(event)}`)
+      return tracers.get(node)?.observe(withAddress(event))
+    }
     const { transactionId, type, direction, from, to } = event
     if (direction === 'sent') sent.add(`${transactionId} ${from} ${to} ${type.split(' ')[0]}`)
     if (tracers.get(node)?.wants(transactionId, type, direction))
@@ -80,7 +117,7 @@ function listen(t: TestContext, world: World) {
       return outputs
     })
   }
-  return { tracers, sent }
+  return { tracers, sent, facts }
 }
 
 /** Null while the process reads its disk. */
@@ -92,21 +129,34 @@ function coreOf(process: World['nodes'][number]): object | null {
   }
 }
 
-test('in simulated transactions whose clocks are hours apart, every drawn arrow was sent, and no effect stands above its cause', async (t) => {
+test('in simulated transactions whose clocks are hours apart, every drawn arrow was sent, every note is true, and no effect stands above its cause', async (t) => {
   const labels = new Set<string>()
   let diagrams = 0
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const world = new World(planOf(seed))
-    const { tracers, sent } = listen(t, world)
+    const { tracers, sent, facts } = listen(t, world)
     await world.run()
     t.mock.reset()
     const records = [...tracers.values()].flatMap(({ store }) => store.read('transaction').records)
+    assert.ok(!JSON.stringify(records).includes(ADDRESS), 'a trace holds no address')
     for (const id of new Set(records.map(({ key }) => key))) {
       const trace = findTransaction({ nodes: [], records, faults: [] }, id)
       assert.ok(!('missing' in trace))
       const sequence = pictureSequence(trace)
+      const outcome = /(commit|abort)t?ed$/.exec(sequence.title)?.[1]
+      if (outcome)
+        assert.ok(
+          [...tracers.keys()].some((node) => facts.has(`${id} ${node} ${outcome}`)),
+          sequence.title,
+        )
       for (const row of sequence.rows) {
         labels.add(labelOf(row))
+        if (row.kind === 'note' && !/^(only now|\d+ events)/.test(row.text)) {
+          assert.ok(
+            facts.has(`${id} ${row.lane} ${claimOf(row.text)}`),
+            `seed ${seed}: ${row.text}`,
+          )
+        }
         if (row.kind !== 'arrow' || ['Request', 'Answer'].includes(row.name)) continue
         assert.ok(
           sent.has(`${id} ${row.from} ${row.to} ${row.name}`),
@@ -131,6 +181,8 @@ test('in simulated transactions whose clocks are hours apart, every drawn arrow 
   for (const words of [
     /VoteAbort/,
     /has no vote/,
+    /has no Ack/,
+    /has asked again/,
     /^in doubt/m,
     /no longer in doubt/,
     /arrival unknown/,
