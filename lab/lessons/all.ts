@@ -5,6 +5,7 @@ import { allSayYes } from './all-say-yes.ts'
 import { cutOffLeader } from './cut-off-leader.ts'
 import { elect } from './elect.ts'
 import { figure8 } from './figure-8.ts'
+import { figure8Commit } from './figure-8-commit.ts'
 import { freeCommit } from './free-commit.ts'
 import { freeRaft } from './free-raft.ts'
 import { inDoubt } from './in-doubt.ts'
@@ -24,6 +25,7 @@ export const raftLessons: readonly RaftLesson[] = [
   cutOffLeader,
   throwAway,
   figure8,
+  figure8Commit,
 ]
 
 /** The lessons about two-phase commit. They come after the Raft lessons. */

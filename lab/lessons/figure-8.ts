@@ -27,12 +27,19 @@ const spread: Step<RaftTypes> = {
 
 const turnOff: Step<RaftTypes> = {
   text: 'B is on three disks of five. Is it safe? Click node 1 to see what it thinks, and turn it off.',
+  aside: {
+    question: 'Why is A not safe, and why is ▲ ahead?',
+    answers: [
+      'A is on five disks, but no node knows that it is committed. All have just started, and commitIndex is not on disk, so it is 0. It rises only when an entry of the leader’s own term is on three disks.',
+      'The leader moves nextIndex ▲ as soon as it sends, so that it can send more without waiting (pipelining). In the paper it moves with the reply. Only matchIndex ● waits for that, and only ● counts for a commit.',
+    ],
+  },
   done: (seen) => running(seen, 'n1', seen.now) === null,
   stops: true,
   next: () => 'n1 crash',
 }
 
-const wake: Step<RaftTypes> = {
+export const wake: Step<RaftTypes> = {
   text: 'Time stands still for you. Wake node 5, click it again, and let its time run out.',
   done: ({ actions }) => actions.some(isTimeout),
   next: (seen) => asleep(seen, ['n5']) ?? 'n5 timeout',
@@ -110,6 +117,7 @@ export const figure8: RaftLesson = {
     'Song B must reach a third disk. Then node 5 must win the next election with song C on its disk.',
   learned:
     'B was on three disks and is thrown away, yet no promise is broken. It was never safe (committed): it is of term 2, so node 5, whose last entry is of term 3, could still win. Had the ★ of term 4 reached three disks, B would be committed with it. Those three would have refused node 5, because its last term 3 is lower than their 4.',
+  nextLabel: 'Play the other end',
   without: {
     bug: 'R1-commit-old-term',
     rule: 'A leader counts the disks only for songs of its own term.',

@@ -185,7 +185,7 @@ function memoryOf(view: RaftView): readonly Fact[] {
     ...(peers.length === 0
       ? []
       : [
-          perPeer('nextIndex', 'the place that it sends next'),
+          perPeer('nextIndex', 'what it sends next; may move before the reply'),
           perPeer('matchIndex', 'known to be on that disk up to here'),
         ]),
   ]

@@ -22,6 +22,8 @@ export interface Seen<T extends Types> {
 export interface Step<T extends Types> {
   /** What to do, in one short sentence. */
   readonly text: string
+  /** What may puzzle the viewer at this step. The answers open on a click. */
+  readonly aside?: { readonly question: string; readonly answers: readonly string[] }
   /** Whether the step is done. This is asked regularly after all earlier steps are done. */
   done(seen: Seen<T>): boolean
   /** Time stops when the step is done, so that the viewer need not hurry with the next one. */
@@ -98,6 +100,8 @@ export interface Lesson<T extends Types> {
   readonly needs?: string
   /** Explains what happened and why. It is shown when every step is done. */
   readonly learned: string
+  /** The words on the button to the next lesson, if that continues this one. */
+  readonly nextLabel?: string
   readonly without?: MissingRule<T>
   /** The rules that can be switched off in free play. */
   readonly rules?: readonly Rule[]

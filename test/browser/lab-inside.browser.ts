@@ -42,12 +42,24 @@ for (const size of ['small', 'phone'] as const) {
     await openLesson(page, 'figure-8', 'mouse')
     await play(page)
     const row = page.locator(`${byId('playlists')} tbody tr`).nth(2)
-    await row.locator('td').nth(1).getByRole('img', { name: 'matchIndex 2' }).waitFor()
+    const cell = row.locator('td').nth(1)
+    const mark = await boxOf(cell.getByRole('img', { name: 'matchIndex 2' }))
+    const box = await boxOf(cell.locator('.cell'))
+    assert.ok(mark.top >= box.top && mark.bottom <= box.bottom, 'the mark is inside its box')
+    const aside = page.locator(byId('aside'))
+    await aside.locator('summary').click()
+    assert.match(await aside.innerText(), /commitIndex is not on disk.*pipelining/s)
+    await aside.locator('summary').click()
     await assertMenu(
       'node-n1',
       /On disk.*votedFor.*In memory.*matchIndex.*Not committed: on 3 of 5/s,
     )
+    assert.equal(
+      (await page.locator('main').innerText()).match(/Not committed: on 3 of 5/g)?.length,
+      1,
+    )
     await page.locator(byId('do-crash')).click()
+    await cell.getByRole('img').waitFor({ state: 'detached' })
     await assertMenu('disk-n5', /2: song C, term 3.*In memory.*nothing/s)
     await page.locator(byId('do-start')).click()
     await does(page, { node: 'n5', hand: 'timeout' }, 'mouse')
@@ -140,6 +152,8 @@ test('lab: without a network, a phone shows the run as a diagram and saves it as
   await page.locator(byId('show-diagram')).tap()
   await tab.assertAccessible('the diagram')
   assert.equal(await page.evaluate(SIDEWAYS), 0)
+  const heads = await boxOf(page.locator('.sequence-heads'))
+  assert.ok(heads.right <= (page.viewportSize()?.width ?? 0), 'all lanes are in sight')
   const saved = page.waitForEvent('download')
   await page.getByRole('button', { name: 'Save as SVG' }).tap()
   const download = await saved

@@ -101,6 +101,7 @@ export const PLAYS: readonly Play[] = [
     decisive: 0,
   },
   { lesson: 'figure-8', clicks: eight, decisive: 5, broken: { clicks: eight, lamp: 'kept' } },
+  { lesson: 'figure-8-commit', clicks: eight, decisive: 5 },
   { lesson: 'all-say-yes', clicks: stepByStep, decisive: 0 },
   { lesson: 'one-no', clicks: no, decisive: 0, broken: { clicks: no, lamp: 'oneNo' } },
   {

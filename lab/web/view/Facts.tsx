@@ -1,7 +1,16 @@
+import { useLayoutEffect } from 'preact/hooks'
 import type { Details, Fact } from '../../run/details.ts'
+import { reasonInMenu } from './picked.tsx'
 
 /** The fields of a message or the state of a node, and the decision that explains them. */
 export function Facts({ details: { groups, decision } }: { readonly details: Details }) {
+  const why = decision?.why ?? null
+  useLayoutEffect(() => {
+    reasonInMenu.value = why
+    return () => {
+      reasonInMenu.value = null
+    }
+  }, [why])
   return (
     <>
       {groups.map(({ title, facts }) => (

@@ -14,7 +14,12 @@ interface LabProps<T extends Types, L extends Lesson<T>> {
   /** Opens the next lesson. Null for the last one. */
   readonly next: (() => void) | null
   /** Shows what is on the disks. */
-  disks(props: { readonly recording: Recording<T>; readonly at: number }): ComponentChild
+  disks(props: {
+    readonly recording: Recording<T>
+    readonly at: number
+    /** A click changes the recording in place. Without a new prop, a component that reads a signal is not drawn again. */
+    readonly actionCount: number
+  }): ComponentChild
 }
 
 /** An open lesson with its cluster. */
@@ -40,12 +45,12 @@ function OnDisks<T extends Types, L extends Lesson<T>>({
   player,
   disks: Disks,
 }: Pick<LabProps<T, L>, 'player' | 'disks'>) {
-  player.actionCount.value // an action may have changed something although no time has passed
+  const actionCount = player.actionCount.value
   const at = player.calmAt.value
   const { recording } = player.run.value.world
   const moments = [...recording.moments.keys()].map((name) => recording.moment(name, at))
   return useMemo(
-    () => <Disks recording={recording} at={at} />,
+    () => <Disks recording={recording} at={at} actionCount={actionCount} />,
     [recording, Math.floor(at / 500), ...moments],
   )
 }

@@ -61,6 +61,14 @@ export function LessonCard<T extends Types, L extends Lesson<T>>(props: LessonCa
           {isWaiting ? waiting : step.text}
         </p>
       )}
+      {step?.aside !== undefined && !isLost && (
+        <details class="aside" data-testid="aside">
+          <summary>{step.aside.question}</summary>
+          {step.aside.answers.map((answer) => (
+            <p key={answer}>{answer}</p>
+          ))}
+        </details>
+      )}
       <div role="status">
         {isLost && (
           <Notice tone="bad" testId="lost">
@@ -87,7 +95,7 @@ export function LessonCard<T extends Types, L extends Lesson<T>>(props: LessonCa
         )}
         {isDone && next !== null && (
           <Button kind="primary" testId="next" onClick={next}>
-            Next lesson
+            {lesson.nextLabel ?? 'Next lesson'}
           </Button>
         )}
         {lesson.without !== undefined && (isDone || missing !== null) && (

@@ -10,7 +10,7 @@ import { isLecture } from '../lecture.ts'
 import type { Player } from '../player.ts'
 import { Lamps } from './Lamps.tsx'
 import { type Choice, Menu } from './Menu.tsx'
-import { type Picked, Picker } from './picked.tsx'
+import { type Picked, Picker, reasonInMenu } from './picked.tsx'
 import { RunKind } from './RecordingCard.tsx'
 import { lectureGeometry, narrowGeometry, Ring, spotOf, spotsOf, WIDE } from './Ring.tsx'
 import { type Mark, TimeBar } from './TimeBar.tsx'
@@ -119,8 +119,9 @@ function InvariantLamps<T extends Types, L extends Lesson<T>>({
 function Caption<T extends Types, L extends Lesson<T>>({ player }: { player: Player<T, L> }) {
   player.actionCount.value
   const line = player.story().findLast(({ weight }) => weight !== 'plain')
+  const look = line?.why === reasonInMenu.value ? 'repeated' : (line?.weight ?? '')
   return (
-    <p class={`caption ${line?.weight ?? ''}`} role="status" data-testid="caption">
+    <p class={`caption ${look}`} role="status" data-testid="caption">
       {line?.text ?? (player.real === null ? player.course.hello : 'The nodes start.')}{' '}
       {line?.why !== undefined && <span class="because">{line.why}</span>}
     </p>

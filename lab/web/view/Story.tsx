@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { Line } from '../../run/line.ts'
 import { sourceOf } from '../source.ts'
+import { reasonInMenu } from './picked.tsx'
 
 interface StoryProps {
   /** The lines, newest last. */
@@ -25,7 +26,10 @@ export function Story({ lines, timeWords, seek }: StoryProps) {
           >
             <span class="when">{timeWords(line.at)}</span>{' '}
             <span>
-              {line.text} {line.why !== undefined && <span class="because">{line.why}</span>}
+              {line.text}{' '}
+              {line.why !== undefined && line.why !== reasonInMenu.value && (
+                <span class="because">{line.why}</span>
+              )}
             </span>
           </button>
           {line.rule !== null && <Why rule={line.rule} />}

@@ -1,3 +1,4 @@
+import { signal } from '@preact/signals'
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
 import type { Name } from '../../world/process.ts'
@@ -6,6 +7,9 @@ import type { Name } from '../../world/process.ts'
 export type Picked =
   | { readonly kind: 'node'; readonly node: Name }
   | { readonly kind: 'message'; readonly id: number }
+
+/** The reason that the open menu gives. The rest of the page does not repeat it. */
+export const reasonInMenu = signal<string | null>(null)
 
 /** Opens the menu of a node or of a message. */
 export const Picker = createContext<(picked: Picked) => void>(() => undefined)
