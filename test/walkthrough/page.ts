@@ -1,11 +1,18 @@
 // Follows docs/WALKTHROUGH.md as a reader does: runs each block of commands, and waits for the log lines below it.
+// PACE_MS=15000 takes that long to read before each block. FIGURES=DIR keeps the figures.
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../child.ts'
+import { checkFigure } from './figures.ts'
 
 export const ROOT = join(import.meta.dirname, '../../..')
+const PACE_MS = Number(process.env['PACE_MS'] ?? 0)
+/** The file into which a command saves a figure. */
+const FIGURE = /(?<=> )[\w-]+\.svg$/gm
 
 /** The clusters, as the reader runs them. */
 export interface Reader {
@@ -13,40 +20,69 @@ export interface Reader {
   readonly way: '# with Docker' | '# without Docker'
   /** Whether all nodes serve. A person is slower than a node that starts, so each section waits for this. */
   isReady(): Promise<boolean>
-  /** Rejects if a command fails. */
-  run(commands: string): Promise<unknown>
+  /** Resolves with what they print. Rejects if a command fails. */
+  run(commands: string): Promise<string>
   /** The lines of each node so far. */
   logs(): Promise<ReadonlyMap<string, readonly string[]>>
 }
 
-/** Each section of the page is a test of its own. After a failure the later ones are left out. */
+/** Follows the README, and then the page twice. Each section is a test of its own. After a failure the later ones are left out. */
 export async function followPage(context: TestContext, reader: Reader): Promise<void> {
   const page = readFileSync(join(ROOT, 'docs/WALKTHROUGH.md'), 'utf8')
   const sections = page.split(/^## /m).filter((section) => section.includes('```'))
-  assert.equal(sections.length, 9, 'a delete, a song, five cases, an abort and a doubt')
+  assert.equal(
+    sections.length,
+    10,
+    'a delete, a song, five cases, an abort, a doubt and the way back',
+  )
+  const temporary = mkdtempSync(join(tmpdir(), 'figures-'))
+  context.after(() => rmSync(temporary, { recursive: true }))
+  await followReadme(reader)
   let hasFailed = false
-  for (const section of sections) {
-    await context.test(section.slice(0, section.indexOf('\n')), { skip: hasFailed }, async () => {
-      hasFailed = true
-      await followSection(section, reader)
-      hasFailed = false
-    })
+  for (const pass of ['first', 'second']) {
+    const folder = join(process.env['FIGURES'] ?? temporary, pass)
+    mkdirSync(folder, { recursive: true })
+    for (const section of sections) {
+      const title = `${section.slice(0, section.indexOf('\n'))}, the ${pass} time`
+      await context.test(title, { skip: hasFailed }, async () => {
+        hasFailed = true
+        await followSection(section, reader, folder)
+        hasFailed = false
+      })
+    }
   }
 }
 
-async function followSection(section: string, reader: Reader): Promise<void> {
+async function followReadme({ way, isReady, run }: Reader): Promise<void> {
+  const readme = readFileSync(join(ROOT, 'README.md'), 'utf8')
+  const [commands = ''] = /^curl .*?(?=\n```)/ms.exec(readme) ?? []
+  const [inContainer = '', withNpm = ''] =
+    readme.match(/(?<=`)[^`\n]*diagram[ -]+transaction(?=`)/g) ?? []
+  const local = commands.replace(/docker .* music-queue/, 'npm run --silent client --')
+  await eventually('all nodes serve', isReady)
+  const printed = await run(
+    way === '# with Docker' ? `${commands}\n${inContainer}` : `${local}\n${withNpm}`,
+  )
+  assert.match(printed, /COMMITTED.*Queued.*delete demo.png, committed/s)
+}
+
+async function followSection(section: string, reader: Reader, folder: string): Promise<void> {
   await eventually('all nodes serve', reader.isReady)
   let before = await reader.logs()
-  let commands = 0
+  let figures: readonly string[] = []
   for (const [, language, block = ''] of section.matchAll(/^```(sh|text)\n(.*?)\n```$/gms)) {
     if (language === 'text') await findLines(block.split('\n'), reader, before)
     else if (!block.startsWith('#') || block.startsWith(`${reader.way}\n`)) {
+      await sleep(PACE_MS)
+      figures = block.match(FIGURE) ?? []
+      if (figures.length > 0) await eventually('all nodes serve', reader.isReady)
       before = await reader.logs()
-      await reader.run(block)
-      commands += 1
+      const printed = await reader.run(block.replace(FIGURE, (name) => `'${join(folder, name)}'`))
+      assert.doesNotMatch(printed, /already queued/i)
+      for (const name of figures) checkFigure(join(folder, name), reader.way === '# without Docker')
     }
   }
-  assert.ok(commands > 0, `it has no commands ${reader.way.slice(2)}`)
+  assert.ok(figures.length > 0 || section.startsWith('Back'), 'a case ends with its figure')
 }
 
 async function findLines(

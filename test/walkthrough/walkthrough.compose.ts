@@ -20,7 +20,7 @@ test('the commands of the walkthrough give its log lines under Compose', async (
     way: '# with Docker',
     isReady: () => compose.shell(probes.join(' && ')).then(Boolean, () => false),
     // A test has no terminal for `exec`.
-    run: (commands) => compose.shell(`set -e\n${commands.replaceAll(' exec ', ' exec -T ')}`),
+    run: (commands) => compose.shell(`set -e\n${commands.replace(/ exec (?!-T)/g, ' exec -T ')}`),
     logs: async () => {
       const logs = [...PICTURES, ...MUSIC, 'raft-node6'].map(
         async (node) => [node, await compose.messages(node).catch(() => [])] as const,

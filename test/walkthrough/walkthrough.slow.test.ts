@@ -30,13 +30,16 @@ test('the commands of the walkthrough give its log lines under npm start', {
   await followPage(context, {
     way: '# without Docker',
     isReady: async () => (await at.doctor()).healthy,
-    run: (commands) => {
-      const moved = commands.replace(/(?<=localhost:)\d+/g, (port) => `${portFor(Number(port))}`)
-      return promisify(execFile)('sh', ['-ec', `${NPM}\n${moved}`], {
+    run: async (commands) => {
+      const moved = commands
+        .replaceAll(' data/', ' "$DATA"/')
+        .replace(/(?<=localhost:)\d+/g, (port) => `${portFor(Number(port))}`)
+      const { stdout } = await promisify(execFile)('sh', ['-ec', `${NPM}\n${moved}`], {
         cwd: ROOT,
         env,
         timeout: 90_000,
       })
+      return stdout
     },
     logs: async () => {
       const logs = new Map<string, readonly string[]>()
