@@ -16,7 +16,7 @@ import {
   type ResponseOf,
   type Service,
 } from './proto.ts'
-import { ResetBudget } from './reset-budget.ts'
+import { ResetBudget, type Transfer } from './reset-budget.ts'
 
 /** Options of a call. Each call must have a deadline. Without a connection it fails at once; `ready` waits for one. */
 export interface CallOptions {
@@ -194,8 +194,8 @@ export function createClient<D>(
     openedAt = performance.now()
   }
   /** Tracks a call that has just begun on `client`. */
-  const track = (call: grpc.ClientUnaryCall, { signal }: CallOptions) => {
-    budget.count(call)
+  const track = (call: grpc.ClientUnaryCall, { signal }: CallOptions, transfer?: Transfer) => {
+    budget.count(call, transfer)
     cancelOnAbort(call, signal)
     if (!budget.isSpent) return
     const old = client
@@ -226,7 +226,7 @@ export function createClient<D>(
       }),
     clientStream: (name, options) => {
       const { requests, answer } = openClientStream(client, methodOf(name), options)
-      track(requests, options)
+      track(requests, options, 'upload')
       return { requests: requests as never, answer: answer as never }
     },
     serverStream: (name, request, options) => {
@@ -239,7 +239,7 @@ export function createClient<D>(
         metadataFor(options),
         callOptions(options),
       )
-      track(call, options)
+      track(call, options, 'download')
       return call as never
     },
     bidirectional: (name, options) => {
@@ -251,7 +251,7 @@ export function createClient<D>(
         metadataFor(options),
         callOptions(options),
       )
-      track(call, options)
+      track(call, options, 'upload')
       return call as never
     },
     ready: async (timeoutMs) => {

@@ -20,9 +20,7 @@ export function widenWindow(call: object, connectionBytes: number, streamBytes: 
   if (connectionBytes > (session.state.effectiveLocalWindowSize ?? 0)) {
     session.setLocalWindowSize(connectionBytes)
   }
-  // `localSettings` change only when the other end has acknowledged them.
-  const present = Math.max(widened.get(session) ?? 0, session.localSettings.initialWindowSize ?? 0)
-  if (streamBytes <= present) return
+  if (streamBytes <= localWindow(session)) return
   widened.set(session, streamBytes)
   session.settings({ initialWindowSize: streamBytes })
 }
@@ -45,6 +43,12 @@ export function growingWindow(
     widenWindow(call, 2 * next, next)
     next *= 2
   }
+}
+
+/** How many bytes this end lets each call of a connection have in flight. */
+export function localWindow(session: Http2Session): number {
+  // `localSettings` change only when the other end has acknowledged them.
+  return Math.max(widened.get(session) ?? 0, session.localSettings.initialWindowSize ?? 0)
 }
 
 /** How many bytes the other end lets a call have in flight. 0: the call has no connection yet. */

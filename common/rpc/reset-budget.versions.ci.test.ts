@@ -2,25 +2,14 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { type TestContext, test } from 'node:test'
 import * as grpc from '@grpc/grpc-js'
-import type { MethodDefinition } from '@grpc/proto-loader'
 import { eventually } from '../../test/child.ts'
 import { freePort } from '../../test/ports.ts'
 import { createLogger } from '../process/logger.ts'
 import { createClient } from './client.ts'
 import { defaultFormatter } from './logging.ts'
 import type { Service } from './proto.ts'
+import { type Method, method } from './test/transfers.ts'
 
-type Method = MethodDefinition<Buffer, Buffer, Buffer, Buffer>
-const same = (bytes: Buffer) => bytes
-const method = (name: string, isStream: boolean) => ({
-  path: `/Test/${name}`,
-  requestStream: isStream,
-  responseStream: isStream,
-  requestSerialize: same,
-  requestDeserialize: same,
-  responseSerialize: same,
-  responseDeserialize: same,
-})
 const definition = { Echo: method('Echo', true), Ask: method('Ask', false) }
 const service = { definition } as unknown as Service<{ Echo: Method; Ask: Method }>
 const LONG = { deadlineMs: 120_000 }
