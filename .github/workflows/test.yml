@@ -7,24 +7,20 @@ permissions:
 
 jobs:
   test:
+    name: ${{ matrix.run }} (${{ matrix.os || 'ubuntu-latest' }}, Node.js ${{ matrix.node || '.nvmrc' }})
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version-file: .nvmrc
-          cache: npm
-      - run: npm ci
-      - run: npm test
-
-  # Everything, on the oldest Node.js that is supported.
-  all:
-    runs-on: ubuntu-latest
+        include:
+          - { run: 'npm run check && npm run test:all' }
+          - { run: 'npm run test:all', node: '20' }
+          - { run: 'npm run test:all', node: latest }
+          - { run: npm test, os: macos-latest }
+          - { run: npm test, os: windows-latest }
+          - { run: 'THOROUGH=1 npm run test:long' }
+          - { run: 'npm run test:browser' }
+          - { run: 'npm run test:compose' }
+    runs-on: ${{ matrix.os || 'ubuntu-latest' }}
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
@@ -32,11 +28,14 @@ jobs:
           fetch-depth: 0 # the upgrade tests build the releases from the history
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: ${{ matrix.node }} # if it is empty, the file counts
+          node-version-file: .nvmrc
           cache: npm
       - run: npm ci
-      - run: npm run check
-      - run: npm run test:all
-      - run: npm run test:long
-        env:
-          THOROUGH: '1'
+      - run: ${{ matrix.run }}
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-failures-${{ strategy.job-index }}
+          path: test-failures
+          if-no-files-found: ignore
