@@ -16,11 +16,13 @@ export function machine() {
 /** If something here was changed and not committed, the figures are not those of the commit, and the result says so. */
 const CODE = ['common', 'music-raft', 'picture-2pc', 'protos', 'package-lock.json']
 
+/** The version and the commit of a checkout. */
 export function commit(checkout = '.'): string {
   const git = (...args: readonly string[]) =>
     execFileSync('git', args, { cwd: checkout, encoding: 'utf8', stdio: 'pipe' }).trim()
   try {
-    const head = git('rev-parse', '--short', 'HEAD')
+    const { version: number } = JSON.parse(git('show', 'HEAD:package.json'))
+    const head = `${number} (${git('rev-parse', '--short', 'HEAD')})`
     return git('status', '--porcelain', '--', ...CODE) === '' ? head : `${head} with changes`
   } catch {
     return 'unknown'

@@ -78,13 +78,12 @@ export function report(root: string, { check }: { readonly check: boolean }): bo
   return after !== before
 }
 
-/** The commit id of our own build, and the figures of an earlier build, stay in the result file. */
+/** The figures of an earlier build stay in the result file. */
 function forDocument({ versions, rows, facts, ...rest }: Result): Result {
   const current = <T>({ before: _, ...others }: Readonly<Record<string, T>>) => others
-  const [ours = ''] = Object.keys(versions)
   return {
     ...rest,
-    versions: { ...current(versions), [ours]: '' },
+    versions: current(versions),
     rows: rows.map(({ what, figures, ratio }) => {
       const shown = current(figures)
       return { what, figures: shown, ratio: Object.keys(shown).length > 1 ? ratio : null }
