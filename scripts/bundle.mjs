@@ -7,7 +7,7 @@ import { build } from 'esbuild'
 import { root } from '../cli/ready.mjs'
 import { IN_PACKAGE, noticesOf } from './notices.mjs'
 
-const PROGRAMS = [
+export const PROGRAMS = [
   'cli/main',
   'music-raft/client/cli',
   'music-raft/server/main',
@@ -33,7 +33,7 @@ export async function bundle(folder, ofPages) {
  * @param {string} program
  * @param {string} folder
  */
-async function bundleOne(program, folder) {
+export async function bundleOne(program, folder) {
   const options = bundleOptions(program, folder)
   const { outfile } = options
   const { metafile } = await build(options)

@@ -36,6 +36,8 @@ export async function compileTests({ despiteErrors = false } = {}) {
   removeStale(testBuild)
   const code = await compile('tsconfig.json', testBuild)
   if (code !== 0 && !despiteErrors) process.exit(code)
+  const { bundleForTests } = await import('./bundle-for-tests.mjs')
+  await bundleForTests(testBuild)
   return code !== 0
 }
 

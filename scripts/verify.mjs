@@ -1,5 +1,6 @@
 // npm run verify: runs every tier of tests that needs no swarm, also after one has failed, and prints the time of each.
 import { spawn } from 'node:child_process'
+import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { root } from '../cli/ready.mjs'
 import '../cli/end-with-npm.mjs'
@@ -22,6 +23,9 @@ const lineOf = (passed, since, what) =>
   `${((performance.now() - since) / 60_000).toFixed(1).padStart(6)} min  ${passed ? '✔' : '✖'} ${what}`
 
 process.on('SIGTERM', () => process.exit(143))
+process.env.SAMPLE_SEED ??= String(randomInt(1_000_000))
+const sample = `Node.js ${process.version}. The same sample again: SAMPLE_SEED=${process.env.SAMPLE_SEED} npm run verify`
+console.log(sample)
 const lines = []
 for (const script of TIERS) {
   console.log(`\n== npm run ${script}`)
@@ -30,4 +34,8 @@ for (const script of TIERS) {
   if (!passed) process.exitCode = 1
   lines.push(lineOf(passed, began, `npm run ${script}`))
 }
-console.log(['', ...lines, lineOf(process.exitCode !== 1, 0, 'in all')].join('\n'))
+console.log(['', ...lines, lineOf(process.exitCode !== 1, 0, 'in all'), sample].join('\n'))
+if (process.exitCode === 1)
+  console.log(
+    'The logs of failed tests are in test-failures. npm test -- --failed runs them again.',
+  )

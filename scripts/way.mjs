@@ -44,7 +44,8 @@ async function node(build) {
     )
     process.send(ran)
   })
-  await import(pathToFileURL(join(build, 'music-raft/server/main.js')).href)
+  const { unbundled } = await import(pathToFileURL(join(testBuild, 'test/unbundled.js')).href)
+  await import(unbundled(pathToFileURL(join(build, 'music-raft/server/main.js')).href))
 }
 
 async function count(build) {

@@ -1,8 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import { closeSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, copyFileSync, existsSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { inspect } from 'node:util'
 import { nodeFlagsFor } from '../cli/processes/node-flags.ts'
+import { newEvidence } from './evidence.ts'
 import { watchProcess } from './leftovers.ts'
 
 /** The folder of the test build, to which this file belongs. */
@@ -98,7 +100,8 @@ export class Child {
       ...(user === undefined ? {} : { uid: user, gid: user }),
     })
     if (typeof output === 'number') closeSync(output)
-    this.#process = watchProcess(child)
+    this.#process = watchProcess(child, this.name, this.#env)
+    const kept = newEvidence(`${this.name}-${child.pid}-output.log`)
     for (const input of [child.stdout, child.stderr]) {
       if (input === null) continue
       createInterface({ input }).on('line', (line) => {
@@ -111,6 +114,8 @@ export class Child {
       child.once('close', (code, signal) => {
         this.#process = null
         this.exits.push({ code, signal })
+        if (kept !== null && this.#log !== null && existsSync(this.#log))
+          copyFileSync(this.#log, kept)
         if (this.#log !== null && code !== 0 && signal !== 'SIGKILL') {
           const last = readFileSync(this.#log, 'utf8').trimEnd().split('\n').slice(-5)
           console.error(`${this.name} ended with ${code ?? signal}:\n${last.join('\n')}`)
@@ -185,22 +190,46 @@ function withResolvConf(path: string, command: readonly string[]): string[] {
   return ['unshare', '--mount', 'sh', '-c', script, path, ...command]
 }
 
-/** Polls `ask` until it returns true. Rejects after `within` milliseconds. `what` is the text of the error. */
+/** Returns its argument, and notes it for the error of `eventually`. */
+export type See = <T>(value: T) => T
+
+/**
+ * Polls `ask` until it returns true. Rejects after `within` milliseconds, with `what`, the condition, and the values that the
+ * last attempt has passed through `see`: `eventually('all have voted', (see) => see(votes).length === 3)`.
+ */
 export async function eventually(
   what: string,
-  ask: () => Promise<boolean> | boolean,
+  ask: (see: See) => Promise<boolean> | boolean,
   within = 60_000,
 ): Promise<void> {
   const until = performance.now() + within
+  let seen: unknown[] = []
+  const see: See = (value) => {
+    seen.push(value)
+    return value
+  }
   while (performance.now() < until) {
-    if (await ask()) return
+    seen = []
+    if (await ask(see)) return
     await new Promise((resolve) => setTimeout(resolve, 50))
   }
-  throw new Error(`not within ${within} ms: ${what}`)
+  const last = seen.slice(-MAX_SHOWN).map(shown).join('\n') || 'false'
+  throw new Error(`not within ${within} ms: ${what}\nIt asked: ${ask}\nIt last saw: ${last}`)
 }
 
-/** The variables that a process inherits: those that are needed to find programs, and those that inject a known bug. */
+const MAX_SHOWN = 12
+const MAX_CHARACTERS = 4000
+
+/** Of a long list or text only the end is shown, because most are logs. */
+function shown(value: unknown): string {
+  if (Array.isArray(value) && value.length > MAX_SHOWN)
+    return `${value.length} items, ending with ${shown(value.slice(-MAX_SHOWN))}`
+  if (typeof value === 'string') return inspect(value.slice(-MAX_CHARACTERS))
+  return inspect(value, { depth: 3, breakLength: 160, compact: true }).slice(0, 3 * MAX_CHARACTERS)
+}
+
+/** The variables that a process inherits: those that are needed to find and load programs, and those that inject a known bug. */
 function inherited(): Record<string, string> {
-  const names = ['PATH', 'NODE_OPTIONS', 'MUTATION', 'MUTATION_WITNESS']
+  const names = ['PATH', 'NODE_OPTIONS', 'NODE_COMPILE_CACHE', 'MUTATION', 'MUTATION_WITNESS']
   return Object.fromEntries(names.map((name) => [name, process.env[name] ?? '']))
 }

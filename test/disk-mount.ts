@@ -14,8 +14,8 @@ export interface SmallDisk extends AsyncDisposable {
 }
 
 /**
- * The reason why no small disk can be mounted here; null if one can. Throws in CI, where nobody would notice that a test is
- * skipped.
+ * The reason why no small disk can be mounted here; null if one can. Throws for root in CI, where a mount must
+ * work.
  */
 export async function whyNoDisks(): Promise<string | null> {
   try {
@@ -23,7 +23,7 @@ export async function whyNoDisks(): Promise<string | null> {
     disk.fill()
     return null
   } catch (error) {
-    if (process.env['CI'] === 'true') throw error
+    if (process.env['CI'] === 'true' && process.getuid?.() === 0) throw error
     return `a tmpfs cannot be mounted here: ${error instanceof Error ? error.message : error}`
   }
 }

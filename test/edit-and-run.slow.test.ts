@@ -72,13 +72,17 @@ test('under npm start, a node that is started again says so if one of its own so
 test('npm test -- WORD reports type errors and runs the tests, while npm test stops at them', () => {
   const copy = copyOfSources()
   const config = JSON.parse(readFileSync(join(copy, 'tsconfig.json'), 'utf8'))
-  writeFileSync(join(copy, 'tsconfig.json'), JSON.stringify({ ...config, include: ['only'] }))
+  writeFileSync(
+    join(copy, 'tsconfig.json'),
+    JSON.stringify({ ...config, include: ['only', 'test/runner/run.ts'] }),
+  )
   mkdirSync(join(copy, 'only'))
   writeFileSync(
     join(copy, 'only/chosen.test.ts'),
     `import { writeFileSync } from 'node:fs'
+    import { test } from 'node:test'
     export const wrong: number = 'text'
-    writeFileSync('has-run', '')`,
+    test('runs', () => writeFileSync('has-run', ''))`,
   )
   const npmTest = (...words: string[]) =>
     spawnSync(process.execPath, ['scripts/test.mjs', ...words], { cwd: copy, env: ENVIRONMENT })

@@ -1,13 +1,12 @@
 // Another cluster's directory is put under each kind of running node. The node ends at its first change of a file, so
 // each cause of such a change has a run of its own.
 import assert from 'node:assert/strict'
-import { cpSync, existsSync, renameSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { openDataDirectory } from '../common/disk/data-directory.ts'
 import { exampleMachine } from '../music-raft/library/test/example.ts'
-import { RaftCluster } from '../music-raft/test/cluster.ts'
+import { type Node, RaftCluster } from '../music-raft/test/cluster.ts'
 import { Cluster } from '../music-raft/test/library/cluster.ts'
 import { writeSavedState } from '../picture-2pc/shell/storage/saved-state.ts'
 import { WriteAheadLog } from '../picture-2pc/shell/storage/write-ahead-log.ts'
@@ -32,6 +31,15 @@ async function underForeign(
   renameSync(`${path}-foreign`, path)
   await provoke()
   assert.deepEqual(filesBelow(path), filesBelow(other))
+}
+
+/** Waits for the writes that follow a start: the spare segment of the log, and the identity with the last commit. */
+async function untilSaved(node: Node): Promise<void> {
+  await eventually('the log has a spare', () => existsSync(join(node.dataFolder, 'spare.tmp')))
+  await eventually('it has saved its identity', async (see) => {
+    const { committed } = JSON.parse(readFileSync(join(node.dataFolder, 'identity.json'), 'utf8'))
+    return see(committed)?.index === see(await node.status()).commitIndex
+  })
 }
 
 /** `request` is repeated until the node has ended. */
@@ -76,14 +84,14 @@ describe('a running node whose data directory is replaced by another cluster’s
       size: 1,
       env: { SNAPSHOT_INTERVAL_MS: '15000' },
     })
-    await sleep(5000) // it has saved its identity
+    await untilSaved(cluster.node(1))
     await assertExits(cluster.node(1).child, async () => undefined)
   })
 
   test('an idle music node is not ready within seconds, keeps running for a repair, and ends at the first write', async () => {
     await using cluster = await RaftCluster.start({ size: 1 })
     const node = cluster.node(1)
-    await sleep(5000) // it has saved its identity
+    await untilSaved(cluster.node(1))
     await assertExits(node.child, async () => {
       const isFound = (await node.http('/readyz')).status === 503
       if (isFound) await node.add('a')

@@ -1,15 +1,24 @@
 import type { ChildProcess } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
+import { logProcess } from './evidence.ts'
 
 const processes = new Set<ChildProcess>()
 const folders = new Set<string>()
 let watched = false
 
-/** The process is killed when this one ends, however that happens: by itself, by an error, by Ctrl-C. */
-export function watchProcess<T extends ChildProcess>(child: T): T {
+/**
+ * The process is killed when this one ends, however that happens: by itself, by an error, by Ctrl-C. If the test fails, its
+ * output is kept under this name, with these settings.
+ */
+export function watchProcess<T extends ChildProcess>(
+  child: T,
+  name = basename(child.spawnfile),
+  settings: object = {},
+): T {
   watch()
+  logProcess(child, name, settings)
   processes.add(child)
   child.once('exit', () => processes.delete(child))
   return child

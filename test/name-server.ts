@@ -17,6 +17,8 @@ export class NameServer implements AsyncDisposable {
   saysUnknown = false
   /** Each answer takes this long. */
   delayMs = 0
+  /** The names that were asked for while they were not known. */
+  readonly missed = new Set<string>()
   #isClosed = false
   /** The file that a `Child` sees in place of /etc/resolv.conf. */
   readonly resolvConf: string
@@ -59,6 +61,7 @@ export class NameServer implements AsyncDisposable {
       at += 1 + length
     }
     const isKnown = this.known.has(labels.join('.'))
+    if (!isKnown) this.missed.add(labels.join('.'))
     if (!isKnown && !this.saysUnknown) return null
     const end = at + 5 // the end of the name, the type and the class
     const hasAddress = isKnown && question.readUInt16BE(at + 1) === TYPE_A

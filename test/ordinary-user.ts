@@ -61,6 +61,8 @@ export class OrdinaryUser {
       })
     }
     const [code] = await once(child, 'close')
+    // The system may give one of the usual ports to a connection of another test. The command then waits, and says so.
+    text = text.replace(/^.*port \d+ .* is held by a connection: waiting.*\n/gm, '')
     if (code !== 0) throw new Error(`${command} ${words.join(' ')} ended with ${code}:\n${text}`)
     return text
   }

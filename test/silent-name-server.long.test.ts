@@ -67,6 +67,7 @@ test('a new leader accepts writes although DNS lookups of the dead leader get no
   names.known.delete(leader.child.name)
   await leader.child.end('SIGKILL')
   await client.add('after', SOON_MS)
+  await eventually('a lookup gets no answer', (see) => see(names.missed).has(leader.child.name))
 })
 
 test('a coordinator connects to the third participant although DNS lookups of the other two get no answer', {
@@ -90,6 +91,7 @@ test('a coordinator connects to the third participant although DNS lookups of th
     return answer?.status === 200
   }
   await eventually('the third takes a picture', isStored, SOON_MS)
+  await eventually('a lookup gets no answer', (see) => see(names.missed).has('grpc-node1'))
 })
 
 test('a coordinator that starts before its participants’ DNS names exist connects once they start', {
@@ -105,7 +107,9 @@ test('a coordinator that starts before its participants’ DNS names exist conne
   coordinator.resolvConf = names.resolvConf
   coordinator.start({ PARTICIPANTS: addresses.join(',') })
   await coordinator.line(/serves on port/)
-  await sleep(2000)
+  await eventually('each lookup has failed', (see) =>
+    participants.every(({ name }) => see(names.missed).has(name)),
+  )
   for (const participant of participants) {
     names.known.add(participant.name)
     participant.start()

@@ -13,7 +13,7 @@ export const ENVIRONMENT = { PATH: process.env['PATH'] }
 export function copyOfSources(): string {
   const copy = temporaryFolder('edit-')
   for (const name of readdirSync(ROOT)) {
-    if (/^(\.|dist|data$|docs$|node_modules$|certificates$)/.test(name)) continue
+    if (/^(\.|dist|data$|docs$|node_modules$|certificates$|test-failures$)/.test(name)) continue
     cpSync(join(ROOT, name), join(copy, name), { recursive: true })
   }
   symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'), 'junction')

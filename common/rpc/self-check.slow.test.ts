@@ -6,6 +6,7 @@ import { describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { temporaryFolder } from '../../test/leftovers.ts'
 import { freePorts } from '../../test/ports.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 
 const folder = temporaryFolder('self-check-')
 
@@ -43,7 +44,7 @@ async function library(preload: string): Promise<string> {
   return stdout + stderr
 }
 
-describe('a version of grpc-js that has renamed a private field', { concurrency: 3 }, () => {
+describe('a version of grpc-js that has renamed a private field', { concurrency }, () => {
   for (const [field, files] of [
     ['internalChannel', 'channel'],
     ['subchannelPool', 'internal-channel'],

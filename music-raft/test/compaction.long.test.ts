@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { eventually } from '../../test/child.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import { LONG_TIMEOUTS, RaftCluster } from './cluster.ts'
 
 const MORE_THAN_ENOUGH = '1000000'
 
-describe('log compaction in real processes', { concurrency: 2 }, () => {
+describe('log compaction in real processes', { concurrency }, () => {
   test('the log is compacted by entry count, even if the queue stays small', async () => {
     const env = { ...LONG_TIMEOUTS, SNAPSHOT_ENTRIES: '100', LOG_LEVEL: 'warn' }
     await using cluster = await RaftCluster.start({ size: 3, env })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { concurrency } from '../../test/runner/budget.ts'
 import { LONG_TIMEOUTS, RaftCluster } from './cluster.ts'
 
 const ESTABLISHED = '01'
@@ -18,8 +19,7 @@ function connections({ nodes }: RaftCluster): Set<string> {
   return found
 }
 
-// They wait more than they work.
-describe('connections between nodes', { concurrency: 2, timeout: 300_000 }, () => {
+describe('connections between nodes', { concurrency, timeout: 300_000 }, () => {
   test('the leader reconnects within 4 s to a follower that restarts after a long outage, and no connections leak', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const leader = await cluster.leader()

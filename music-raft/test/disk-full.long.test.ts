@@ -6,6 +6,7 @@ import type { QueueList__Output } from '../../protos/types/queue/QueueList.ts'
 import type { QueueResponse__Output } from '../../protos/types/queue/QueueResponse.ts'
 import { eventually } from '../../test/child.ts'
 import { mountDisk, whyNoDisks } from '../../test/disk-mount.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from './cluster.ts'
 
 const skip = (await whyNoDisks()) ?? false
@@ -88,8 +89,7 @@ async function pages(node: Node): Promise<{ ids: string[]; pages: number }> {
   }
 }
 
-// They wait more than they work.
-describe('real processes on small disks', { concurrency: 2, timeout: 300_000 }, () => {
+describe('real processes on small disks', { concurrency, timeout: 300_000 }, () => {
   test('a leader whose disk fills up transfers leadership, and recovers without a restart once there is space', {
     skip,
   }, async () => {

@@ -1,6 +1,7 @@
 import { type LoadHook, register } from 'node:module'
 import { isMainThread } from 'node:worker_threads'
 import { edit, patched } from '../../lab/bugs/mutation.ts'
+import { unbundled } from '../../test/unbundled.ts'
 
 // Loaded with `--import`, before a node: makes of it what the next build could be. That one knows another kind
 // of log entry, and writes it as soon as its cluster takes it.
@@ -20,7 +21,7 @@ const edits = [
 ]
 
 export const load: LoadHook = async (url, context, nextLoad) => {
-  const loaded = await nextLoad(url, context)
+  const loaded = await nextLoad(unbundled(url), context)
   const module = url.replace(BUILD, '').replace(/\.js$/, '.ts')
   const mine = edits.filter((each) => each.module === module)
   return mine.length === 0

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { eventually } from '../../test/child.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from './cluster.ts'
 import { assertOneLeaderATerm, Workload } from './workload.ts'
 
@@ -9,21 +11,23 @@ async function pause(cluster: RaftCluster, nodes: readonly Node[], ms: number, o
   const name = `${nodes.map(({ id }) => id).join('')}-${ms}-${others.length}`
   const workload = Workload.start(cluster, name)
   const asking = nodes.map((node) => workload.askEvery(node, Math.max(20, ms / 100)))
-  await sleep(300)
+  await eventually('the clients write', (see) => see(workload.acknowledged).length > 0)
   for (const { child } of nodes) child.signal('SIGSTOP')
   await sleep(ms)
   const { answered } = workload.reads
   const written = workload.acknowledged.length
   for (const { child } of nodes) child.signal('SIGCONT')
   await cluster.leader()
-  await sleep(300)
+  await eventually('reads are answered on waking', (see) => see(workload.reads).answered > answered)
+  await eventually(
+    'writes go on after waking',
+    (see) => see(workload.acknowledged).length > written,
+  )
   await workload.stop()
   await Promise.all(asking)
   await workload.check(others)
   others.push(...workload.acknowledged)
   assertOneLeaderATerm(cluster)
-  assert(workload.reads.answered > answered, 'reads were answered on waking')
-  assert(workload.acknowledged.length > written, 'writes went on after waking')
   return { written }
 }
 
@@ -31,8 +35,7 @@ async function termOf(node: Node): Promise<number> {
   return (await node.status()).term
 }
 
-// They wait more than they work.
-describe('SIGSTOP of real processes', { concurrency: 2, timeout: 300_000 }, () => {
+describe('SIGSTOP of real processes', { concurrency, timeout: 300_000 }, () => {
   test('pausing the leader or a follower for 1 and 5 s causes no lost write, duplicate or stale read', async () => {
     await using cluster = await RaftCluster.start({ env: LONG_TIMEOUTS })
     const others: string[] = []

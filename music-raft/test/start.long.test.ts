@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { Child } from '../../test/child.ts'
 import { freePorts } from '../../test/ports.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import { type Node, RaftCluster } from './cluster.ts'
 
 /** Each when the one before serves: the orders of three nodes, those in a row forth and back. */
@@ -23,7 +24,7 @@ async function startInOrder(cluster: RaftCluster, order: readonly number[]): Pro
   return cluster.leader()
 }
 
-describe('startup', { concurrency: 3, timeout: 300_000 }, () => {
+describe('startup', { concurrency, timeout: 300_000 }, () => {
   for (const order of ORDERS) {
     const back = order.toReversed()
     test(`a cluster forms when its nodes start in the order ${order}, and keeps its data when they restart in the order ${back}`, async () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { eventually } from '../../test/child.ts'
 import { mountDisk, type SmallDisk, whyNoDisks } from '../../test/disk-mount.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
 import type { CoordinatorRecord } from '../protocol/coordinator-io.ts'
 import type { ParticipantRecord } from '../protocol/participant-records.ts'
@@ -62,8 +63,7 @@ function reasons({ body }: Answer): readonly (string | undefined)[] {
   return votes.map(({ reason }) => reason)
 }
 
-// They wait more than they work.
-describe('real processes on full disks', { concurrency: 3 }, () => {
+describe('real processes on full disks', { concurrency }, () => {
   test('a participant with a full disk rejects changes that need space, and resumes when space is freed', {
     skip,
   }, async () => {

@@ -17,4 +17,5 @@ test('a commit completes even if every participant takes far longer to reply tha
     'all have acknowledged',
     async () => (await cluster.get('/drain')).status === 200,
   )
+  cluster.mesh?.assertTookEffect()
 })

@@ -4,6 +4,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { eventually } from '../../test/child.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import type { PictureCluster } from './cluster.ts'
 import {
   addressOf,
@@ -42,8 +43,7 @@ function environment(cluster: PictureCluster, name: string): Record<string, stri
   }
 }
 
-// They wait more than they work.
-describe('commands of the operator', { concurrency: 2 }, () => {
+describe('commands of the operator', { concurrency }, () => {
   test('after the coordinator’s disk is lost, the operator can abort an in-doubt transaction by hand, with explicit confirmation', async () => {
     await using cluster = await startCrashCluster()
     assert.equal((await cluster.upload('locked.png', 'bytes')).status, 200)

@@ -3,6 +3,7 @@ import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import type { Child } from '../../test/child.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import type { ParticipantRecord } from '../protocol/participant-records.ts'
 import { type ParticipantSnapshot, ParticipantState } from '../protocol/participant-state.ts'
 import { WriteAheadLog } from '../shell/storage/write-ahead-log.ts'
@@ -34,8 +35,7 @@ async function refusesToStart(child: Child, file: string): Promise<void> {
   assert.ok(said[0]?.includes(file), said[0])
 }
 
-// They wait more than they work.
-describe('real processes with damaged disks', { concurrency: 2 }, () => {
+describe('real processes with damaged disks', { concurrency }, () => {
   test('a coordinator or participant with one flipped byte in its log exits with 74 and a clear error', async () => {
     await using cluster = await PictureCluster.start()
     for (const name of ['a.png', 'b.png', 'c.png']) {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../../test/child.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import type { CoordinatorSnapshot } from '../coordinator/driver.ts'
 import { writeNewState } from '../participant/new-state.ts'
 import type { CoordinatorRecord } from '../protocol/coordinator-io.ts'
@@ -109,9 +110,8 @@ async function away(cluster: PictureCluster, t: TestContext): Promise<void> {
   }
 }
 
-// They wait more than they work.
 describe('recovery of real processes with many transactions or long outages', {
-  concurrency: 3,
+  concurrency,
 }, () => {
   test('a participant with the maximum number of in-doubt transactions resolves them all soon after the coordinator starts', async (t) => {
     await using cluster = await PictureCluster.create({ participants: 1 })

@@ -5,6 +5,7 @@ import { describe, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import { Child } from '../../test/child.ts'
 import { freePorts } from '../../test/ports.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import type { PictureCluster } from './cluster.ts'
 import {
   addressOf,
@@ -47,8 +48,7 @@ function secondCoordinator(
   })
 }
 
-// They wait more than they work.
-describe('crash recovery of real processes', { concurrency: 3 }, () => {
+describe('crash recovery of real processes', { concurrency }, () => {
   test('if the coordinator dies undecided after all voted yes, the picture stays locked until it restarts and the transaction aborts', async () => {
     await using cluster = await startCrashCluster()
     await dieUndecided(cluster, 'doubt.png')
@@ -125,6 +125,7 @@ describe('crash recovery of real processes', { concurrency: 3 }, () => {
       assert.equal((await like).likes, 1)
       client.close()
     }
+    cluster.mesh?.assertTookEffect()
     cluster.mesh?.heal()
     await heal(cluster)
     assert.equal((await cluster.deleteEverywhere('freed.png')).status, 200)
@@ -297,8 +298,11 @@ describe('crash recovery of real processes', { concurrency: 3 }, () => {
     cluster.coordinator.start({
       NODE_OPTIONS: `--import=${SHIFTED_CLOCK}`,
       CLOCK_OFFSET_MS: '-86400000',
+      LOG_FORMAT: 'json',
     })
     await cluster.ready()
+    const { time } = JSON.parse(await cluster.coordinator.line(/"time":/))
+    assert(time <= Date.now() - 86_400_000, 'its clock is set back')
     assert.equal((await cluster.deleteEverywhere('a.png')).status, 200)
   })
 })

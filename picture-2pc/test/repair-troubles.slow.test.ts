@@ -7,6 +7,7 @@ import { describe, test } from 'node:test'
 import { Refusal } from '../../common/operator/maintenance.ts'
 import { eventually } from '../../test/child.ts'
 import { mountDisk, whyNoDisks } from '../../test/disk-mount.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import { maintenance } from '../operator/maintenance.ts'
 import { survey } from '../operator/survey.ts'
 import { assertSurveyMatches } from '../operator/test/expected.ts'
@@ -31,8 +32,7 @@ async function faults(cluster: OperatedCluster, verify: boolean, only?: string) 
     .map(({ code, nodes }) => `${code} ${nodes}`)
 }
 
-// They wait more than they work.
-describe('edge cases of the repair command', { concurrency: 3 }, () => {
+describe('edge cases of the repair command', { concurrency }, () => {
   test('rebuilding a participant from its peers drops its unreplicated pictures, with a notice in the repair plan but no data-loss warning', async () => {
     await using cluster = await OperatedCluster.start()
     await cluster.upload('a')

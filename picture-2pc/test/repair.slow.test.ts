@@ -6,6 +6,7 @@ import { buffer } from 'node:stream/consumers'
 import { describe, test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
 import { eventually } from '../../test/child.ts'
+import { concurrency } from '../../test/runner/budget.ts'
 import { maintenance } from '../operator/maintenance.ts'
 import { snapshotOf, withParticipants } from '../operator/peers.ts'
 import { refill } from '../operator/refill.ts'
@@ -20,9 +21,8 @@ async function backupOf(cluster: OperatedCluster): Promise<Buffer> {
   return gunzipSync(await buffer(await maintenance.backup(cluster.inventory(), () => undefined)))
 }
 
-// They wait more than they work.
 describe('repair of a cluster by following the advice of the doctor command', {
-  concurrency: 3,
+  concurrency,
 }, () => {
   test('doctor’s advice repairs the cluster after the coordinator and a participant are lost and both start empty', async () => {
     await using cluster = await OperatedCluster.start()

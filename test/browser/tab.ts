@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core'
 import { eventually } from '../child.ts'
+import { newEvidence } from '../evidence.ts'
 import { chromiumFlags, chromiumOrInstall } from './chromium.ts'
 import { WATCH } from './in-page.ts'
 
@@ -39,12 +40,15 @@ export function openBrowser(executablePath = chromiumOrInstall()): Promise<Brows
   return chromium.launch({ executablePath, args: [...chromiumFlags()] })
 }
 
+let tabs = 0
+
 /** One page, and everything that went wrong in it. */
 export class Tab implements AsyncDisposable {
   readonly page: Page
   /** Errors on the console, exceptions, and things that the content security policy has blocked. */
   readonly problems: string[] = []
   readonly #context: BrowserContext
+  readonly #trace = newEvidence(`trace-${++tabs}.zip`)
   #expected: RegExp[] = []
 
   private constructor(page: Page, context: BrowserContext) {
@@ -74,6 +78,7 @@ export class Tab implements AsyncDisposable {
     if (size === 'phone') await context.addInitScript('delete AbortSignal.any')
     const page = await context.newPage()
     const tab = new Tab(page, context)
+    if (tab.#trace !== null) await context.tracing.start({ snapshots: process.env['SNAP'] === '1' })
     await page.goto(url)
     return tab
   }
@@ -126,6 +131,7 @@ export class Tab implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#trace !== null) await this.#context.tracing.stop({ path: this.#trace })
     await this.#context.close()
   }
 

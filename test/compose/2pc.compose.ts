@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { after, before, type TestContext, test } from 'node:test'
+import { after, before, test } from 'node:test'
 import { eventually } from '../child.ts'
 import { Compose, command, docker } from './engine.ts'
 import { PageClient } from './page-client.ts'
@@ -36,13 +36,13 @@ after(async () => {
   await rm(folder, { recursive: true, force: true })
 })
 
-/** A test that shows the logs of the containers if it fails. */
+/** A test that keeps the logs of the containers if it fails. */
 function scenario(name: string, body: () => Promise<void>): void {
-  void test(name, async (context: TestContext) => {
+  void test(name, async () => {
     try {
       await body()
     } catch (error) {
-      context.diagnostic(await compose.tails())
+      await compose.keepLogs()
       throw error
     }
   })

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { eventually } from '../child.ts'
+import { openLog } from '../evidence.ts'
 
 const run = promisify(execFile)
 const ROOT = join(import.meta.dirname, '../../..')
@@ -95,7 +96,7 @@ export class Compose {
   ) {
     const program = await composeProgram()
     const compose = new Compose(program, file, project, containers, folder)
-    await compose.down()
+    await compose.run(['down', '--volumes'])
     const names = (await docker('ps', '-a', '--format', '{{.Names}}')).split('\n')
     const taken = containers.filter((name) => names.includes(name))
     if (taken.length > 0) {
@@ -120,6 +121,7 @@ export class Compose {
   }
 
   async down(): Promise<void> {
+    await this.keepLogs()
     await this.run(['down', '--volumes'])
   }
 
@@ -166,15 +168,13 @@ export class Compose {
     }
   }
 
-  /** The last lines of every container, for a test that has failed. */
-  async tails(): Promise<string> {
-    const tails = await Promise.all(
-      this.#containers.map(async (name) => {
-        const lines = await this.messages(name).catch(() => ['(no such container)'])
-        return [`--- ${name}`, ...lines.slice(-25)].join('\n')
-      }),
-    )
-    return tails.join('\n')
+  /** Copies the log of every container to the evidence of the test. */
+  async keepLogs(): Promise<void> {
+    const copies = this.#containers.map(async (name) => {
+      const log = await run('docker', ['logs', name], OPTIONS).catch(() => null)
+      if (log !== null) openLog(name)(log.stdout + log.stderr)
+    })
+    await Promise.all(copies)
   }
 }
 

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { after, before, type TestContext, test } from 'node:test'
+import { after, before, test } from 'node:test'
 import { status as grpcStatus } from '@grpc/grpc-js'
 import { createLogger } from '../../common/process/logger.ts'
 import { createClient, hasStatus } from '../../common/rpc/client.ts'
@@ -43,13 +43,13 @@ after(async () => {
   await rm(folder, { recursive: true, force: true })
 })
 
-/** A test that shows the logs of the containers if it fails. */
+/** A test that keeps the logs of the containers if it fails. */
 function scenario(title: string, body: () => Promise<void>): void {
-  void test(title, async (context: TestContext) => {
+  void test(title, async () => {
     try {
       await body()
     } catch (error) {
-      context.diagnostic(await compose.tails())
+      await compose.keepLogs()
       throw error
     }
   })

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { Identity } from '../../music-raft/shell/storage/identity.ts'
 import { eventually } from '../child.ts'
 import { MUSIC_NODES } from '../situations.ts'
 import type { Installation } from './installation.ts'
@@ -8,16 +9,46 @@ import type { Installation } from './installation.ts'
  * More than two gossip rounds (stale-disk-detector.ts): a node sends its position in one, and its peers save it in the
  * next. A round takes up to 3 s, because it waits for a heartbeat.
  */
-const QUIET_MS = 8000
+export const GOSSIP_ROUNDS_MS = 8000
+/** On a busy machine a save is slow, and the next one then comes much later (identity-file.ts). */
+const QUIET_MS = 30_000
 
 /** A music node ends when it would write to a disk that is gone or not its own. So disks change only when all are idle. */
-export async function untilIdle({ data }: Installation): Promise<void> {
+export async function untilIdle(at: Installation, quietMs = QUIET_MS): Promise<void> {
   const read = (node: string) =>
-    readFile(join(data, node, 'data-1/identity.json'), 'utf8').catch(() => '')
+    readFile(join(at.data, node, 'data-1/identity.json'), 'utf8').catch(() => '')
   let last = { saved: '', since: 0 }
-  await eventually('the music nodes write no more', async () => {
-    const saved = (await Promise.all(MUSIC_NODES.map(read))).join()
-    if (saved !== last.saved) last = { saved, since: performance.now() }
-    return performance.now() - last.since > QUIET_MS
-  })
+  await eventually(
+    'the music nodes write no more',
+    async (see) => {
+      const identities = see(await Promise.all(MUSIC_NODES.map(read)))
+      const saved = identities.join()
+      if (saved !== last.saved) last = { saved, since: performance.now() }
+      else if (await isGossipComplete(at, identities)) return true
+      // With a node that is down or cut off, only silence tells.
+      return performance.now() - last.since > quietMs
+    },
+    180_000,
+  )
+}
+
+/** Whether each node has saved that it and all others are at the last committed entry. Then nothing is left to save. */
+async function isGossipComplete(at: Installation, identities: readonly string[]): Promise<boolean> {
+  try {
+    const positions = identities.flatMap((text) => {
+      const { committed, logDigest, heard }: Identity = JSON.parse(text)
+      return [committed, logDigest, ...Object.values(heard)].map((it) => `${it?.term} ${it?.index}`)
+    })
+    const size = identities.length
+    if (positions.length < size * (size + 1) || new Set(positions).size > 1) return false
+    for (const node of MUSIC_NODES) {
+      const { term, commitIndex } = JSON.parse(
+        await (await at.fetch(node, '/status', { signal: AbortSignal.timeout(1000) })).text(),
+      )
+      if (`${term} ${commitIndex}` !== positions[0]) return false
+    }
+    return true
+  } catch {
+    return false
+  }
 }

@@ -16,6 +16,8 @@ import { removeFolder, temporaryFolder, watchProcess } from '../leftovers.ts'
 import { freePort } from '../ports.ts'
 import { protectTest } from '../protected.ts'
 
+const { PATH, NODE_COMPILE_CACHE } = process.env
+
 export const MAIN = join(import.meta.dirname, '../../cli/main.js')
 
 /** The environment in which a command is killed just before this change of a folder, counted from 1. */
@@ -67,7 +69,7 @@ export class Installation implements AsyncDisposable {
   fetch(node: string, path: string, init: RequestInit = {}): Promise<Response> {
     const token = this.#tls?.env('client')['API_TOKEN']
     const headers = { ...init.headers, ...(token ? { authorization: `Bearer ${token}` } : {}) }
-    return fetch(this.url(node, path), { ...init, headers, signal: AbortSignal.timeout(20_000) })
+    return fetch(this.url(node, path), { signal: AbortSignal.timeout(20_000), ...init, headers })
   }
 
   /** The address of a path at the HTTP port of a node. */
@@ -82,9 +84,10 @@ export class Installation implements AsyncDisposable {
     const data = more.includes('--data') ? [] : ['--data', this.data]
     const child = spawn(process.execPath, [MAIN, word, ...data, ...more], {
       cwd: this.folder,
-      env: { PATH: process.env['PATH'], ...this.settings, ...env },
+      env: { PATH, NODE_COMPILE_CACHE, ...this.settings, ...env },
     })
-    watchProcess(child).stdin.on('error', () => undefined) // it may refuse before it has read all
+    watchProcess(child, `votelab ${word}`, this.settings)
+    child.stdin.on('error', () => undefined) // it may refuse before it has read all
     this.transcript.push(`\n$ votelab ${[word, ...more].join(' ')}\n`)
     const output: Buffer[] = []
     let text = ''
@@ -116,7 +119,7 @@ export class Installation implements AsyncDisposable {
       (each) => `'${each}'`,
     )
     const child = spawn('script', ['--quiet', '--command', command.join(' '), '/dev/null'], {
-      env: { PATH: process.env['PATH'] },
+      env: { PATH, NODE_COMPILE_CACHE },
     })
     let text = ''
     watchProcess(child).stdout.on('data', (chunk: Buffer) => {

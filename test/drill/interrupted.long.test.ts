@@ -200,7 +200,8 @@ for (const half of ['2pc', 'raft'] as const) {
 
   test(`rerunning an interrupted restore of the ${half} cluster refuses to overwrite data copied onto the disks in the meantime`, async () => {
     await prepare()
-    await at.run(words, { env: killedAtStep(HALVES[half].length + 1) })
+    const killed = await at.run(words, { env: killedAtStep(HALVES[half].length + 1) })
+    assert.equal(killed.code, null, killed.text)
     for (const node of HALVES[half]) await copyDisk(copyOf(node), diskOf(node))
     const { code, text } = await at.run(words)
     assert.equal(code, 1)

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { mountDisk, type SmallDisk } from '../disk-mount.ts'
 import { MUSIC_NODES, PICTURE_NODES, type Situation, type Trouble } from '../situations.ts'
 import { changeByte, damageLogs, emptyDisk, replaceDisk } from './disks.ts'
-import { untilIdle } from './idle.ts'
+import { GOSSIP_ROUNDS_MS, untilIdle } from './idle.ts'
 import type { Installation } from './installation.ts'
 
 /** A node must be stopped to get such a disk. All other harm is done under its running process. */
@@ -72,7 +72,7 @@ export class Troubles implements AsyncDisposable {
     const hanging = this.nodesWith(({ process }) => process === 'hangs')
     for (const node of hanging) await this.#pause(node)
     const taken = this.nodesWith(({ disk, process }) => TAKEN.test(disk) && process !== 'stopped')
-    if (taken.some((node) => MUSIC_NODES.includes(node))) await untilIdle(at)
+    if (taken.some((node) => MUSIC_NODES.includes(node))) await untilIdle(at, GOSSIP_ROUNDS_MS)
     for (const node of this.nodesWith(({ disk }) => !REPLACED.includes(disk))) {
       await this.#harm(node, spare)
     }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
+import { concurrency } from '../runner/budget.ts'
 import { allReady, SHIPPED } from './music.ts'
 import { needsSlowDisk, SlowDisk } from './slow-disk.ts'
 
@@ -27,7 +28,7 @@ const CASES: Record<string, Slowness> = {
 
 describe('a Raft cluster with slow disks or links keeps its leader and serves at least 90 % of requests', {
   skip: needsSlowDisk,
-  concurrency: true,
+  concurrency,
 }, () => {
   for (const [name, { env, diskMs, linkMs }] of Object.entries(CASES)) {
     test(name, async (context) => {
@@ -67,6 +68,7 @@ describe('a Raft cluster with slow disks or links keeps its leader and serves at
         served >= 0.9 * answers.length,
         `only ${served} of ${answers.length} calls were served`,
       )
+      mesh?.assertTookEffect()
       for (const disk of disks) disk.heal()
     })
   }

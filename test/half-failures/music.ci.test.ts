@@ -1,11 +1,12 @@
 import { describe, test } from 'node:test'
+import { concurrency } from '../runner/budget.ts'
 import { checkCell } from './music.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 
 // music.long.test.ts has the whole table, with five nodes.
 describe('the Raft cluster under a lasting fault', {
   skip: needsSlowDisk,
-  concurrency: true,
+  concurrency,
 }, () => {
   for (const [role, fault] of [
     ['leader', 'packets to its peer port are dropped'],

@@ -1,10 +1,10 @@
 import { describe, test } from 'node:test'
+import { concurrency } from '../runner/budget.ts'
 import { sampleOf } from '../thorough.ts'
 import { checkCell, FAULTS, ROLES } from './music.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 
-// The cells mostly wait, so several run at a time.
-describe('the Raft cluster under a lasting fault', { skip: needsSlowDisk, concurrency: 2 }, () => {
+describe('the Raft cluster under a lasting fault', { skip: needsSlowDisk, concurrency }, () => {
   const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[]
   const cells = faults.flatMap((fault) => ROLES.map((role) => [fault, role] as const))
   for (const [fault, role] of sampleOf(cells, 3))

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as grpc from '@grpc/grpc-js'
 import { service as healthService } from 'grpc-health-check'
@@ -6,7 +7,7 @@ import { findingsOf } from '../../music-raft/operator/diagnosis.ts'
 import { survey } from '../../music-raft/operator/survey.ts'
 import { type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { Operator } from '../../music-raft/test/operated.ts'
-import { eventually } from '../child.ts'
+import { eventually, type See } from '../child.ts'
 import type { Relay } from '../proof/relay.ts'
 import { SlowDisk } from './slow-disk.ts'
 
@@ -24,8 +25,6 @@ const OTHER_BUILD = process.env['CHECKOUT']
 const BRIEF = { 'x-answer': 'brief' }
 /** What a track of a bulk load takes in the log. */
 const TRACK_BYTES = 430
-/** The log lines that are printed when a cell fails. */
-const NOTABLE = /WARN|ERROR|FOLLOWER|CANDIDATE|LEADER|ready again/
 
 /** What can be broken at one node. */
 interface Parts {
@@ -109,6 +108,10 @@ export const FAULTS = {
   'new connections to it are dropped': {
     inject: ({ inbound }) => {
       for (const relay of inbound) relay.dropNewConnections()
+      // The nodes need no new connection, so this one shows that the fault is there.
+      connect(inbound[0]?.port ?? 0, '127.0.0.1')
+        .on('error', () => undefined)
+        .unref()
     },
     says: 'ready',
     isIdle: true,
@@ -160,16 +163,7 @@ export async function checkCell(
   const disks = new Map(cluster.nodes.map((node) => [node, new SlowDisk(node.dataDir)]))
   for (const [node, disk] of disks) node.child.start(disk.environment)
   await allReady(cluster)
-  try {
-    await checkRules(cluster, disks, fault, role)
-  } catch (error) {
-    // A cell depends on timing, so a failure may not come again.
-    const lines = cluster.nodes.flatMap(({ child }) => child.lines)
-    console.error(
-      [`${role}: ${name}`, ...lines.filter((line) => NOTABLE.test(line)).sort()].join('\n'),
-    )
-    throw error
-  }
+  await checkRules(cluster, disks, fault, role)
 }
 
 async function checkRules(
@@ -196,6 +190,7 @@ async function checkRules(
   const since = performance.now()
   load.bulk(leader, fault.bulkBytes ?? 0)
   await sleep(LASTING_MS)
+  parts.disk.assertTookEffect()
 
   // A leader stays while it commits some entries in time, so no time is promised for a slow one.
   if (role === 'leader' && fault.says === 'slow' && fault.deposes) {
@@ -226,6 +221,7 @@ async function checkRules(
     if (neededMs > LASTING_MS) assert(hasWarned, 'the leader has warned')
   }
 
+  cluster.mesh?.assertTookEffect()
   parts.disk.heal()
   cluster.mesh?.heal()
   await allReady(cluster)
@@ -301,16 +297,9 @@ async function readyz(node: Node): Promise<string | null> {
 }
 
 export async function allReady({ nodes }: { readonly nodes: readonly Node[] }): Promise<void> {
-  let said: (string | null)[] = []
-  const areReady = async () => {
-    said = await Promise.all(nodes.map(readyz))
-    if (said.every((each) => each === '')) return true
-    return sleep(250, false)
-  }
-  await eventually('all nodes are ready', areReady, START_MS).catch(() => {
-    const lines = nodes.map(({ child }, at) => `${child.name}: ${said[at]} ${child.lines.at(-1)}`)
-    assert.fail(`Not all nodes are ready:\n${lines.join('\n')}`)
-  })
+  const areReady = async (see: See) =>
+    see(await Promise.all(nodes.map(readyz))).every((each) => each === '') || sleep(250, false)
+  await eventually('all nodes are ready', areReady, START_MS)
 }
 
 function healthOf({ port }: Node): Promise<string> {

@@ -1,4 +1,5 @@
 import { describe, test } from 'node:test'
+import { concurrency } from '../runner/budget.ts'
 import { COORDINATOR, checkCell } from './pictures.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 
@@ -7,7 +8,7 @@ const env = { VOTE_TIMEOUT_MS: '6000' }
 
 describe('the 2PC cluster under a lasting fault', {
   skip: needsSlowDisk,
-  concurrency: true,
+  concurrency,
 }, () => {
   for (const [node, fault] of [
     ['grpc-node1', 'forced writes hang'],

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { describe, test } from 'node:test'
 import { assertUntouched } from '../../picture-2pc/test/traces.ts'
+import { concurrency } from '../runner/budget.ts'
 import { needsThorough, sampleOf } from '../thorough.ts'
 import { checkCell, FAULTS, ROLES, startWith } from './pictures.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 
-// The cells mostly wait, so several run at a time.
-describe('the 2PC cluster under a lasting fault', { skip: needsSlowDisk, concurrency: 3 }, () => {
+describe('the 2PC cluster under a lasting fault', { skip: needsSlowDisk, concurrency }, () => {
   const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[]
   const cells = faults.flatMap((fault) => ROLES.map((node) => [fault, node] as const))
   for (const [fault, node] of sampleOf(cells, 4))
@@ -27,6 +27,7 @@ describe('the 2PC cluster under a lasting fault', { skip: needsSlowDisk, concurr
     )
     for (const { status, body } of await Promise.all(uploads))
       assert.equal(status, 200, JSON.stringify(body))
+    cluster.mesh?.assertTookEffect()
   })
 
   test('an upload that times out on a participant’s slow disk names that participant and the timeout setting, and leaves no data behind', async () => {

@@ -117,6 +117,8 @@ export async function checkCell(name: keyof typeof FAULTS, node: string, env = {
   const like = await inTime(cluster.request('POST', '/like/old.gif', first))
   const upload = await inTime(cluster.upload('new.gif', picture), stops ? undefined : 90_000)
   await lasted
+  parts.disk.assertTookEffect()
+  cluster.mesh?.assertTookEffect()
   if (stops) await checkReported(cluster, node, fault)
   else {
     assert.deepEqual([like.status, upload.status], [200, 200], JSON.stringify([like, upload]))

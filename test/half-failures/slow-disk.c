@@ -1,5 +1,6 @@
 // Preloaded into a process by slow-disk.ts. It delays calls for the files below SLOW_DISK_FOLDER, as the file
 // SLOW_DISK_CONTROL says at the time: "HANG BYTES_PER_SECOND MILLISECONDS". HANG is 0, 1 for forced writes, or 2 for all.
+// It creates the file SLOW_DISK_WITNESS when it delays a call.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -7,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #define REAL(name) ((__typeof__(&name))dlsym(RTLD_NEXT, #name))
@@ -24,6 +26,11 @@ static int is_on_disk(int fd) {
   return folder && fd < FILES && length >= (long)strlen(folder) && !memcmp(path, folder, strlen(folder));
 }
 
+static void witness(void) {
+  int fd = open(getenv("SLOW_DISK_WITNESS"), O_CREAT | O_WRONLY, 0600);
+  if (fd >= 0) close(fd);
+}
+
 static void delay(int is_forced, long bytes) {
   long hang = 0, rate = 0, ms = 0;
   for (;; usleep(20000)) {
@@ -32,8 +39,10 @@ static void delay(int is_forced, long bytes) {
     if (fscanf(control, "%ld %ld %ld", &hang, &rate, &ms) != 3) abort();
     fclose(control);
     if (hang < (is_forced ? 1 : 2)) break;
+    witness();
   }
   if (!is_forced) return;
+  if (ms || (rate && bytes)) witness();
   pthread_mutex_lock(&head);
   usleep(1000 * ms + (rate ? 1000000 * bytes / rate : 0));
   pthread_mutex_unlock(&head);
@@ -56,27 +65,27 @@ static void before_sync(int fd) {
   unsynced[fd] = 0;
 }
 
-ssize_t write(int fd, const void *bytes, size_t count) {
-  before_write(fd, count);
-  return REAL(write)(fd, bytes, count);
+static long bytes_of(const struct iovec *parts, int count) {
+  long bytes = 0;
+  while (count-- > 0) bytes += parts[count].iov_len;
+  return bytes;
 }
 
-ssize_t pwrite64(int fd, const void *bytes, size_t count, off64_t at) {
-  before_write(fd, count);
-  return REAL(pwrite64)(fd, bytes, count, at);
-}
+#define WRAP(type, name, parameters, arguments, before) \
+  type name parameters {                                \
+    before;                                             \
+    return REAL(name) arguments;                        \
+  }
 
-ssize_t pread64(int fd, void *bytes, size_t count, off64_t at) {
-  before_read(fd);
-  return REAL(pread64)(fd, bytes, count, at);
-}
-
-int fsync(int fd) {
-  before_sync(fd);
-  return REAL(fsync)(fd);
-}
-
-int fdatasync(int fd) {
-  before_sync(fd);
-  return REAL(fdatasync)(fd);
-}
+/* Which of these libuv calls depends on how it was built. */
+WRAP(ssize_t, write, (int fd, const void *p, size_t n), (fd, p, n), before_write(fd, n))
+WRAP(ssize_t, pwrite, (int fd, const void *p, size_t n, off_t at), (fd, p, n, at), before_write(fd, n))
+WRAP(ssize_t, pwrite64, (int fd, const void *p, size_t n, off64_t at), (fd, p, n, at), before_write(fd, n))
+WRAP(ssize_t, writev, (int fd, const struct iovec *p, int n), (fd, p, n), before_write(fd, bytes_of(p, n)))
+WRAP(ssize_t, pwritev, (int fd, const struct iovec *p, int n, off_t at), (fd, p, n, at), before_write(fd, bytes_of(p, n)))
+WRAP(ssize_t, pwritev64, (int fd, const struct iovec *p, int n, off64_t at), (fd, p, n, at), before_write(fd, bytes_of(p, n)))
+WRAP(ssize_t, read, (int fd, void *p, size_t n), (fd, p, n), before_read(fd))
+WRAP(ssize_t, pread, (int fd, void *p, size_t n, off_t at), (fd, p, n, at), before_read(fd))
+WRAP(ssize_t, pread64, (int fd, void *p, size_t n, off64_t at), (fd, p, n, at), before_read(fd))
+WRAP(int, fsync, (int fd), (fd), before_sync(fd))
+WRAP(int, fdatasync, (int fd), (fd), before_sync(fd))

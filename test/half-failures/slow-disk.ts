@@ -1,5 +1,6 @@
+import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '../leftovers.ts'
 
@@ -26,12 +27,14 @@ function compiled(): string {
 export class SlowDisk {
   readonly environment: Readonly<Record<string, string>>
   readonly #control = join(temporaryFolder('slow-disk-'), 'control')
+  readonly #witness = `${this.#control}.witness`
 
   constructor(dataDirectory: string) {
     this.environment = {
       LD_PRELOAD: compiled(),
       SLOW_DISK_FOLDER: dataDirectory,
       SLOW_DISK_CONTROL: this.#control,
+      SLOW_DISK_WITNESS: this.#witness,
       UV_USE_IO_URING: '0',
     }
   }
@@ -46,11 +49,26 @@ export class SlowDisk {
     this.#set(0, bytesPerSecond, latencyMs)
   }
 
+  /** Fails if there is a fault that has delayed no call. */
+  assertTookEffect(): void {
+    const isMissed = existsSync(this.#control) && !existsSync(this.#witness)
+    assert(
+      !isMissed,
+      'the slow disk has delayed no call: slow-disk.c may lack one that libuv makes',
+    )
+  }
+
+  /** Ends the fault, which must have taken effect. */
   heal(): void {
-    rmSync(this.#control, { force: true })
+    try {
+      this.assertTookEffect()
+    } finally {
+      rmSync(this.#control, { force: true })
+    }
   }
 
   #set(...numbers: readonly number[]): void {
+    rmSync(this.#witness, { force: true })
     writeFileSync(`${this.#control}.new`, numbers.join(' '))
     renameSync(`${this.#control}.new`, this.#control)
   }

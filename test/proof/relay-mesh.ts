@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { freePorts } from '../ports.ts'
 import { type Direction, Relay } from './relay.ts'
 
@@ -73,6 +74,15 @@ export class RelayMesh implements AsyncDisposable {
     } else {
       for (const { relay } of this.#ways(one, other)) relay.heal()
     }
+  }
+
+  /** Fails if there were faults, and none has held anything up. Some links are idle, so not each of them must. */
+  assertTookEffect(): void {
+    const effects = [...this.#relays.values()].flatMap((relay) => relay.effects)
+    assert(
+      effects.length === 0 || effects.includes(true),
+      'no traffic has met the fault of a relay',
+    )
   }
 
   async close(): Promise<void> {

@@ -15,10 +15,14 @@ class Way {
   #busyUntil = 0
   /** The number of bytes that have arrived in it so far. */
   bytes = 0
+  /** Whether a fault was ever set, and whether one has held anything up. */
+  hadFault = false
+  tookEffect = false
   #healed: Promise<void> | null = null
   #heal: () => void = () => undefined
 
   cut(): void {
+    this.hadFault = true
     this.#healed ??= new Promise((resolve) => {
       this.#heal = resolve
     })
@@ -33,6 +37,7 @@ class Way {
 
   /** Resolves when something can get through. */
   async pass(): Promise<void> {
+    if (this.delayMs > 0 || this.#healed !== null) this.tookEffect = true
     if (this.delayMs > 0) await sleep(this.delayMs)
     while (this.#healed !== null) await this.#healed
   }
@@ -42,6 +47,7 @@ class Way {
     await this.pass()
     let rest = data
     while (rest.byteLength > 0 && this.bytesPerSecond !== Number.POSITIVE_INFINITY) {
+      this.tookEffect = true
       const packet = rest.subarray(0, PACKET_BYTES)
       rest = rest.subarray(PACKET_BYTES)
       // A timer that was a little late does not lower the rate.
@@ -81,6 +87,12 @@ export class Relay implements AsyncDisposable {
     return this.#ways.there.bytes
   }
 
+  /** For each of its faults so far, whether it has held up any bytes or connections. */
+  get effects(): boolean[] {
+    const ways = [this.#ways.there, this.#ways.back, this.#opening]
+    return ways.filter(({ hadFault }) => hadFault).map(({ tookEffect }) => tookEffect)
+  }
+
   /** Listens on `port` and passes connections on to `targetPort`, both on this machine. */
   static async start(port: number, targetPort: number): Promise<Relay> {
     const server = createServer({ noDelay: true, allowHalfOpen: true })
@@ -102,11 +114,15 @@ export class Relay implements AsyncDisposable {
   /** Everything in this direction takes at least so many milliseconds longer, and stays in order. */
   slow(direction: Direction, delayMs: number): void {
     this.#ways[direction].delayMs = delayMs
+    this.#ways[direction].hadFault ||= delayMs > 0
   }
 
   /** All connections together get this rate, in each direction. */
   throttle(bitsPerSecond: number): void {
-    for (const way of Object.values(this.#ways)) way.bytesPerSecond = bitsPerSecond / 8
+    for (const way of Object.values(this.#ways)) {
+      way.bytesPerSecond = bitsPerSecond / 8
+      way.hadFault = true
+    }
   }
 
   /** New connections get no answer until `heal` is called, as behind a firewall. Those that are open go on. */

@@ -15,6 +15,7 @@ import { COORDINATOR_RECORDS } from '../../picture-2pc/protocol/coordinator-io.t
 import { PARTICIPANT_RECORDS } from '../../picture-2pc/protocol/participant-records.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import { temporaryFolder } from '../leftovers.ts'
+import { concurrency } from '../runner/budget.ts'
 import {
   LIBRARY_NODES,
   MUSIC_NODES,
@@ -72,7 +73,7 @@ test('every kind of entry and record that this build can store is in an archive'
 
 for (const archive of ARCHIVES) {
   describe(`on the disks of ${archive}, this build answers as the release did`, {
-    concurrency: true,
+    concurrency,
   }, () => {
     test('music', async () => {
       await using cluster = await RaftCluster.create({ size: MUSIC_NODES })

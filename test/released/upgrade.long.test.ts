@@ -16,7 +16,7 @@ import { NEWEST } from './releases.ts'
 
 const MUSIC_MAIN = 'music-raft/server/main.js'
 /** The newest release, and with THOROUGH=1 also the first one. */
-const RELEASES = [...sampleOf([NEWEST, 'd9225b2'], 2)]
+const RELEASES = [...new Set([NEWEST, ...sampleOf([NEWEST, 'd9225b2'], 2)])]
 const WITHOUT_PLAY_TRACK = '970b523b'
 const skip = ['520a455', WITHOUT_PLAY_TRACK, ...RELEASES].map(build).find(Boolean) ?? false
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { eventually } from '../../../test/child.ts'
+import { concurrency } from '../../../test/runner/budget.ts'
 import { MAX_BATCH_BYTES, MAX_WAITING_CALLS } from '../../library/calls/call-queue.ts'
 import { defineMachine, RaftError } from '../../library/index.ts'
 import { Cluster } from './cluster.ts'
@@ -154,7 +155,7 @@ test('the library’s API works with three nodes in one process', async (context
   })
 })
 
-describe('when nodes stop', { concurrency: true }, () => {
+describe('when nodes stop', { concurrency }, () => {
   test('library: each write takes effect exactly once while successive leaders are shut down', async (context) => {
     const cluster = await Cluster.start(context, list, 3)
     for (let round = 0; round < 2; round++) {

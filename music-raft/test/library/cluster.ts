@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { eventually } from '../../../test/child.ts'
+import { openLog, timeOfDay } from '../../../test/evidence.ts'
 import { temporaryFolder } from '../../../test/leftovers.ts'
 import { freePorts } from '../../../test/ports.ts'
 import { type Machine, openRaft, type RaftNode, type RaftOptions } from '../../library/index.ts'
@@ -60,7 +61,11 @@ export class Cluster<State, C extends Commands<State>, Row> {
   }
 
   async open(id: number, changes: object = {}): Promise<RaftNode<State, C>> {
-    const log = (level: string, line: string) => this.lines.push(`${id} ${level} ${line}`)
+    const keep = openLog(`library-node${id}`)
+    const log = (level: string, line: string) => {
+      this.lines.push(`${id} ${level} ${line}`)
+      keep(`${timeOfDay()} ${level} ${line}\n`)
+    }
     this.#nodes.set(id, await openRaft({ ...this.options(id), log, ...changes }))
     return this.node(id)
   }

@@ -3,6 +3,7 @@ import { describe, test } from 'node:test'
 import { Child } from '../../../test/child.ts'
 import { temporaryFolder } from '../../../test/leftovers.ts'
 import { freePorts } from '../../../test/ports.ts'
+import { concurrency } from '../../../test/runner/budget.ts'
 
 async function run(env: Record<string, string>): Promise<readonly string[]> {
   const addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
@@ -13,7 +14,7 @@ async function run(env: Record<string, string>): Promise<readonly string[]> {
 }
 
 describe('the library has no side effects on its host process', {
-  concurrency: true,
+  concurrency,
   timeout: 120_000,
 }, () => {
   test('library: a node prints nothing, changes no global state, and lets the process exit after close()', async () => {

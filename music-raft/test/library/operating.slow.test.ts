@@ -5,6 +5,7 @@ import { describe, test } from 'node:test'
 import { makeCertificates } from '../../../cli/tls/certificate-authority.ts'
 import { Child, eventually } from '../../../test/child.ts'
 import { freePort, freePorts } from '../../../test/ports.ts'
+import { concurrency } from '../../../test/runner/budget.ts'
 import { defineMachine, openRaft, restoreBackup } from '../../library/index.ts'
 import { exampleMachine } from '../../library/test/example.ts'
 import { Cluster } from './cluster.ts'
@@ -13,7 +14,7 @@ const machine = await exampleMachine()
 const refusal = (message: RegExp) => ({ name: 'RaftError', code: 'NO_EFFECT', message })
 const all = (values: Map<string, unknown>) => Object.fromEntries(values)
 
-describe('running a cluster', { concurrency: 3 }, () => {
+describe('running a cluster', { concurrency }, () => {
   test('library: a command added in a new state machine version is rejected until all members are upgraded', async (context) => {
     const cluster = await Cluster.start(context, machine, 3)
     const commands = {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '../../../test/ports.ts'
+import { concurrency } from '../../../test/runner/budget.ts'
 import { restoreBackup } from '../../library/index.ts'
 import { exampleMachine } from '../../library/test/example.ts'
 import { Cluster } from './cluster.ts'
@@ -26,7 +27,7 @@ async function grown(context: TestContext, initial: number, size: number) {
   return { cluster, first }
 }
 
-describe('a wiped node with an outdated peer list', { concurrency: true }, () => {
+describe('a wiped node with an outdated peer list', { concurrency }, () => {
   test('a wiped node whose configured peer list names only itself rejoins its three-node cluster instead of starting a new one', async (context) => {
     const { cluster, first } = await grown(context, 1, 3)
     await cluster.logs(/^1 warn Node 1 has the members 1, 2, 3, but its peers are 1\./)
@@ -85,7 +86,7 @@ describe('a wiped node with an outdated peer list', { concurrency: true }, () =>
   })
 })
 
-describe('a call from another cluster', { concurrency: true }, () => {
+describe('a call from another cluster', { concurrency }, () => {
   /** Another cluster adds the address of node 1 of `called`, which goes on. */
   async function callFromOutside(
     context: TestContext,

@@ -4,6 +4,7 @@ import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../../../test/child.ts'
 import { freePort } from '../../../test/ports.ts'
+import { concurrency } from '../../../test/runner/budget.ts'
 import { type NodeOf, type RaftError, type RaftStatus, restoreBackup } from '../../library/index.ts'
 import { exampleMachine } from '../../library/test/example.ts'
 import { Cluster } from './cluster.ts'
@@ -13,7 +14,7 @@ const ONE = { key: 'n', amount: 1 }
 const STALE = { stale: true }
 const count = (values: Map<string, unknown>) => values.get('n')
 
-describe('listeners, status, errors and backups in the library’s API', { concurrency: 3 }, () => {
+describe('listeners, status, errors and backups in the library’s API', { concurrency }, () => {
   test('library: on every node, an onChange listener gets to see the latest write, even if other listeners throw', async (context) => {
     const cluster = await Cluster.start(context, machine, 3)
     assert.deepEqual(cluster.linesWith(/^\d (warn|error)/), [], 'a start is no trouble')

@@ -2,6 +2,7 @@ import { appendFileSync } from 'node:fs'
 import type { InitializeHook, LoadHook } from 'node:module'
 import { mutations } from '../../../lab/bugs/all.ts'
 import { type Edit, patched } from '../../../lab/bugs/mutation.ts'
+import { unbundled } from '../../unbundled.ts'
 import { narrators } from './narrators.ts'
 
 export interface HooksData {
@@ -30,7 +31,7 @@ export const initialize: InitializeHook<HooksData> = (data) => {
 }
 
 export const load: LoadHook = async (url, context, nextLoad) => {
-  const loaded = await nextLoad(url, context)
+  const loaded = await nextLoad(unbundled(url), context)
   if (!url.startsWith(BUILD) || loaded.source === undefined) return loaded
   const module = url.slice(BUILD.length).replace(/\.js$/, '.ts')
   const mine = edits.filter((edit) => edit.module === module)

@@ -62,6 +62,8 @@ export class Faults {
         if (!signal.aborted) this.#strike(kind, kind === 'killAll' ? children : [this.#victim()])
       }
       await Promise.all(this.#running)
+      // A single fault may have hit only idle links.
+      if (OF_NETWORK.every((kind) => this.counts.has(kind))) this.#cluster.mesh.assertTookEffect()
     } finally {
       clearInterval(watch)
     }
