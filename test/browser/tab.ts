@@ -40,6 +40,8 @@ export function openBrowser(executablePath = chromiumOrInstall()): Promise<Brows
   return chromium.launch({ executablePath, args: [...chromiumFlags()] })
 }
 
+/** A copy of the page at every step takes CPU time in the page, whose speed some tests judge. */
+const SNAPSHOTS = process.env['SNAPSHOTS'] === '1'
 let tabs = 0
 
 /** One page, and everything that went wrong in it. */
@@ -48,7 +50,7 @@ export class Tab implements AsyncDisposable {
   /** Errors on the console, exceptions, and things that the content security policy has blocked. */
   readonly problems: string[] = []
   readonly #context: BrowserContext
-  readonly #trace = newEvidence(`trace-${++tabs}.zip`)
+  readonly #trace = newEvidence(`tab-${++tabs}`)
   #expected: RegExp[] = []
 
   private constructor(page: Page, context: BrowserContext) {
@@ -78,7 +80,7 @@ export class Tab implements AsyncDisposable {
     if (size === 'phone') await context.addInitScript('delete AbortSignal.any')
     const page = await context.newPage()
     const tab = new Tab(page, context)
-    if (tab.#trace !== null) await context.tracing.start({ snapshots: process.env['SNAP'] === '1' })
+    if (tab.#trace !== null) await context.tracing.start({ snapshots: SNAPSHOTS })
     await page.goto(url)
     return tab
   }
@@ -131,8 +133,14 @@ export class Tab implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#trace !== null) await this.#context.tracing.stop({ path: this.#trace })
+    if (this.#trace !== null) await this.#keepTrace(this.#trace)
     await this.#context.close()
+  }
+
+  /** A page that has crashed or was closed gives less. That must not hide the error of the test. */
+  async #keepTrace(path: string): Promise<void> {
+    await this.page.screenshot({ path: `${path}.jpg`, timeout: 3000 }).catch(console.error)
+    await this.#context.tracing.stop({ path: `${path}.zip` }).catch(console.error)
   }
 
   #problem(text: string): void {
