@@ -42,7 +42,7 @@ export const figure8Commit: RaftLesson = {
     },
     {
       text: 'Nodes 2 and 3 refuse, so node 5 loses. Click node 2 to see why. Then press play, and watch C.',
-      done: (seen) => running(seen, 'n5', seen.now)?.log.some(({ song }) => song === 'B') === true,
+      done: (seen) => (running(seen, 'n5', seen.now)?.commitIndex ?? 0) >= 3,
       stops: true,
     },
   ],

@@ -28,7 +28,7 @@ const spread: Step<RaftTypes> = {
 const turnOff: Step<RaftTypes> = {
   text: 'B is on three disks of five. Is it safe? Click node 1 to see what it thinks, and turn it off.',
   aside: {
-    question: 'Why is A not safe, and why is ▲ ahead?',
+    question: 'Why is A dashed, and why is ▲ ahead?',
     answers: [
       'A is on five disks, but no node knows that it is committed. All have just started, and commitIndex is not on disk, so it is 0. It rises only when an entry of the leader’s own term is on three disks.',
       'The leader moves nextIndex ▲ as soon as it sends, so that it can send more without waiting (pipelining). In the paper it moves with the reply. Only matchIndex ● waits for that, and only ● counts for a commit.',

@@ -4,7 +4,7 @@ import { basename } from 'node:path'
 
 /** What each figure of the walkthrough is there to show. */
 const POINTS: Readonly<Record<string, RegExp>> = {
-  delete: /delete delete.png, committed.*decides commit/s,
+  delete: /delete first.png, committed.*decides commit/s,
   song: /Replicated.*commits log.*Answer · OK/s,
   'case-1': /election timeout.*wins: leader.*Node 1: steps down as leader/s,
   'case-2': /is cut off.*has 2 of 5 votes.*wins: leader/s,
