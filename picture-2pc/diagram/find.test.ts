@@ -82,3 +82,10 @@ test('a kill that only another node remembers is not drawn once the killed one i
   hear('t')
   assert.doesNotMatch(await draw(), /kill/)
 })
+
+test('a fragment of a transaction that the coordinator has left out is not the latest', async () => {
+  const { begin, hear, draw } = cluster()
+  for (let id = 0; id <= KEPT_AT_ONCE; id += 1) begin(`t${id}`)
+  hear(`t${KEPT_AT_ONCE}`)
+  assert.match(await draw(), /^Transaction t39.*Later transactions were not kept/s)
+})

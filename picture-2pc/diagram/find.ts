@@ -29,7 +29,10 @@ export function findTransaction(
   const exact = all.filter(({ id }) => id === which)
   const fitting =
     exact.length > 0 ? exact : all.filter(({ id }) => id.startsWith(which.toLowerCase()))
-  const [found] = fitting
+  // What the coordinator has left out of its sample, a participant may have kept. That is only a fragment.
+  const whole = all.find(({ events }) => events.some(({ kind }) => kind === 'began'))
+  const begun = whole?.own.filter(({ events }) => events[0]?.kind === 'began') ?? []
+  const found = which === '' && hasSkippedSince(begun, kept) ? whole : fitting[0]
   if (found !== undefined && (which === '' || fitting.length === 1)) {
     const { id, own, events } = found
     const isSampled = skipped.some(
