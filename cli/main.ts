@@ -9,6 +9,7 @@ import { version } from '../common/version.ts'
 import { refuseOptionsTakenByNpm } from '../music-raft/client/under-npm.ts'
 import { directories } from './clusters/directories.ts'
 import { byName, byNpm, withData } from './command-formatter.ts'
+import { addExerciseCommand } from './commands/exercise.ts'
 import { npmTookDryRun, withoutHarmlessOptions } from './npm-options.ts'
 import { addOperatorCommands, clusterOption } from './operator/commands.ts'
 
@@ -20,6 +21,8 @@ const isByName = checkout === null || ['votelab', 'music-queue'].includes(called
 let called = isByName ? byName(ROOT, environment) : byNpm
 let data: string | undefined
 const here = () => directories(data, checkout, environment)
+// npm runs a script in the checkout, and says in INIT_CWD where the user stands.
+const cwd = () => resolve(isByName ? '' : (environment['INIT_CWD'] ?? ''))
 
 const program = new Command('votelab')
   .description(
@@ -74,8 +77,7 @@ addOperatorCommands(program, () => ({
   directories: here(),
   called,
   environment,
-  // npm runs a script in the checkout, and says in INIT_CWD where the user stands.
-  cwd: resolve(isByName ? '' : (environment['INIT_CWD'] ?? '')),
+  cwd: cwd(),
   process,
 }))
 program
@@ -94,6 +96,7 @@ program
   .command('lab')
   .description('open the lab, a page where you can break a simulated cluster')
   .action(async () => (await import('./commands/lab.ts')).lab())
+addExerciseCommand(program, called, cwd)
 program
   .command('certificates')
   .description('make certificates, so that other machines can be let in')
@@ -109,8 +112,8 @@ for (const command of [program, ...program.commands]) {
 
 // A container holds one node. Its engine starts and stops it.
 program.hook('preAction', (_, command) => {
-  const isForHost = ['start', 'nodes', 'reset', 'lab', 'certificates'].includes(command.name())
-  if (isForHost && containerCommands(environment) !== null) {
+  const forHost = ['start', 'nodes', 'reset', 'lab', 'exercise', 'certificates']
+  if (forHost.includes(command.name()) && containerCommands(environment) !== null) {
     program.error(
       'error: a container has the commands doctor, backup, restore, repair, diagram and client',
     )

@@ -106,7 +106,7 @@ test('the Node.js version check can be parsed by Node.js 12 of Ubuntu 22.04', as
 /** A clone with a build that only says that it runs. */
 async function built(name: string, ...packages: readonly string[]): Promise<string> {
   const root = await clone(name, ...packages)
-  const sources = ['common', 'lab', 'music-raft', 'picture-2pc', 'protos', 'samples']
+  const sources = ['common', 'exercises', 'lab', 'music-raft', 'picture-2pc', 'protos', 'samples']
   for (const each of [...sources, 'dist/cli']) await mkdir(join(root, each), { recursive: true })
   await writeFile(join(root, 'dist/cli/main.js'), 'console.log("runs")')
   return root

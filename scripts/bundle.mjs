@@ -9,6 +9,7 @@ import { IN_PACKAGE, noticesOf } from './notices.mjs'
 
 export const PROGRAMS = [
   'cli/main',
+  'exercises/cli',
   'music-raft/client/cli',
   'music-raft/server/main',
   'picture-2pc/coordinator/main',

@@ -5,6 +5,7 @@ import { root } from '../cli/ready.mjs'
 const folders = [
   'cli',
   'common',
+  'exercises',
   'lab',
   'music-raft',
   'picture-2pc',

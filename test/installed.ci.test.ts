@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { checkBundles } from './installed-bundles.ts'
+import { tryExercises } from './installed-exercises.ts'
 import { tryLibrary } from './installed-library.ts'
 import { needsLinux } from './needs.ts'
 import { OrdinaryUser } from './ordinary-user.ts'
@@ -29,6 +30,7 @@ test('a non-root user can install the npm package, run it, and upgrade it withou
   await mkdir(join(user.folder, 'theirs'), { mode: 0o555 })
   await assert.rejects(user.run('votelab', '--data', 'theirs'), /1:\nThe data cannot be kept in /)
   await checkBundles(user, root)
+  await tryExercises(user, root)
   await tryOut(user)
   await tryLibrary(user)
 

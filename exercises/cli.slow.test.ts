@@ -1,0 +1,126 @@
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { temporaryFolder } from '../test/leftovers.ts'
+import { ROOT, sample } from './test/samples.ts'
+
+const folder = temporaryFolder('exercise-')
+const read = (name: string) => readFileSync(join(folder, name), 'utf8')
+const write = (name: string, text: string) => writeFileSync(join(folder, name), text)
+
+function node(program: string, words: string) {
+  const options = { cwd: folder, env: {}, encoding: 'utf8' } as const
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [program, ...words.split(' ')],
+    options,
+  )
+  return { status, stdout, stderr }
+}
+
+function exercise(words: string, exitCode: number) {
+  const result = node(join(import.meta.dirname, '../cli/main.js'), `exercise ${words}`)
+  assert.equal(result.status, exitCode, result.stdout + result.stderr)
+  return result
+}
+
+test('each starter runs, fails the first stage, and gives io a type', () => {
+  const files = ['2pc.js', '2pc.ts', 'raft.js', 'raft.ts']
+  for (const file of files) {
+    const [protocol] = file.split('.')
+    exercise(`${protocol} --new ${file}`, 0)
+    appendFileSync(join(folder, file), "const wait = () => io.setTimer('first', 60_000)\nwait()\n")
+    assert.match(exercise(`${protocol} ${file}`, 1).stdout, /^FAILED {2}1\./)
+    appendFileSync(join(folder, file), 'const slip = () => io.sned()\n')
+  }
+  const options = '--noEmit --ignoreConfig --allowJs --checkJs --strict --noImplicitAny false'
+  const { stdout } = node(
+    join(ROOT, 'node_modules/typescript/bin/tsc'),
+    `${options} ${files.join(' ')}`,
+  )
+  assert.deepEqual(
+    stdout
+      .trim()
+      .replace(/\(.*'sned' does not exist.*/g, '')
+      .split(/\s+/),
+    files,
+  )
+})
+
+test('neither --new nor --svg overwrites a solution', () => {
+  const { source } = sample('2pc-plain', 'io.setTimer(tx, 100)', '')
+  write('kept.js', source)
+  for (const words of ['--new kept.js', 'kept.js --svg kept.js']) {
+    assert.match(exercise(`2pc ${words}`, 2).stderr, /was not written: file already exists/)
+  }
+  assert.equal(read('kept.js'), source)
+})
+
+test('a counter-example is the same each time, is saved, and is replayed alone', () => {
+  const wrong = sample('2pc-plain', ' && !voting[tx]', '').source
+  write('mine.js', wrong)
+  const { stdout } = exercise('2pc mine.js --svg run.svg', 1)
+  assert.equal(exercise('2pc mine.js --svg run.svg', 1).stdout, stdout)
+  assert.notEqual(
+    exercise('2pc mine.js --svg run.svg --seed 999999999 --effort 1', 1).stdout,
+    stdout,
+  )
+  assert.match(stdout, /Legend: .*Agreement: .*\(§2\).*lab\.html#in-doubt/s)
+  assert.match(read('run.svg'), /<title>Agreement: .*step 1/s)
+
+  const [replay = ''] = /2pc mine.js --replay \S+/.exec(stdout) ?? []
+  write('mine.js', `${wrong}\nprocess.stderr.write(io.id + ' ')`)
+  const again = exercise(replay, 1)
+  assert(stdout.includes(again.stdout))
+  assert.equal(again.stderr, 'C P1 P2 ', 'each node starts once')
+  write('mine.js', sample('2pc-plain').source)
+  assert.match(exercise(replay, 0).stdout, /^This run breaks no rule/)
+})
+
+test('an exception is a counter-example with its line', () => {
+  write('throws.js', sample('2pc-plain', 'voting[tx] = new Set()', 'voting[tx].clear()').source)
+  assert.match(exercise('2pc throws.js', 1).stdout, /C throws TypeError.* at throws\.js:8\n/s)
+})
+
+test('a pass says what was tried and that it is no proof, and advice does not fail it', () => {
+  write('slow.js', sample('2pc-push', '1000', '60000').source)
+  assert.match(
+    exercise('2pc slow.js --effort 2', 0).stdout,
+    /slow {4}3\. lost messages \(1000 runs\).*Advice: .*retry.*11260 runs.*no proof/s,
+  )
+  write('resets.js', sample('raft-plain', 'const mine =', 'resetTimer(); const mine =').source)
+  assert.match(exercise('raft resets.js', 0).stdout, /advice 11\..*sets timer election.*no proof/s)
+})
+
+test('what cannot run gets one line and exit code 2', () => {
+  const edited = (...edits: string[]) => sample('raft-plain', ...edits).source
+  write('role.js', edited("role = 'leader'", "role = 'Leader'"))
+  write('loop.js', edited('log.length = index - 1', 'while (index) log = [...log, entry]'))
+  write(
+    'global.js',
+    edited('votes.add(from)', 'votes.add(from); if (!globalThis.seen) throw (globalThis.seen = 1)'),
+  )
+  write('full.js', ' '.repeat(1_000_000))
+  write('large.js', ' '.repeat(1_000_001))
+  for (const [words, sentence] of [
+    ['raft role.js', /^role\.js: .* or 'leader', not 'Leader'/],
+    ['raft loop.js', /^loop\.js:\d+: This is an endless loop/],
+    ['raft global.js', /ends differently the second time/],
+    ['2pc role.js --effort 1000', /needs a function onBegin/],
+    ['raft full.js', /needs a function onMessage/],
+    ['raft large.js', /larger than 1 MB/],
+    ['raft missing.ts', /missing\.ts cannot be read: no such file/],
+    ['raft .', /not a file/],
+    ['paxos role.js', /raft, 2pc/],
+    ['raft role.js --effort 0', /from 1 to 1000/],
+    ['raft role.js --effort 1001', /from 1 to 1000/],
+    ['raft role.js --seed 1000000000', /from 0 to 999999999/],
+    ['raft role.js --replay 1-3-0-1.d0-', /--replay needs the whole word/],
+  ] as const) {
+    const { stderr } = exercise(words, 2)
+    assert.match(stderr, sentence)
+    assert.match(stderr, /^.*\n$/)
+  }
+})

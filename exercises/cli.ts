@@ -1,0 +1,128 @@
+// `votelab exercise`. It is a bundle of its own, so that the other commands do not load its parsers.
+import { resolve } from 'node:path'
+import { toSvg } from '../common/sequence/svg.ts'
+import { commit } from './commit/stages.ts'
+import type { Exercise } from './exercise.ts'
+import { readSource, writeText } from './files.ts'
+import { raft } from './raft/stages.ts'
+import { check } from './search/check.ts'
+import { readReplayCode } from './search/replay-code.ts'
+import { type Run, replay } from './search/run.ts'
+import { Accident } from './solution/accident.ts'
+import { Solution } from './solution/solution.ts'
+import { starterFor } from './starter.ts'
+import { diagramOf } from './verdict/diagram.ts'
+import { Report } from './verdict/report.ts'
+
+const EXIT_CODES = { advice: 0, safety: 1, progress: 1, accident: 2 }
+const COLUMNS_OF_A_PIPE = 150
+
+export interface ExerciseOptions {
+  readonly protocol: 'raft' | '2pc'
+  readonly file: string
+  readonly new?: true
+  readonly svg?: string
+  readonly replay?: string
+  readonly seed: number
+  readonly effort: number
+  /** Where the user stands. */
+  readonly cwd: string
+  /** The command that checks the file, without options. */
+  readonly command: string
+}
+
+export class ExerciseCommand {
+  readonly #options: ExerciseOptions
+  readonly #exercise: Exercise
+  readonly #path: string
+  readonly #report: Report
+
+  constructor(options: ExerciseOptions) {
+    const { protocol, file, cwd, command } = options
+    const columns = process.stdout.columns || COLUMNS_OF_A_PIPE
+    this.#options = options
+    this.#exercise = protocol === 'raft' ? raft : commit
+    this.#path = resolve(cwd, file)
+    this.#report = new Report({
+      exercise: this.#exercise,
+      file,
+      path: this.#path,
+      columns,
+      command,
+    })
+  }
+
+  /** Returns the exit code. */
+  run(): number {
+    try {
+      if (this.#options.new) return this.#writeStarter()
+      const solution = new Solution(readSource(this.#path), this.#path, this.#exercise.handlers)
+      const code = this.#options.replay
+      return code === undefined ? this.#check(solution) : this.#replay(solution, code)
+    } catch (error) {
+      const { message } = error as Error
+      console.error(error instanceof Accident ? this.#report.accident(message, error) : message)
+      return EXIT_CODES.accident
+    }
+  }
+
+  #writeStarter(): number {
+    const { protocol, file, command } = this.#options
+    writeText(this.#path, starterFor(protocol, this.#path))
+    console.log(`Wrote ${file}. Its comments say what to do. Check it with:\n  ${command}`)
+    return 0
+  }
+
+  #check(solution: Solution): number {
+    const { seed, effort } = this.#options
+    const report = this.#report
+    let slowness: string | null = null
+    for (const { stage, failed, advice } of check({
+      exercise: this.#exercise,
+      solution,
+      seed,
+      effort,
+    })) {
+      slowness ??= advice
+      if (!failed?.world.failure) {
+        console.log(report.stage(stage, advice === null ? 'ok' : 'slow', effort))
+        continue
+      }
+      const { rule, text, error } = failed.world.failure
+      if (rule.kind === 'accident') {
+        console.error(report.accident(text, error))
+        // An accident that needs faults is hard to find without its run.
+        if (failed.steps.length > 0) console.log(report.replay(failed))
+        return EXIT_CODES.accident
+      }
+      console.log(`${report.stage(stage, rule.kind === 'advice' ? 'advice' : 'FAILED', effort)}\n`)
+      this.#draw(failed)
+      console.log(`\n${report.replay(failed)}`)
+      if (rule.kind !== 'advice') return EXIT_CODES[rule.kind]
+    }
+    if (slowness !== null) console.log(`\n${report.slowness(slowness)}`)
+    console.log(`\n${report.pass(seed, effort)}`)
+    return 0
+  }
+
+  #replay(solution: Solution, code: string): number {
+    const wanted = readReplayCode(code, this.#exercise, solution)
+    if (wanted === null)
+      throw new Error('--replay needs the whole word that a verdict has printed.')
+    const run = replay(wanted.setup, wanted.steps, { isTraced: true })
+    this.#draw(run)
+    if (run.world.failure !== null) return EXIT_CODES[run.world.failure.rule.kind]
+    console.log(`\nThat was only one run. Try all stages again:\n  ${this.#options.command}`)
+    return 0
+  }
+
+  #draw(run: Run): void {
+    const { svg, cwd } = this.#options
+    const diagram = diagramOf(run)
+    console.log(this.#report.verdict(run, diagram))
+    if (svg === undefined) return
+    // A slip such as `--svg mine.ts` must not destroy a solution.
+    writeText(resolve(cwd, svg), toSvg(diagram), { overwrites: /\.svg$/i.test(svg) })
+    console.log(`Saved the diagram as ${svg}.`)
+  }
+}

@@ -1,0 +1,57 @@
+import type { Exercise, Mixture } from '../exercise.ts'
+import { COORDINATOR, CommitJudge } from './judge.ts'
+import { finishes, outlastsPartition } from './progress.ts'
+
+/** All goes well until the first node decides. The others are then in doubt. */
+const UNTIL_DECISION: Partial<Mixture> = {
+  request: 0.25,
+  partition: 0,
+  earlyTimer: 0,
+  lose: 0,
+  crash: 0,
+  endsAtTurningPoint: true,
+}
+
+export const commit: Exercise<CommitJudge> = {
+  handlers: ['onMessage', 'onTimer', 'onBegin'],
+  paper: 'Gray and Lamport, "Consensus on Transaction Commit"',
+  ids: [COORDINATOR, 'P1', 'P2', 'P3'],
+  sizes: [3, 3, 3, 3, 4],
+  longestWaitMs: 3_000,
+  createJudge: (cluster) => new CommitJudge(cluster),
+  stages: [
+    { name: 'all say yes', runs: 5, steps: 0, features: [], isAboutEnd: true, end: finishes },
+    {
+      name: 'one says no',
+      runs: 5,
+      steps: 0,
+      features: [],
+      isAboutEnd: true,
+      end: (calm) => finishes(calm, 'P2'),
+    },
+    { name: 'lost messages', runs: 500, steps: 30, features: ['requests'], end: finishes },
+    {
+      name: 'late and doubled messages',
+      runs: 1000,
+      steps: 40,
+      features: ['requests', 'late messages'],
+      end: finishes,
+    },
+    {
+      name: 'crashes, also between persist and send',
+      runs: 4000,
+      steps: 40,
+      features: ['requests', 'late messages', 'crashes'],
+      end: finishes,
+    },
+    {
+      name: 'one node is cut off for minutes',
+      runs: 120,
+      steps: 16,
+      features: ['requests', 'crashes'],
+      mixtures: [UNTIL_DECISION, { ...UNTIL_DECISION, crash: 0.4 }, {}],
+      isAboutEnd: true,
+      end: outlastsPartition,
+    },
+  ],
+}

@@ -1,0 +1,66 @@
+// The sections are those of the extended Raft paper, which learners read, and not those of the dissertation.
+import type { Rule } from '../simulation/judge.ts'
+
+export const ELECTION_SAFETY: Rule = {
+  name: 'Election Safety',
+  kind: 'safety',
+  explanation:
+    'A term has at most one leader, because a leader needs the votes of more than half of all nodes in that term, and a node votes once in a term, even across a crash (§5.2).',
+  lesson: 'split-vote',
+}
+
+export const LOG_MATCHING: Rule = {
+  name: 'Log Matching',
+  kind: 'safety',
+  explanation:
+    'If two logs have an entry with the same index and term, they are identical up to that entry (§5.3).',
+  lesson: 'throw-away',
+}
+
+export const LEADER_COMPLETENESS: Rule = {
+  name: 'Leader Completeness',
+  kind: 'safety',
+  explanation:
+    'Every later leader has each committed entry, because nobody votes for a log that is less up to date (§5.4.1), and a leader counts copies only for entries of its own term (§5.4.2).',
+  lesson: 'figure-8',
+}
+
+export const STATE_MACHINE_SAFETY: Rule = {
+  name: 'State Machine Safety',
+  kind: 'safety',
+  explanation:
+    'All nodes apply the same commands of clients, in the order of their indexes (§5.4.3).',
+  lesson: 'throw-away',
+}
+
+export const COMMITMENT: Rule = {
+  name: 'Commitment',
+  kind: 'safety',
+  explanation:
+    'An entry is applied only when more than half of all nodes have stored it, and they must keep it, even across a crash (§5.3).',
+  lesson: 'one-write',
+}
+
+export const ELECTION_PROGRESS: Rule = {
+  name: 'Progress',
+  kind: 'progress',
+  explanation:
+    'While a majority can talk, randomized election timeouts must lead to a leader, and its heartbeats must prevent further elections (§5.2).',
+  lesson: 'elect',
+}
+
+export const REPLICATION_PROGRESS: Rule = {
+  name: 'Progress',
+  kind: 'progress',
+  explanation:
+    'While a majority can talk, the leader must retry until each follower that it reaches has stored and applied every command (§5.3).',
+  lesson: 'one-write',
+}
+
+export const ELECTION_TIMER: Rule = {
+  name: 'Election timer',
+  kind: 'advice',
+  explanation:
+    'Reset the election timer only when you start an election, grant a vote or hear from the leader of the current term, or else one node can keep all others from becoming candidates (Figure 2, §5.2).',
+  lesson: 'elect',
+}

@@ -1,0 +1,78 @@
+import type { Exercise, Stage } from '../exercise.ts'
+import { Accident } from '../solution/accident.ts'
+import type { Solution } from '../solution/solution.ts'
+import { explore } from './explore.ts'
+import { type Run, replay, type Setup } from './run.ts'
+import { shrink } from './shrink.ts'
+
+/** So many failing runs are shrunk, and the shortest is shown. A lack of progress takes longer to establish. */
+const CANDIDATES = { safety: 4, progress: 2, advice: 1, accident: 1 }
+const RUNS_OF_A_SEED = 1_000_000
+
+interface Search {
+  readonly exercise: Exercise
+  readonly solution: Solution
+  readonly seed: number
+  /** Multiplies the number of runs. */
+  readonly effort: number
+}
+
+interface StageResult {
+  readonly stage: Stage
+  /** The shortest run that breaks a rule, with its trace. */
+  readonly failed: Run | null
+  /** What was slow, and what to change. */
+  readonly advice: string | null
+}
+
+/** Takes the solution through the stages, up to the first that fails. */
+export function* check(search: Search): Generator<StageResult> {
+  for (const stage of search.exercise.stages) {
+    const result = checkStage(search, stage)
+    yield result
+    if (result.failed !== null) return
+  }
+}
+
+function checkStage(search: Search, stage: Stage): StageResult {
+  const found: Run[] = []
+  let advice: string | null = null
+  for (let number = 0; number < stage.runs * search.effort; number += 1) {
+    const run = explore(setupOf(search, stage, number))
+    const kind = run.world.failure?.rule.kind
+    if (kind === 'accident') return { stage, failed: traced(run), advice }
+    if (kind === undefined) {
+      advice ??= run.calm?.advice ?? null
+      continue
+    }
+    found.push(run)
+    if (stage.steps === 0 || found.length >= CANDIDATES[kind]) break
+  }
+  const [shortest] = (stage.steps === 0 ? found : found.map(shrink)).sort(byLength)
+  return { stage, failed: shortest === undefined ? null : traced(shortest), advice }
+}
+
+function setupOf({ exercise, solution, seed }: Search, stage: Stage, number: number): Setup {
+  return {
+    exercise,
+    solution,
+    stage,
+    size: stage.size ?? exercise.sizes[number % exercise.sizes.length] ?? 0,
+    seed: seed * RUNS_OF_A_SEED + number,
+    end: stage.isAboutEnd || number % 3 === 0 ? 'patient' : 'none',
+  }
+}
+
+/** A run that fails before its calm end is easier to read than one that fails in it. */
+function byLength(a: Run, b: Run): number {
+  const byEnd = Number(a.calm !== null) - Number(b.calm !== null)
+  return byEnd || a.steps.length - b.steps.length || a.world.work - b.world.work
+}
+
+function traced({ setup, steps, world }: Run): Run {
+  const again = replay(setup, steps, { isTraced: true })
+  if (again.world.failure?.rule === world.failure?.rule) return again
+  throw new Accident(
+    'A run that failed ends differently the second time: take chance and time only from Math.random() and Date, and keep nothing in globalThis.',
+  )
+}

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { OrdinaryUser } from './ordinary-user.ts'
+
+/** The package at `root` checks a TypeScript file without any compiler, and gives no solution away. */
+export async function tryExercises(user: OrdinaryUser, root: string): Promise<void> {
+  await user.run('votelab', 'exercise', 'raft', '--new', 'mine.ts')
+  const verdict = await user.run('votelab', 'exercise', 'raft', 'mine.ts').catch(String)
+  assert.match(verdict, /ended with 1:\nFAILED.*\n {2}votelab exercise raft mine.ts --replay /s)
+  assert(existsSync(new URL(/file:\S+/.exec(verdict)?.[0] ?? '')), 'the link leads to the lab')
+  assert.deepEqual(await readdir(join(root, 'exercises')), ['starters'])
+  assert(!existsSync(join(root, 'dist/exercises/test')))
+  assert.match(await readFile(join(root, 'dist/THIRD-PARTY-LICENSES.txt'), 'utf8'), /== sucrase /)
+}
