@@ -14,7 +14,9 @@ const POINTS: Readonly<Record<string, RegExp>> = {
   'case-5': /learners 6.*Node 6: applies/s,
   abort: /delete abort.png, aborted.*grpc-node3 to http-node1: VoteAbort/s,
   silence: /delete silence.png, aborted.*has no vote of grpc-node2/s,
-  doubt: /delete doubt.png, aborted.*stays locked.*http-node1: starts.*no longer in doubt/s,
+  // As the page says, grpc-node3 can end the doubt before the coordinator is back.
+  doubt:
+    /delete doubt.png, aborted.*stays locked.*(http-node1: starts|grpc-node3 to \S+ DecisionReply · abort).*no longer in doubt/s,
 }
 
 /** Only `npm start` knows of these kills. */
