@@ -88,11 +88,13 @@ for (const inner of ['.', 'data-1']) {
     })
 
     test('DirectoryGuard: without any write, an idle node learns that its log is gone, and that it is back', async (context) => {
-      const { path, guard } = await newDisk(context)
+      const { path, guard, fileSystem } = await newDisk(context)
       const [log, lines] = [join(path, inner, '1.log'), [] as string[]]
       await writeFile(log, '')
+      const fd = await fileSystem.open(log, 'forced')
+      context.after(() => fileSystem.close(fd))
       const note = (line: unknown) => void lines.push(`${line}`)
-      guard.watch(join(path, inner), { error: note, info: note })
+      guard.watch({ error: note, info: note })
       await rename(log, `${path}-log`)
       await eventually('the guard has looked', () => guard.isDisplaced)
       await rename(`${path}-log`, log)

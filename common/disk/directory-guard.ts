@@ -4,6 +4,7 @@ import { CodedError } from '../errors.ts'
 import type { Logger } from '../process/logger.ts'
 import type { FileSystem } from './file-system.ts'
 import { type Finding, type HeldLock, LockedDirectory } from './locked-directory.ts'
+import { OpenSegments } from './open-segments.ts'
 import { DirectoryNotLocked, errnoOf, StorageFailure } from './storage-errors.ts'
 
 const LOOK_EVERY_MS = 1000
@@ -28,11 +29,12 @@ export const DISPLACED = new CodedError('DATA_DIR_LOST').message
  * |---|---|---|
  * | the locked directory | is made | serves |
  * | another disk's id | fails with `StorageFailure` | is displaced, and ends at its next write or change |
- * | nothing, a copy, or a directory without the log | fails with `DirectoryNotLocked` | is displaced, and keeps its memory |
+ * | nothing, a copy, or a directory without the open log | fails with `DirectoryNotLocked` | is displaced, and keeps its memory |
  * | something that cannot be examined now | is refused, unless it would fail anyway | stays as it was |
  */
 export class DirectoryGuard implements DirectoryState {
   readonly #directory: LockedDirectory
+  readonly #segments = new OpenSegments()
   readonly #listeners: (() => void)[] = []
   #onForeignDisk: (error: StorageFailure) => void = () => undefined
   #isDisplaced = false
@@ -72,10 +74,10 @@ export class DirectoryGuard implements DirectoryState {
 
   /**
    * For a running node, whose appends to its open log pass no check. Looks at the path once a second until `release`,
-   * and logs what changes. `logFolder` must hold the log from now on.
+   * and logs what changes. The log must be opened through `protect`.
    */
-  watch(logFolder: string, log: Pick<Logger, 'error' | 'info'>): void {
-    this.#directory.expectLogIn(logFolder)
+  watch(log: Pick<Logger, 'error' | 'info'>): void {
+    this.#directory.expect(this.#segments)
     const { path } = this.#directory
     this.onChange(() => {
       if (this.#isDisplaced) log.error(`${path} is lost, so this node is not ready · ${DISPLACED}`)
@@ -128,21 +130,43 @@ export class DirectoryGuard implements DirectoryState {
   protect(fs: FileSystem): FileSystem {
     return {
       makeDirectory: (path) => this.change(path, () => fs.makeDirectory(path)),
-      rename: (from, to) => this.change(to, () => fs.rename(from, to)),
+      rename: (from, to) => this.#rename(fs, from, to),
       remove: (path) => this.change(path, () => fs.remove(path)),
       open: (path, mode) => {
         if (mode === 'read') return fs.open(path, mode)
         if (mode === 'directory') return this.unlessGone(fs.open(path, mode))
-        return this.change(path, () => fs.open(path, mode))
+        return this.change(path, async () => {
+          const fd = await fs.open(path, mode)
+          if (mode === 'forced') this.#segments.set(fd, path)
+          return fd
+        })
       },
       list: fs.list.bind(fs),
       read: fs.read.bind(fs),
       readAt: fs.readAt.bind(fs),
       write: fs.write.bind(fs),
       sync: fs.sync.bind(fs),
-      close: fs.close.bind(fs),
+      close: (fd) => {
+        this.#segments.delete(fd)
+        return fs.close(fd)
+      },
       freeBytes: fs.freeBytes.bind(fs),
     }
+  }
+
+  async #rename(fs: FileSystem, from: string, to: string): Promise<void> {
+    const spare = this.#segments.at(from)
+    if (spare === undefined) return this.change(to, () => fs.rename(from, to))
+    // The log rolls over and closes its segment, so no later look would find that it was lost.
+    const isSpareLost = await this.#segments.isLost(spare)
+    await this.look()
+    await this.change(to, async () => {
+      // All records are still on the disk, and a restart makes a new spare.
+      if (isSpareLost)
+        throw new StorageFailure(`${from} was replaced or deleted while the node ran`)
+      await fs.rename(from, to)
+      this.#segments.set(spare.fd, to)
+    })
   }
 
   async #examine(options: { readonly thorough: boolean }): Promise<Finding> {

@@ -1,9 +1,10 @@
 import type { BigIntStats } from 'node:fs'
-import { readdir, readFile, stat } from 'node:fs/promises'
+import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { isSameFile, statOf } from './file-stats.ts'
 import { IDENTITY_FILE, readDiskId } from './identity.ts'
 import { isLockHeld, LOCK_FILE } from './in-use.ts'
-import { errnoOf } from './storage-errors.ts'
+import type { OpenSegments } from './open-segments.ts'
 
 /** The lock file that this process holds. */
 export interface HeldLock {
@@ -14,7 +15,7 @@ export interface HeldLock {
 
 /**
  * What is at the path. `foreign`: another disk's id. `displaced`: nothing, another directory without such an id, or the
- * locked one without its log. `unknown`: a system call has failed, for example for lack of descriptors.
+ * locked one without its open log. `unknown`: a system call has failed, for example for lack of descriptors.
  */
 export type Finding = 'own' | 'foreign' | 'displaced' | 'unknown'
 
@@ -27,7 +28,7 @@ export class LockedDirectory {
   #diskIds: readonly string[]
   /** The version of `identity.json` at the last full check, if that was passed. */
   #passedVersion: string | null = null
-  #logFolder: string | null = null
+  #segments: OpenSegments | null = null
 
   private constructor(
     path: string,
@@ -46,9 +47,9 @@ export class LockedDirectory {
     return new LockedDirectory(path, lock, directory, await diskIdsIn(path))
   }
 
-  /** A volume cannot be deleted under its container, but it can be emptied. Then only the missing log shows it. */
-  expectLogIn(folder: string): void {
-    this.#logFolder = folder
+  /** A directory can stay while it is emptied, or while its files are replaced. Then only the log shows it. */
+  expect(segments: OpenSegments): void {
+    this.#segments = segments
   }
 
   /** Never rejects. */
@@ -64,7 +65,7 @@ export class LockedDirectory {
       const hasLock = await this.#hasLock()
       if (hasLock && this.#diskIds.length === 0) this.#diskIds = ids
       const isForeign = ids.some((id) => !this.#diskIds.includes(id))
-      const isOwn = !isForeign && hasLock && !(await this.#lacksLog())
+      const isOwn = !isForeign && hasLock && !(await this.#segments?.isAnyLost())
       this.#passedVersion = isOwn && ids.length > 0 ? version : null
       if (isForeign) return 'foreign'
       return isOwn ? 'own' : 'displaced'
@@ -73,7 +74,6 @@ export class LockedDirectory {
     }
   }
 
-  /** An equal inode number proves it. Another number proves nothing, because some file systems change them. */
   async #hasLock(): Promise<boolean> {
     const path = join(this.path, LOCK_FILE)
     const found = await statOf(path)
@@ -84,15 +84,6 @@ export class LockedDirectory {
     if (isHeld === null) throw new Error(`${path} cannot be opened`)
     return isHeld
   }
-
-  /** False also if the folder cannot be read now: the lock has shown that the directory is the right one. */
-  async #lacksLog(): Promise<boolean> {
-    if (this.#logFolder === null) return false
-    return readdir(this.#logFolder).then(
-      (names) => !names.some((name) => name.endsWith('.log')),
-      isMissing,
-    )
-  }
 }
 
 /** The identity of a picture node is in the directory itself, that of a Raft node in the folder that `current` names. */
@@ -100,20 +91,4 @@ async function diskIdsIn(directory: string): Promise<readonly string[]> {
   const current = (await readFile(join(directory, 'current'), 'utf8').catch(() => '')).trim()
   const folders = /^data-\d+$/.test(current) ? [directory, join(directory, current)] : [directory]
   return (await Promise.all(folders.map(readDiskId))).filter((id) => id !== null)
-}
-
-function isSameFile(found: BigIntStats | null, known: BigIntStats): boolean {
-  return found?.dev === known.dev && found.ino === known.ino
-}
-
-/** Null: the path leads nowhere. Rejects if that cannot be told. */
-function statOf(path: string): Promise<BigIntStats | null> {
-  return stat(path, { bigint: true }).catch((error: unknown) => {
-    if (isMissing(error)) return null
-    throw error
-  })
-}
-
-function isMissing(error: unknown): boolean {
-  return ['ENOENT', 'ENOTDIR', 'ELOOP'].includes(errnoOf(error))
 }

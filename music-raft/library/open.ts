@@ -54,7 +54,7 @@ async function open<State, C extends Commands<State>, Row>(
     const replica = new Replica(machine, warnings)
     const node = await openNode({ machine: replica, platform, settings, log })
     data.guard.onForeignDisk(node.fail)
-    data.guard.watch(node.disk.directory, log)
+    data.guard.watch(log)
     const stopWatching = certificates?.watch(log)
     node.observe(new MemberWarnings(node, members, log, platform.clock))
     const running = new RunningNode(node, replica, { ...platform, log }, async () => {

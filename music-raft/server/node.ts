@@ -106,7 +106,7 @@ export async function openRaftNode(
   node.stopped.catch(fatal)
   data.guard.onForeignDisk(node.fail)
   const { member, disk } = node
-  data.guard.watch(disk.directory, log)
+  data.guard.watch(log)
   const { recorder } = recording
 
   const counts = new EventCounts()

@@ -192,7 +192,7 @@ export async function openCoordinator(
     uploadMs: config.UPLOAD_TIMEOUT_MS,
     stopping: stopping.signal,
     isLive,
-    checkDisk: diskChecker(data.path, wal),
+    checkDisk: diskChecker(data.path, wal, [], guard),
     records: recorder !== null,
     sendRecording: recordingSender({ cluster: 'pictures', recorder, config }, () =>
       config.PARTICIPANTS.map(({ name, address }) =>
@@ -202,7 +202,7 @@ export async function openCoordinator(
   })
   await driver.start(opened.incarnation)
   await opened.markBootstrapped()
-  guard.watch(data.path, log)
+  guard.watch(log)
   const http = await startHttpServer(
     {
       host: config.HOST,

@@ -167,7 +167,7 @@ export async function openParticipant(
         maxPictureBytes: config.MAX_PICTURE_BYTES,
         streamIdleMs,
         forcedWrites: () => wal.forcedWrites,
-        checkDisk: diskChecker(data.path, wal, ['pictures']),
+        checkDisk: diskChecker(data.path, wal, ['pictures'], guard),
         countDamage: damageCounter(blobs, pictures),
         watch: (call) => eventStreams.serve(call),
       }).map((service) => refuseWhileStalled(service, stalls)),
@@ -179,7 +179,7 @@ export async function openParticipant(
     server.setServing(!stalls.isStalled && !guard.isDisplaced && !isStopping)
   stalls.onChange(updateServing)
   guard.onChange(updateServing)
-  guard.watch(data.path, log)
+  guard.watch(log)
   const { prepared } = core.state
   log.info(
     `Node ${node} serves on port ${server.port}: ${pictures.size} pictures, ${prepared.size} transactions in doubt`,

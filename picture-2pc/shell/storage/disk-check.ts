@@ -2,6 +2,7 @@ import { constants, existsSync } from 'node:fs'
 import { access, readdir } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { DirectoryGuard } from '../../../common/disk/directory-guard.ts'
 import { freeSpace } from '../../../common/disk/free-space.ts'
 import { isInUse } from '../../../common/disk/in-use.ts'
 import { TooManyOpenFiles, toStorageError } from '../../../common/disk/storage-errors.ts'
@@ -29,11 +30,15 @@ export interface DiskCheck extends Room {
 /** With `verify`, the whole log and the checkpoint are read. */
 export type DiskChecker = (verify: boolean) => Promise<DiskCheck>
 
-/** For the running node that has this log open. `folders`: those that it needs in its data directory. */
+/**
+ * For the running node that has this log open. `folders`: those that it needs in its data directory. Only the node itself
+ * has a `guard`.
+ */
 export function diskChecker(
   directory: string,
   wal: Pick<WriteAheadLog<never, never>, 'verify'>,
-  folders: readonly string[] = [],
+  folders: readonly string[],
+  guard?: Pick<DirectoryGuard, 'look'>,
 ): DiskChecker {
   // Callers share one reading, so that many of them cost no more than one.
   let reading: Promise<string> | null = null
@@ -45,7 +50,7 @@ export function diskChecker(
   }
   return async (verify) => {
     const room = await roomIn(directory)
-    if (!(await hasItsFiles(directory, folders)))
+    if (!(await hasItsFiles(directory, folders)) || (await guard?.look()))
       return { ...room, condition: 'deleted', damage: '' }
     const damage = verify ? await read() : ''
     return { ...room, condition: damage === '' ? 'sound' : 'damaged', damage }
