@@ -4,7 +4,7 @@ import { type ListOptions, type Order, short } from './decision.ts'
 import { durationsLike } from './duration.ts'
 import { matchOf } from './headings.ts'
 import {
-  addressesAsArtists,
+  addressesInNames,
   divided,
   doubtAboutOrder,
   hasDash,
@@ -88,7 +88,7 @@ export function readLines(text: ListText, options: ListOptions): Reading {
       warnings: [
         ...(isSure ? [] : [doubtAboutOrder(hinted)]),
         ...doubtsAboutNumbers(written, names),
-        ...addressesAsArtists(names.map((name) => divided(name, order).artist)),
+        ...addressesInNames(names.map((name) => divided(name, order))),
       ],
     },
     durations,

@@ -3,7 +3,7 @@ import { most } from './content.ts'
 import { type ListOptions, ListRefused } from './decision.ts'
 import { durationsLike } from './duration.ts'
 import { AUDIO, type M3uEntry, m3uEntries } from './m3u-entries.ts'
-import { addressesAsArtists, divided, hasDash, orderText, type Song } from './names.ts'
+import { addressesInNames, divided, hasDash, orderText, type Song } from './names.ts'
 import {
   doubtsAboutNumbers,
   INSIDE_FILE,
@@ -78,7 +78,7 @@ export async function readPlaylist(text: ListText, options: ListOptions): Promis
       warnings: [
         ...warnings,
         ...doubtsAboutNumbers(names(sample), names(named)),
-        ...addressesAsArtists(named.map((entry) => songOf(entry).artist)),
+        ...addressesInNames(named.map((entry) => songOf(entry))),
       ],
     },
     durations,

@@ -12,7 +12,7 @@ import {
 import { guessedOptions, missingColumns } from './guesses.ts'
 import { isForeignHeading, matchOf, unitIn } from './headings.ts'
 import { type Layout, usualWidth } from './layout.ts'
-import { addressesAsArtists, divided, hasDash, orderText } from './names.ts'
+import { addressesInNames, divided, hasDash, orderText } from './names.ts'
 import { isRowInOneCell, ROW_IN_ONE_CELL, rowsInOneCell } from './row-in-one-cell.ts'
 import {
   columnName,
@@ -57,10 +57,14 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
     }
   }
   const ids = indexes.id ?? headings.findIndex((heading) => matchOf(heading, 'id') !== null)
-  const artists =
+  const titles = valuesAt(sample, indexes.title)
+  const names =
     order === null
-      ? valuesAt(sample, indexes.artist)
-      : valuesAt(sample, indexes.title).map((name) => divided(name, order).artist)
+      ? [
+          ...valuesAt(sample, indexes.artist).map((artist) => ({ artist })),
+          ...titles.map((title) => ({ title })),
+        ]
+      : titles.map((name) => divided(name, order))
   const leftOut = unused(sample, indexes).map((at) => headings[at] || `column ${at + 1}`)
   return {
     decision: {
@@ -84,7 +88,7 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
         ...doubtsAbout(layout, sample, indexes, options),
         ...doubts,
         ...rowsInOneCell(rows, headings),
-        ...addressesAsArtists(artists),
+        ...addressesInNames(names),
         ...missingColumns(sample, indexes, options),
         ...(durations.isNative ? warningsAbout(valuesAt(sample, indexes.duration)) : []),
       ],

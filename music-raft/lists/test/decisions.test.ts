@@ -264,6 +264,24 @@ test('playlist import: an artist that is a web address is read as it stands, wit
   )
 })
 
+test('playlist import: a link after a song stays in its title, with a warning', async () => {
+  for (const link of ['https://video.example/a', '(www.video.example)', 'video.example/a']) {
+    for (const list of [
+      `Me - Blue ${link}`,
+      `title,artist\nBlue ${link},Me`,
+      m3u(`#EXTINF:0,Me - Blue ${link}`, 'a.mp3'),
+    ]) {
+      assert.deepEqual(await songs(list), [`Blue ${link} / Me / 0`])
+      const { warnings } = (await open(list)).decision
+      assert.match(warnings.map(adviceText).join(), /a title holds a web address.*video/, list)
+    }
+  }
+  assert.equal(
+    await adviceOn('title,artist\nBlue Pt.1/2,Me\nRed w/ You,Me\nAwww.Yes,Me'),
+    undefined,
+  )
+})
+
 test('playlist import: options that specify the columns or the artist/title order override auto-detection', async () => {
   const list = 'Party\nid,title,artist,Len,Who\n7,Me,Blue,225,You\n'
   assert.deepEqual(await read(list, { title: 'ARTIST', artist: 2, id: 'who' }), [`You: ${BLUE}`])
