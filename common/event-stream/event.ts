@@ -78,5 +78,6 @@ const MAX_TEXT_LENGTH = 256
 
 /** Shortens a text, so that an event never becomes too long. */
 export function truncate(text: string): string {
-  return text.length <= MAX_TEXT_LENGTH ? text : `${text.slice(0, MAX_TEXT_LENGTH - 1)}…`
+  // In V8, a slice keeps the whole text alive, also inside a concatenation. `join` copies the characters.
+  return text.length <= MAX_TEXT_LENGTH ? text : [text.slice(0, MAX_TEXT_LENGTH - 1), '…'].join('')
 }
