@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -83,6 +83,28 @@ describe('log files', { concurrency: true }, () => {
     }
     assert.equal(said.length, 1)
     assert.match(said[0] ?? '', /^Lines are missing in .*logs: /)
+  })
+
+  test('only their owner can read the files, also those of an earlier version and after one is full', {
+    skip: process.platform === 'win32' && 'it has no such modes',
+  }, async () => {
+    const { data, current, older, written, has } = await open()
+    await mkdir(logsIn(data))
+    for (const path of [current, older]) await writeFile(path, '', { mode: 0o644 })
+    for (const line of ['first', 'x'.repeat(MAX_LOG_BYTES - 1)]) {
+      await written(line)
+      await has(line.slice(0, 5))
+      for (const path of [current, older]) assert.equal((await stat(path)).mode & 0o777, 0o600)
+    }
+  })
+
+  test('as many lines wait for the disk as two files hold, and further ones are dropped', async () => {
+    const { current, older, written, has } = await open()
+    const full = (letter: string) => letter.repeat(MAX_LOG_BYTES - 1)
+    await written(full('x'), full('y'), 'one too many')
+    await has('y\n')
+    assert.ok((await readFile(older, 'utf8')) === `${full('x')}\n`)
+    assert.ok((await readFile(current, 'utf8')) === `${full('y')}\n`)
   })
 
   test('deleting the logs of some nodes leaves all other files', async () => {

@@ -1,5 +1,5 @@
 import { constants } from 'node:fs'
-import { mkdir, open, rename, rm, rmdir, stat } from 'node:fs/promises'
+import { chmod, lstat, mkdir, open, rename, rm, rmdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errnoOf } from '../../common/disk/storage-errors.ts'
@@ -16,6 +16,8 @@ const RETRY_MS = 1000
 const CLOSE_TIMEOUT_MS = 1000
 /** Without O_NONBLOCK, a named pipe in place of the file would block. */
 const APPEND = constants.O_WRONLY | constants.O_APPEND | constants.O_NONBLOCK
+/** Like the files of the nodes, because the lines name pictures and songs. */
+const OWNER_ONLY = 0o600
 
 export function logsIn(data: string): string {
   return join(data, 'logs')
@@ -130,6 +132,8 @@ export class LogFiles {
     const [current, older] = logFilesOf(this.#data, node)
     // Not recursive, so that a data folder that has gone is not made again. If this fails, so does the write.
     if (mayCreate) await mkdir(logsIn(this.#data)).catch(() => undefined)
+    if (mayCreate)
+      for (const path of [current, older]) await makePrivate(path).catch(() => undefined)
     let rest = await appendWhatFits(current, lines, mayCreate)
     while (rest.length > 0) {
       await rename(current, older)
@@ -138,9 +142,14 @@ export class LogFiles {
   }
 }
 
+/** Version 1.2.0 let all users read its files. What a link leads to is not ours to change. */
+async function makePrivate(path: string): Promise<void> {
+  if ((await lstat(path)).isFile()) await chmod(path, OWNER_ONLY)
+}
+
 /** Appends whole lines, and returns those for which the file has no room. */
 async function appendWhatFits(path: string, lines: Buffer, mayCreate: boolean): Promise<Buffer> {
-  await using file = await open(path, mayCreate ? APPEND | constants.O_CREAT : APPEND)
+  await using file = await open(path, mayCreate ? APPEND | constants.O_CREAT : APPEND, OWNER_ONLY)
   const room = Math.max(0, MAX_LOG_BYTES - (await file.stat()).size)
   const end = lines.subarray(0, room).lastIndexOf('\n') + 1
   await file.appendFile(lines.subarray(0, end))
