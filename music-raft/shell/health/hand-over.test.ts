@@ -5,7 +5,7 @@ import { ids } from '../../raft/test/build.ts'
 import type { Cluster } from '../../raft/test/cluster.ts'
 import { JudgedCluster, SETTINGS } from '../test/judged-cluster.ts'
 import { FactCollector } from './facts.ts'
-import { transferOf } from './hand-over.ts'
+import { leaderInputs, transferOf } from './hand-over.ts'
 import { troubleOf } from './overdue.ts'
 
 const FIT = { isDiskFull: false, hasDiverged: false, pausedMs: 0, displacedMs: 0 }
@@ -210,5 +210,36 @@ describe('backoff between automatic leadership transfers', () => {
     cluster.savingTicks.set(leader.id, 50)
     cluster.tick()
     assert.equal(leader.status.role, 'follower')
+  })
+})
+
+describe('a leader whose own disk lacks an entry that the followers have committed', () => {
+  /** Node 1 follows `earlierLeaders`, leads for `calmTicks`, and gets an entry that the followers store after `commitTicks`. */
+  function handsOver({ commitTicks = 1, earlierLeaders = [] as NodeId[], calmTicks = 0 }): boolean {
+    const { raft } = led(3).facts(1)
+    const collector = new FactCollector(SETTINGS)
+    for (const leaderId of [null, ...earlierLeaders, 1]) collector.collect({ ...raft, leaderId })
+    const lastIndex = raft.lastIndex + 1
+    return ids(100).some((tick) => {
+      const commitIndex = tick > commitTicks ? lastIndex : raft.commitIndex
+      const facts = collector.collect({
+        ...raft,
+        tick: raft.tick + calmTicks + tick,
+        lastIndex,
+        commitIndex,
+      })
+      return leaderInputs(facts, 0).some(({ kind }) => kind === 'handOver')
+    })
+  }
+
+  test('it hands over only if the followers stored the entry within an election timeout', () => {
+    assert(handsOver({ commitTicks: SETTINGS.electionTimeoutMinTicks }))
+    assert(!handsOver({ commitTicks: SETTINGS.electionTimeoutMinTicks + 1 }))
+  })
+
+  test('it stays for a minute after two changes of the leader, because the disks may stall in turn', () => {
+    assert(handsOver({ earlierLeaders: [2] }))
+    assert(!handsOver({ earlierLeaders: [3, 2], calmTicks: 499 }))
+    assert(handsOver({ earlierLeaders: [3, 2], calmTicks: 500 }))
   })
 })
