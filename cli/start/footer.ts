@@ -16,6 +16,7 @@ export function statusOf(
   nodes: readonly KeyedNode[],
   { counts, showsAll }: Pick<LogView, 'counts' | 'showsAll'>,
   hasKeys: boolean,
+  typeErrors = 0,
 ): Pick<Footer, 'heading' | 'cells'> {
   const leader = leaderAmong(nodes.map(({ process }) => process))
   const leads =
@@ -25,6 +26,7 @@ export function statusOf(
   const does = !hasKeys ? 'hidden:' : showsAll ? 'h hides' : 'h shows'
   return {
     heading: [
+      ...(typeErrors === 0 ? [] : [`${typeErrors} type error${typeErrors === 1 ? '' : 's'}`]),
       ...(hasRaft ? [leads] : []),
       `${does} ${heartbeats}${counts.housekeeping} housekeeping`,
       ...(hasKeys ? ['digits kill, start'] : []),

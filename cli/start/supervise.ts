@@ -45,6 +45,8 @@ export interface Running {
   readonly say: (text: string) => void
   /** Restarts the nodes of some programs, except those that somebody has killed or stopped. Resolves with their names. */
   readonly restart: (isChanged: (main: string) => boolean, why: string) => Promise<string[]>
+  /** Keeps their number in the footer, because the errors themselves scroll away. */
+  readonly showTypeErrors: (count: number) => void
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
@@ -200,15 +202,19 @@ export async function supervise({
     if (current !== warning) say(current ?? `The room is at ${room} again.`)
     warning = current
   }
+  let typeErrors = 0
+  const showTypeErrors = (count: number): void => {
+    typeErrors = count
+  }
   const pinFooter = (): void => {
     const sentences = [warning ?? [], `${pages} Ctrl-C stops all.`, invitation].flat()
-    screen.pin({ ...statusOf(served, view, hasKeys), sentences, picture })
+    screen.pin({ ...statusOf(served, view, hasKeys, typeErrors), sentences, picture })
   }
   checkAddress()
   pinFooter()
   const checking = room === null ? undefined : setInterval(checkAddress, ADDRESS_CHECK_MS)
   const pinning = screen.isTerminal ? setInterval(pinFooter, FOOTER_INTERVAL_MS) : undefined
-  void startInTurn().then(() => follow?.({ say: sayLines, restart }))
+  void startInTurn().then(() => follow?.({ say: sayLines, restart, showTypeErrors }))
 
   const why = await stopRequested
   stopping.abort()

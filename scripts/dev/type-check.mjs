@@ -8,11 +8,12 @@ const TIMEOUT_MS = 300_000
 
 /** Checks the types of a project while the nodes run, and shows the errors. */
 export class TypeCheck {
+  /** @type {string[]} The first line of each error that the last check has found. */
+  errors = []
   #project
   #say
   #isWanted = false
   #runs = false
-  #hadErrors = false
 
   /**
    * @param {string} project its tsconfig
@@ -31,19 +32,19 @@ export class TypeCheck {
     let lines = []
     while (this.#isWanted) {
       this.#isWanted = false
-      lines = await this.#errors()
+      lines = await this.#compile()
     }
     this.#runs = false
     if (lines.length > 0) {
       const more = lines.length > MAX_LINES ? ['… npm run check lists all.'] : []
       const heading = 'Type errors. The code runs all the same:'
       this.#say([heading, ...lines.slice(0, MAX_LINES), ...more].join('\n'))
-    } else if (this.#hadErrors) this.#say(`No more type errors in ${this.#project}.`)
-    this.#hadErrors = lines.length > 0
+    } else if (this.errors.length > 0) this.#say(`No more type errors in ${this.#project}.`)
+    this.errors = lines.filter((line) => /^(?:\S.*)?error TS\d+/.test(line))
   }
 
   /** @returns {Promise<string[]>} */
-  #errors() {
+  #compile() {
     const memo = join(root, 'node_modules/.cache', `${this.#project}.tsbuildinfo`)
     const options = ['--noEmit', '--incremental', '--tsBuildInfoFile', memo, '--pretty', 'false']
     return new Promise((resolve) => {

@@ -45,11 +45,16 @@ export async function buildFirst() {
  * Never resolves.
  * @param {import('../../cli/start/supervise.ts').Running} running
  */
-export async function follow({ say, restart }) {
+export async function follow({ say, restart, showTypeErrors }) {
   const ofNodes = new TypeCheck('tsconfig.build.json', say)
   const ofPages = new TypeCheck('tsconfig.web.json', say)
+  const check = async (types) => {
+    await types.request()
+    // Nodes and pages share some files.
+    showTypeErrors(new Set([...ofNodes.errors, ...ofPages.errors]).size)
+  }
   say('Save a source file: the nodes that run it restart with their data, and pages reload.')
-  void ofNodes.request()
+  void check(ofNodes).then(() => check(ofPages))
   /** What was saved since the last build that succeeded. */
   const saved = new Set()
   for (;;) {
@@ -58,8 +63,9 @@ export async function follow({ say, restart }) {
       const paths = [...saved]
       await updateNodes(paths, say, restart)
       saved.clear()
-      if (paths.some((path) => !path.includes('/web/'))) void ofNodes.request()
-      if (await updatePages(paths, say)) void ofPages.request()
+      if (paths.some((path) => !path.includes('/web/')) || ofNodes.errors.length > 0)
+        void check(ofNodes)
+      if ((await updatePages(paths, say)) || ofPages.errors.length > 0) void check(ofPages)
     } catch (error) {
       say(`The build failed, so the nodes keep the code that they have:\n${error.message}`)
     }
