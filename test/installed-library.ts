@@ -36,14 +36,21 @@ export async function tryLibrary(user: OrdinaryUser): Promise<void> {
     program = program.replace(`:700${at + 1}'`, `:${port}'`)
   }
   const write = (name: string, content: string) => writeFile(join(user.folder, name), content)
-  await write('typed.mts', program)
+  const [typed = '', plain = ''] = [
+    ...manual.matchAll(/as `(\S+)`[^`]*(?:`m`[^`]*)?`node \1 1`/g),
+  ].map(([, file]) => file)
+  assert(typed !== '' && plain !== '', 'the manual names both files and their commands')
+  // npm 11 writes this type by default.
+  await user.run('sh', '-c', 'npm init -y && npm pkg set type=commonjs')
+  await write(typed, program)
   await write('types.mts', program + TYPES)
-  await write('plain.mjs', program.replace('<string, number>', '').replace(': { key: string }', ''))
-  await compile(user)
+  await write(plain, program.replace('<string, number>', '').replace(': { key: string }', ''))
+  await compile(user, typed)
 
   // The second run finds the data of the first.
-  assert.equal(await runThree(user, 'plain.mjs'), 3)
-  assert.equal(await runThree(user, 'typed.mjs'), 6)
+  assert.equal(await runThree(user, plain), 3)
+  const stripsTypes = Boolean(Reflect.get(process.features, 'typescript'))
+  assert.equal(await runThree(user, stripsTypes ? typed : `out/${plain}`), 6)
 
   const paths = ['package.json', 'protos/queue.proto', 'examples/key-value/server.mjs']
   const script = `
@@ -54,8 +61,18 @@ export async function tryLibrary(user: OrdinaryUser): Promise<void> {
 }
 
 /** The declarations of all packages are checked too. The compiler is ours, which the user may not be allowed to read. */
-async function compile({ folder }: OrdinaryUser): Promise<void> {
-  const words = ['--strict', '--module', 'nodenext', '--target', 'es2022', 'typed.mts', 'types.mts']
+async function compile({ folder }: OrdinaryUser, file: string): Promise<void> {
+  const words = [
+    '--strict',
+    '--module',
+    'nodenext',
+    '--target',
+    'es2022',
+    '--outDir',
+    'out',
+    file,
+    'types.mts',
+  ]
   const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')
   const { status, stdout } = spawnSync(process.execPath, [compiler, ...words], { cwd: folder })
   assert.deepEqual([String(stdout), status], ['', 0])
