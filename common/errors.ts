@@ -1,5 +1,6 @@
 import { status } from '@grpc/grpc-js'
 import type { Logger } from './process/logger.ts'
+import { RUN_DOCTOR } from './run-doctor.ts'
 
 /**
  * All errors that a client can get: the code, the gRPC status and HTTP status that go with it, and a sentence that says
@@ -176,7 +177,7 @@ export const catalogue = {
   DATA_DIR_LOST: row(
     status.UNAVAILABLE,
     503,
-    'The data directory of this node was moved, replaced or deleted, so it takes no writes. Do not stop it: its last writes may be only in its memory. Put the directory back, or make a backup. Run: votelab doctor',
+    `The data directory of this node, or its log, was moved, replaced or deleted, so it takes no writes. Do not stop it: its last writes may be only in its memory. Put the original back, or make a backup. ${RUN_DOCTOR}`,
   ),
   NO_LEADER: row(status.UNAVAILABLE, 503, 'No Leader Elected Yet'),
   NOT_LEADER: row(

@@ -1,50 +1,21 @@
-// The data directory of each kind of running node is moved to another disk, renamed, deleted or emptied.
+// The data directory of each kind of running node is moved to another disk, renamed, deleted or emptied, or its log is replaced.
 import assert from 'node:assert/strict'
-import { cpSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs'
-import { join } from 'node:path'
+import { renameSync } from 'node:fs'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { exampleMachine } from '../music-raft/library/test/example.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from '../music-raft/test/cluster.ts'
 import { Cluster } from '../music-raft/test/library/cluster.ts'
 import { NO_VOTE_TIMEOUT, PictureCluster } from '../picture-2pc/test/cluster.ts'
+import { ACCIDENTS } from './accidents.ts'
 import { type Child, eventually } from './child.ts'
 import { needsShell } from './needs.ts'
 
-const FOUND = /is lost, so this node is not ready · .*Do not stop it.*votelab doctor/
+const FOUND =
+  /is lost, so this node is not ready · .*Do not stop it.*votelab doctor.*npm run doctor/
 const REFUSED = /was moved, replaced or deleted/
 const directoryOf = (child: Child): string => child.environment['DATA_DIR'] ?? assert.fail()
 
-/** A running node may add or remove a file after `act` has listed its directory. Then `act` begins again. */
-function besideNode(act: () => void): void {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      act()
-      return
-    } catch (error) {
-      if (attempt === 10 || !/ENOTEMPTY|ENOENT/.test(String(error))) throw error
-    }
-  }
-}
-
-const remove = (path: string): void =>
-  besideNode(() => rmSync(path, { recursive: true, force: true }))
-
-const ACCIDENTS = {
-  'copied, deleted and linked': (path: string) => {
-    besideNode(() => {
-      remove(`${path}-copy`)
-      cpSync(path, `${path}-copy`, { recursive: true, filter: (it) => !it.endsWith('.tmp') })
-    })
-    remove(path)
-    symlinkSync(`${path}-copy`, path)
-  },
-  renamed: (path: string) => renameSync(path, `${path}-away`),
-  deleted: remove,
-  emptied: (path: string) => {
-    for (const name of readdirSync(path)) remove(join(path, name))
-  },
-}
 const putBack = (child: Child): void => renameSync(`${directoryOf(child)}-away`, directoryOf(child))
 
 async function displace(children: readonly Child[], accident = ACCIDENTS.renamed): Promise<void> {
@@ -177,6 +148,15 @@ describe('a running node whose data directory is displaced', { skip: needsShell 
     putBack(coordinator)
     await cluster.ready()
     assert.equal((await cluster.deleteEverywhere('a')).body['status'], 'COMMITTED')
+  })
+
+  test('a node of the library whose log is replaced by its copy refuses writes, and makes a backup', async (context) => {
+    const cluster = await Cluster.start(context, await exampleMachine(), 1)
+    const [node, { dataDir }] = [cluster.node(1), cluster.options(1)]
+    ACCIDENTS['log replaced by its copy'](dataDir)
+    await cluster.logs(/^1 error .* is lost/)
+    await assert.rejects(node.write('put', { key: 'a', value: '1' }), REFUSED)
+    await node.backup(`${dataDir}.backup`)
   })
 
   test('a node of the library refuses writes, says why, serves reads, and goes on when its directory is back', async (context) => {

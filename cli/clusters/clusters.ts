@@ -168,7 +168,21 @@ export function possibleMembers({ members, joiner }: Cluster): readonly Member[]
     : [...members, joiner]
 }
 
+/** The members of a cluster, also one that `start` runs although its folder is lost. `supervised`: what `start` lists. */
+export function presentMembers(
+  cluster: Cluster,
+  supervised: readonly { readonly name: string }[] | null,
+): readonly Member[] {
+  const present = [...cluster.members, ...(supervised ?? [])].map(({ name }) => name)
+  return possibleMembers(cluster).filter(({ name }) => present.includes(name))
+}
+
 /** The value of QUEUE_ENDPOINTS for these music nodes. */
 export function endpointsOf(members: readonly Member[], host: string): string {
   return members.map(({ ports }) => `${reachable(host)}:${ports['gRPC']}`).join(',')
+}
+
+/** Where the other music nodes reach this one. */
+export function peerAddressOf({ ports }: Member, host: string): string {
+  return `${reachable(host)}:${ports['peers']}`
 }

@@ -1,5 +1,6 @@
+import assert from 'node:assert/strict'
 import { main } from '../../music-raft/client/main.ts'
-import { clusters, endpointsOf } from '../clusters/clusters.ts'
+import { clusters, endpointsOf, peerAddressOf, presentMembers } from '../clusters/clusters.ts'
 import type { Directories } from '../clusters/directories.ts'
 import { hasPortMap } from '../clusters/port-map.ts'
 import { askControl } from '../processes/control.ts'
@@ -18,12 +19,19 @@ export async function client(
   if (environment['TLS_CERT'] === undefined) {
     Object.assign(environment, readTlsSetup(certificates)?.env('client'))
   }
-  const { control, members = [], joiner } = clusters(data)['raft'] ?? {}
-  const running = control && (await askControl(control, 'GET', '/nodes'))
+  const { raft } = clusters(data)
+  assert(raft?.joiner !== undefined)
+  const { control, joiner } = raft
+  const running = await askControl(control, 'GET', '/nodes')
+  const members = presentMembers(raft, running)
   const host = running?.[0]?.host ?? '127.0.0.1'
-  const hasSixth = members.some((member) => member.name === joiner?.name)
+  const hasSixth = members.some((member) => member.name === joiner.name)
   if (host !== '127.0.0.1' || hasPortMap(data) || hasSixth) {
     environment['QUEUE_ENDPOINTS'] ||= endpointsOf(members, host)
   }
-  await main(words, environment, name)
+  const addresses = {
+    firstNode: endpointsOf(members.slice(0, 1), host),
+    sixthPeer: peerAddressOf(joiner, host),
+  }
+  await main(words, environment, name, running && addresses)
 }

@@ -56,10 +56,11 @@ NAME: ${known.map(({ name }) => name).join(', ')}`)
   return failed.length === 0 ? 0 : 1
 }
 
-async function show({ control, members }: Cluster, called: CommandFormatter): Promise<void> {
+async function show(cluster: Cluster, called: CommandFormatter): Promise<void> {
+  const { control, members } = cluster
   const found = await findStart(control)
   const states = found?.nodes ?? null
-  for (const { name } of members) {
+  for (const { name } of possibleMembers(cluster)) {
     const state = states?.find((node) => node.name === name)?.state
     if (state !== undefined) console.log(`${name}  ${state}`)
   }

@@ -41,8 +41,9 @@ export async function reset(data: string, { names, dryRun }: ResetOptions): Prom
         : `Nothing was changed. A reset would delete ${nodes.join(', ')} in ${data}.`,
     )
   } else {
-    for (const { control, members } of chosen) {
-      await (names.length === 0 ? stopAll(control) : stopNodes(control, members))
+    for (const cluster of chosen) {
+      const { control } = cluster
+      await (names.length === 0 ? stopAll(control) : stopNodes(control, possibleMembers(cluster)))
     }
     await deleteData(data, chosen, names.length === 0)
   }

@@ -8,7 +8,7 @@ import { FILE_NAMES, unpackedBackup } from '../../common/operator/backup-file.ts
 import { writeBackup } from '../../common/operator/backup-writer.ts'
 import type { Omission } from '../../common/operator/maintenance.ts'
 import { quoted } from '../command-formatter.ts'
-import { AdvisedError, advised, asAdvice } from './advice.ts'
+import { AdvisedError, type AlternativeAdvice, advised, asAdvice } from './advice.ts'
 import { leftoversIn, PartialFile, whyNotWritten, writeOutput } from './backup-target.ts'
 import { CLUSTER_NAMES, type DeployedCluster, type Deployment, enter } from './deployment.ts'
 import { openChecked, verifyBackup } from './read-backup.ts'
@@ -155,20 +155,30 @@ async function* download(job: Job, cluster: DeployedCluster): AsyncGenerator<Buf
     }
   } catch (error) {
     const { advice } = advised(cluster, error, asAdvice(cluster.commands({ do: 'wait' })))
-    const others = job.clusters.filter((each) => each !== cluster)
-    const alternatives = others.map((other) => ({
-      when: `To save only the ${other.kind}`,
-      next: asAdvice(other.again(`backup --cluster ${CLUSTER_NAMES[other.kind]}`)),
-    }))
-    throw new AdvisedError(`${failure} ${messageOf(error)}`, advice, alternatives)
+    throw new AdvisedError(`${failure} ${messageOf(error)}`, advice, withoutIt(job, cluster))
   }
   const damaged = job.omissions.find(({ cause }) => cause === 'damaged')
   if (damaged === undefined || job.skipDamaged) return
   const again = job.isOutput ? [] : cluster.again(`${wordsOf(job, cluster)} --skip-damaged`)
-  throw new AdvisedError(`No backup was made, because it would lack ${damaged.what}.`, [
-    { text: 'To save the rest, add --skip-damaged to the command.' },
-    ...asAdvice(again),
-  ])
+  throw new AdvisedError(
+    `No backup was made, because it would lack ${damaged.what}.`,
+    [{ text: 'To save the rest, add --skip-damaged to the command.' }, ...asAdvice(again)],
+    withoutIt(job, cluster),
+  )
+}
+
+/** The way to save the other half, whose data may be only in memory. */
+function withoutIt(
+  { clusters, file, isOutput }: Job,
+  failed: DeployedCluster,
+): AlternativeAdvice[] {
+  const target = file === undefined || isOutput ? '' : ` ${quoted(file)}`
+  return clusters
+    .filter((other) => other !== failed)
+    .map((other) => ({
+      when: `To save only the ${other.kind}`,
+      next: asAdvice(other.again(`backup --cluster ${CLUSTER_NAMES[other.kind]}${target}`)),
+    }))
 }
 
 function wordsOf({ file, deployment }: Job, { kind }: DeployedCluster): string {

@@ -28,6 +28,7 @@ import type { Terminal } from './terminal.ts'
 
 /** The nodes begin to warn at the same time. */
 const MIN_CERTIFICATE_MS = 30 * 86_400_000
+const NO_CONTACT = ['node-down', 'node-not-answering', 'not-ready', 'no-leader', 'not-examined']
 
 interface AdvisedFinding extends Omit<Finding, 'next' | 'alternatives'> {
   readonly next: readonly Advice[]
@@ -118,7 +119,11 @@ async function examine(
   if (unaware.length > 0) return [needsRestart(cluster, unaware)]
   const findings = await unfinishedRestore(nodes)
   if (findings.length === 0) {
-    findings.push(...expiringCertificates(nodes), ...(await diagnose(cluster, terminal, verify)))
+    const found = await diagnose(cluster, terminal, verify)
+    findings.push(
+      ...expiringCertificates(nodes),
+      ...found.filter((it) => !followsFromExpiry(it, nodes)),
+    )
   }
   findings.unshift(...(await filesOfRoot(nodes, findings)))
   findings.push(...(await keptContent(nodes)))
@@ -221,6 +226,14 @@ function expiringCertificates(all: readonly InventoryNode[]): Finding[] {
   return [
     { severity: 'fault', code: 'certificate-expires', nodes, text, next: [{ do: 'certificates' }] },
   ]
+}
+
+/** Nobody can talk to a running node whose certificate has expired, and the network is not to blame for that. */
+function followsFromExpiry({ code, nodes }: Finding, all: readonly InventoryNode[]): boolean {
+  const expired = all.filter(({ env }) => expiryOf(env?.['TLS_CERT']) < Date.now())
+  const isExplained = (node: string) =>
+    expired.some(({ name, hasProcess }) => name === node && hasProcess !== false)
+  return expired.length > 0 && NO_CONTACT.includes(code) && nodes.every(isExplained)
 }
 
 /** A file that cannot be read is reported when it is used. */

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { isInUse } from '../../common/disk/in-use.ts'
 import { KINDS, type Kind } from '../../common/operator/backup-file.ts'
 import type { InventoryNode } from '../../common/operator/maintenance.ts'
-import { clusters, type Member, reachable } from '../clusters/clusters.ts'
+import { clusters, type Member, presentMembers, reachable } from '../clusters/clusters.ts'
 import { listens } from '../clusters/ports.ts'
 import { addressOf, chosenOf } from '../clusters/preflight.ts'
 import {
@@ -48,9 +48,13 @@ async function processCluster(
   const found = await findStart(control)
   const supervised = found?.nodes ?? null
   const host = supervised?.[0]?.host ?? (await addressOf(environment['HOST'] || '127.0.0.1'))
-  const { members } = described(host)
+  const members = presentMembers(described(host), supervised)
   const usage = supervised === null ? await usageOf(data, members) : 'here'
-  const nodeOf = async (member: Member, status?: NodeStatus): Promise<InventoryNode> => {
+  const nodeOf = async (
+    member: Member,
+    listed: readonly NodeStatus[] | null,
+  ): Promise<InventoryNode> => {
+    const status = listed?.find((node) => node.name === member.name)
     const { gRPC, HTTP, HTTPS } = member.ports
     const web = HTTP ?? HTTPS
     const folder = join(data, member.name)
@@ -62,7 +66,7 @@ async function processCluster(
       exitCode: await exitCodeOf(folder, status),
       ...(status?.faults && { faults: status.faults }),
       // Somebody may have started by hand a node that `start` knows as dead.
-      ...(status && { hasProcess: status.state !== 'dead' || (await isInUse(folder)) }),
+      ...(listed && { hasProcess: isAlive(member.name, listed) || (await isInUse(folder)) }),
     }
   }
   const start = (nodes: readonly string[]) =>
@@ -82,14 +86,7 @@ async function processCluster(
     whereItRuns: whereItRuns(control, found),
     nodes: async () => {
       const now = await states()
-      return Promise.all(
-        members.map((each) =>
-          nodeOf(
-            each,
-            now?.find((node) => node.name === each.name),
-          ),
-        ),
-      )
+      return Promise.all(members.map((each) => nodeOf(each, now)))
     },
     again: (words) => [called(words)],
     erase: [called(`reset --cluster ${name}`)],
@@ -120,10 +117,10 @@ async function processCluster(
           members.filter((member) => nodes.includes(member.name)),
         ),
       start: async (nodes) => {
-        const dead = async () =>
-          ((await states()) ?? [])
-            .filter((node) => nodes.includes(node.name) && node.state === 'dead')
-            .map((node) => node.name)
+        const dead = async () => {
+          const listed = (await states()) ?? []
+          return nodes.filter((node) => !isAlive(node, listed))
+        }
         await Promise.all(
           (await dead()).map((node) => askControl(control, 'POST', `/nodes/${node}/start`)),
         )
@@ -131,6 +128,11 @@ async function processCluster(
       },
     },
   }
+}
+
+/** `start` does not list a sixth node that has neither a process nor a folder. */
+function isAlive(node: string, listed: readonly NodeStatus[]): boolean {
+  return listed.some(({ name, state }) => name === node && state !== 'dead')
 }
 
 /** An exit code says nothing about a disk that has been repaired, restored or replaced since. */

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { messageOf } from '../../common/errors.ts'
+import type { StatusReply__Output } from '../../protos/types/admin/StatusReply.ts'
 import type { CommandFormatter } from '../command-formatter.ts'
 import { NodeProcess, type NodeProcessOptions } from '../processes/node-process.ts'
 
@@ -26,6 +27,8 @@ interface Supervisor {
 /** For each of the two steps of a join. `nodes start` waits for both. */
 const STEP_TIMEOUT = '20s'
 const CLIENT_TIMEOUT_MS = 60_000
+/** How the commands begin that the client advises. */
+const MEMBER_COMMAND = 'music-queue member'
 
 /**
  * The sixth music node. Whoever starts it also adds it to the cluster, with the same command as under Compose. A new
@@ -58,19 +61,25 @@ export class JoiningNode extends NodeProcess {
   async #join(): Promise<void> {
     const { id, address } = this.#joining
     const { say, called } = this.#supervisor
-    const add = ['member', 'add', String(id), address, '--voter']
+    const words = (at: string) => ['member', 'add', String(id), at, '--voter']
+    const add = (at: string) => this.#client(['--timeout', STEP_TIMEOUT, ...words(at)])
     try {
-      const known: { readonly members: readonly { id: number; voter: boolean }[] } = JSON.parse(
+      const { members }: Pick<StatusReply__Output, 'members'> = JSON.parse(
         await this.#client(['--json', 'members']),
       )
-      if (known.members.some((member) => member.id === id && member.voter)) return
-      await this.#client(['--timeout', STEP_TIMEOUT, ...add])
+      const stored = members.find((member) => member.id === id)
+      if (stored?.voter) return
+      if (stored === undefined || stored.address === address) await add(address)
+      // The stored address may be another name for the right one. If it is not, the second refusal says what to do.
+      else await add(stored.address).catch(() => add(address))
       say(`${this.name} has joined the cluster, and votes.`)
     } catch (error) {
       const { stderr = '' } = error as { readonly stderr?: string }
       const why = stderr.trim().split('\n').at(-1) || messageOf(error)
       throw new Error(
-        `${this.name} has not joined (${why}). To try again: ${called(`client ${add.join(' ')}`)}`,
+        why.includes(MEMBER_COMMAND)
+          ? `${this.name} has not joined. ${why.replaceAll(MEMBER_COMMAND, () => called('client member'))}`
+          : `${this.name} has not joined (${why}). To try again: ${called(`client ${words(address).join(' ')}`)}`,
       )
     }
   }

@@ -8,8 +8,8 @@ import {
   endpointsOf,
   gatewayPort,
   type Member,
+  peerAddressOf,
   possibleMembers,
-  reachable,
 } from '../clusters/clusters.ts'
 import type { Directories } from '../clusters/directories.ts'
 import { addressOf, chosenOf, preflight } from '../clusters/preflight.ts'
@@ -90,7 +90,7 @@ export async function start(
     if (joiner === undefined) return []
     const joining = {
       id: Number(joiner.env['NODE_ID']),
-      address: `${reachable(host)}:${joiner.ports['peers']}`,
+      address: peerAddressOf(joiner, host),
       folder: join(data, joiner.name),
       client: join(BUILD, 'music-raft/client/cli.js'),
       env: {

@@ -1,13 +1,14 @@
 import { loadConfigOrExit } from '../../common/process/lifecycle.ts'
 import { writerTo } from './output.ts'
 import { run } from './program.ts'
-import type { Terminal } from './terminal.ts'
+import type { LocalAddresses, Terminal } from './terminal.ts'
 
 /** Runs a command line in this process, and ends the process. `name` is how people call the program. */
 export async function main(
   words: readonly string[],
   environment: NodeJS.ProcessEnv,
   name: string,
+  local: LocalAddresses | null = null,
 ): Promise<never> {
   const stop = new AbortController()
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => stop.abort())
@@ -21,7 +22,7 @@ export async function main(
     signal: stop.signal,
   }
   const settings = loadConfigOrExit(process, () => environment)
-  const code = await run(words, settings, terminal, name)
+  const code = await run(words, settings, terminal, name, local)
   // grpc-js cannot close a socket that is still connecting. If its machine is gone, it would keep this process alive
   // for minutes. Standard output is written by now.
   await new Promise((resolve) => process.stderr.write('', resolve))

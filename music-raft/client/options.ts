@@ -68,7 +68,9 @@ export function column(text: string): string | number {
 /** The address at which other nodes reach a node. */
 export function address(text: string): string {
   if (!/^(\[[0-9A-Fa-f:.]+\]|[0-9A-Za-z._-]+):\d{1,5}$/.test(text)) {
-    throw new InvalidArgumentError('it must be host:port, for example raft-node6:50050.')
+    throw new InvalidArgumentError(
+      'it must be host:port, like the addresses that the command members lists.',
+    )
   }
   return text
 }

@@ -1,25 +1,31 @@
 import { Command, CommanderError, Option } from 'commander'
 import { createLogger } from '../../common/process/logger.ts'
 import type { ClientOptions, RequestIdentity } from './client.ts'
-import { addClusterCommands } from './commands/cluster.ts'
+import { addClusterCommands, type Caller } from './commands/cluster.ts'
 import { addQueueCommands } from './commands/queue.ts'
 import { DEFAULT_ENDPOINTS, parseEndpoints } from './endpoints.ts'
 import { clientId, duration, type GlobalOptions, wholeNumber } from './options.ts'
 import { OutputFailed } from './output.ts'
 import { inSession, type Perform } from './session.ts'
 import { visible } from './table.ts'
-import { type Environment, EXIT, type Terminal, UsageError } from './terminal.ts'
+import {
+  type Environment,
+  EXIT,
+  type LocalAddresses,
+  type Terminal,
+  UsageError,
+} from './terminal.ts'
 import { refuseOptionsTakenByNpm } from './under-npm.ts'
 
 /** The longest response that is printed. A track with the longest texts is shorter. */
 const MAX_SHOWN = 4000
 
-const EXAMPLES = `
+const examples = (local: LocalAddresses | null) => `
 Examples:
   music-queue add --id 123 --title "Retry" --artist "Me" --duration 100
   music-queue vote --id 123 --up true
   music-queue queue --json
-  music-queue --endpoints localhost:15051 play        through the gateway
+  music-queue --endpoints ${local?.firstNode ?? 'localhost:15051'} play        through ${local ? 'one node' : 'the gateway of Compose'}
   music-queue status
   music-queue load tracks.csv
 
@@ -32,6 +38,7 @@ export async function run(
   environment: Environment,
   terminal: Terminal,
   name = 'music-queue',
+  local: LocalAddresses | null = null,
 ): Promise<number> {
   let exit: number = EXIT.done
   const perform: Perform = async (command, work, silent) => {
@@ -41,7 +48,7 @@ export async function run(
     exit = await inSession(terminal, client, settings, (session) => work(session, options))
   }
   let help = ''
-  const program = createProgram(environment, terminal, perform, (text) => {
+  const program = createProgram(environment, terminal, perform, { name, local }, (text) => {
     help += text.replaceAll('music-queue', name)
   })
   try {
@@ -85,6 +92,7 @@ function createProgram(
   environment: Environment,
   terminal: Terminal,
   perform: Perform,
+  caller: Caller,
   help: (text: string) => void,
 ): Command {
   const program = new Command('music-queue')
@@ -117,13 +125,14 @@ function createProgram(
     .configureHelp({ showGlobalOptions: true })
     .configureOutput({
       writeOut: help,
-      writeErr: (text) => terminal.err(visibleLines(text)),
+      writeErr: (text) =>
+        terminal.err(visibleLines(text.replaceAll('music-queue ', `${caller.name} `))),
     })
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', examples(caller.local))
     .showHelpAfterError('(--help shows what is allowed)')
     .exitOverride()
   addQueueCommands(program, perform, environment)
-  addClusterCommands(program, perform, terminal)
+  addClusterCommands(program, perform, terminal, caller)
   return program
 }
 

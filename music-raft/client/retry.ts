@@ -56,13 +56,16 @@ export class CallFailed extends Error {
   /** `refused`: it took no effect. `unknown`: it may have taken effect, or may still do so. */
   readonly outcome: 'refused' | 'unknown'
   readonly failure: Failure
+  /** What to do after a refusal, or ''. */
+  readonly remedy: string
 
-  constructor(rpc: string, outcome: 'refused' | 'unknown', failure: Failure) {
+  constructor(rpc: string, outcome: 'refused' | 'unknown', failure: Failure, remedy = '') {
     super(failure.message)
     this.name = 'CallFailed'
     this.rpc = rpc
     this.outcome = outcome
     this.failure = failure
+    this.remedy = remedy
   }
 }
 

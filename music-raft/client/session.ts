@@ -86,7 +86,7 @@ const ADMIN_RPCS: ReadonlySet<string> = new Set([
 /** `hasOwnIds`: the user has given the idempotency key, so an earlier command may have used it. */
 async function explain(
   session: Session,
-  { rpc, outcome, failure }: CallFailed,
+  { rpc, outcome, failure, remedy }: CallFailed,
   hasOwnIds: boolean,
 ): Promise<void> {
   const { terminal, json } = session
@@ -112,6 +112,7 @@ async function explain(
     : `${code === '' ? status : code}: ${message}`
   if (outcome === 'refused') {
     terminal.err(`music-queue: ${rpc} had no effect · ${reason}\n`)
+    if (remedy !== '') terminal.err(`${escapeControls(remedy)}\n`)
     if (hasOwnIds) terminal.err('That says nothing about an earlier command with the same ids.\n')
     return
   }

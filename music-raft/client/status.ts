@@ -1,3 +1,4 @@
+import { RUN_DOCTOR } from '../../common/run-doctor.ts'
 import type { StatusReply__Output } from '../../protos/types/admin/StatusReply.ts'
 import type { Cluster } from './cluster.ts'
 import type { Endpoint } from './endpoints.ts'
@@ -91,7 +92,7 @@ export function problemsOf(nodes: readonly NodeStatus[]): string[] {
     .filter(({ lostWriteIndex }) => lostWriteIndex > 0)
     .map(
       ({ id, lostWriteIndex }) =>
-        `acknowledged writes are lost: node ${id} saw entry ${lostWriteIndex} committed, and a later leader did not have it. Run: votelab doctor`,
+        `acknowledged writes are lost: node ${id} saw entry ${lostWriteIndex} committed, and a later leader did not have it. ${RUN_DOCTOR}`,
     )
   return [severalClusters(known), diverged(nodes), ...lost].filter((text) => text !== null)
 }
@@ -104,7 +105,7 @@ function severalClusters(known: readonly StatusReply__Output[]): string | null {
     return `${id} (${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(', ')})`
   })
   const count = ids.length === 2 ? 'two' : ids.length
-  return `the nodes belong to ${count} clusters: ${clusters.join(' and ')}. Run: votelab doctor`
+  return `the nodes belong to ${count} clusters: ${clusters.join(' and ')}. ${RUN_DOCTOR}`
 }
 
 /** Prints one row for each node, also for those that do not respond. */

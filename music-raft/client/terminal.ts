@@ -24,6 +24,13 @@ export interface Environment {
   readonly grpc_proxy?: string | undefined
 }
 
+/** For the examples in the help, if `votelab start` runs the nodes. Otherwise they have the addresses of Compose. */
+export interface LocalAddresses {
+  readonly firstNode: string
+  /** Where the other nodes reach a sixth one. */
+  readonly sixthPeer: string
+}
+
 /** Exit codes. They never change, because scripts rely on them. */
 export const EXIT = { done: 0, refused: 1, usage: 2, unknown: 3 } as const
 

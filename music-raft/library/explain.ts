@@ -1,9 +1,10 @@
 import { CodedError, messageOf } from '../../common/errors.ts'
+import { RUN_DOCTOR } from '../../common/run-doctor.ts'
 import { REFUSAL_TEXT } from '../shell/requests/errors.ts'
 import { Refused } from '../shell/requests/pending-requests.ts'
 
 /** The shell words its messages for the servers of this project, which have settings and a command line. */
-const TERMS: readonly (readonly [RegExp, string])[] = [
+const TERMS: readonly (readonly [RegExp | string, string])[] = [
   [/\bDATA_DIR\b/g, 'dataDir'],
   [/\bNODE_ID\b/g, 'id'],
   [/\bPEERS\b/g, 'peers'],
@@ -11,12 +12,12 @@ const TERMS: readonly (readonly [RegExp, string])[] = [
   [/\bTLS_CERT\b/g, 'tls.certFile'],
   [/\bTLS_KEY\b/g, 'tls.keyFile'],
   [/\bTLS_CA\b/g, 'tls.caFile'],
-  [/ Run: votelab doctor/g, ''],
+  [` ${RUN_DOCTOR}`, ''],
 ]
 
 /** A message of the shell, in the terms of the library's options. */
 export function reworded(text: string): string {
-  return TERMS.reduce((result, [term, ours]) => result.replace(term, ours), text)
+  return TERMS.reduce((result, [term, ours]) => result.replaceAll(term, ours), text)
 }
 
 const REFUSALS: Partial<Record<Refused['reason'], string>> = {

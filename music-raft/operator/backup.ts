@@ -3,8 +3,9 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf } from '../../common/errors.ts'
 import { type Inventory, Refusal } from '../../common/operator/maintenance.ts'
-import { assess, type Holder } from './assessment.ts'
+import { type Assessment, assess, type Holder } from './assessment.ts'
 import { httpGet } from './http-get.ts'
+import { repairStep } from './plan.ts'
 import { askNodes } from './survey.ts'
 
 /** A backup waits this long for an election. */
@@ -15,7 +16,34 @@ const IDLE_TIMEOUT_MS = 30_000
 
 /** See `Maintenance.backup`. The leader first confirms that its state holds all that was acknowledged. */
 export async function backup(inventory: Inventory): Promise<Readable> {
-  const { name } = await findLeader(inventory)
+  const until = performance.now() + ELECTION_TIMEOUT_MS
+  for (;;) {
+    const state = assess(await askNodes(inventory))
+    const leader = leaderIn(state)
+    const file = leader === undefined ? null : await download(inventory, leader)
+    if (file !== null) return file
+    if (performance.now() > until) throw noLeader(state)
+    await sleep(POLL_MS)
+  }
+}
+
+/** It need not be ready: a leader without its data directory still serves reads. Throws Refusal if waiting cannot help. */
+function leaderIn(state: Assessment): Holder | undefined {
+  if (state.clusters.length > 1) {
+    throw refusal(
+      state,
+      'The music nodes belong to several clusters, so a backup would hold only one.',
+    )
+  }
+  if (state.nodes.every(({ status }) => status === null))
+    throw refusal(state, 'No music node answers.')
+  return state.cluster?.holders
+    .filter(({ id, status }) => status?.leaderId === id && !status.hasSaved)
+    .sort((a, b) => b.facts.term - a.facts.term)[0]
+}
+
+/** null: no majority has confirmed that this node still leads. */
+async function download(inventory: Inventory, { name }: Holder): Promise<Readable | null> {
   const failed = (why: string) => new Refusal(`${name} gives no backup: ${why}`)
   const response = await httpGet(inventory, name, '/backup', IDLE_TIMEOUT_MS).catch(
     (error: unknown) => {
@@ -24,27 +52,19 @@ export async function backup(inventory: Inventory): Promise<Readable> {
   )
   if (response.statusCode === 200) return response
   const body = await text(response)
+  if (body.includes('"NO_LEADER"')) return null
   throw failed(/"message": ?"([^"]*)"/.exec(body)?.[1] ?? `HTTP status ${response.statusCode}.`)
 }
 
-async function findLeader(inventory: Inventory): Promise<Holder> {
-  const until = performance.now() + ELECTION_TIMEOUT_MS
-  for (;;) {
-    const { nodes: views, clusters } = assess(await askNodes(inventory))
-    const [cluster, other] = clusters
-    const inspect = [{ do: 'inspect', node: cluster?.best.name ?? views[0]?.name ?? '' }] as const
-    if (other !== undefined) {
-      const why = 'The music nodes belong to several clusters, so a backup would hold only one.'
-      throw new Refusal(why, inspect)
-    }
-    if (cluster?.leader) return cluster.leader
-    if (views.every(({ status }) => status === null)) {
-      throw new Refusal('No music node answers.', inspect)
-    }
-    if (performance.now() > until) {
-      const why = 'The music has no leader, so no node can tell whether it has all writes.'
-      throw new Refusal(why, inspect)
-    }
-    await sleep(POLL_MS)
-  }
+function noLeader(state: Assessment): Refusal {
+  const why = 'The music has no leader, so no node can tell whether it has all writes.'
+  const [unsaved] = state.unsaved
+  if (unsaved === undefined) return refusal(state, why)
+  const first =
+    'Nodes without their files do not vote. Do not stop them. Save their memory, and then make the backup:'
+  return new Refusal(why, [{ do: 'manual', text: first }, repairStep(unsaved)])
+}
+
+function refusal({ cluster, nodes }: Assessment, why: string): Refusal {
+  return new Refusal(why, [{ do: 'inspect', node: cluster?.best.name ?? nodes[0]?.name ?? '' }])
 }

@@ -1,4 +1,5 @@
 import type { Alternative, Finding, Step } from '../../common/operator/maintenance.ts'
+import type { NodeId } from '../raft/messages.ts'
 import { quorum } from '../raft/quorum.ts'
 import {
   type Assessment,
@@ -247,19 +248,29 @@ function clusterFindings(
 ): Finding[] {
   const { cluster, nodes, unknown } = state
   const pending = (ofNodes[0] ?? nodes.flatMap(diskFindings)[0])?.next
+  const voting = cluster?.able.filter(({ status }) => status?.hasSaved === false) ?? []
+  // A node that cannot store anything neither votes nor acknowledges. That looks like a broken network, but has its own
+  // finding. If the majority depends on such nodes, it also explains why the others are not ready.
+  const isHeldUp =
+    voting.some(cannotStore) &&
+    voting.filter((node) => !cannotStore(node)).length < quorum(cluster?.voters.length ?? 0)
   if (cluster?.isServing) {
+    const ofMember = (node: NodeDescription) =>
+      membershipOf(state, node, cluster).filter(
+        ({ code }) => code !== 'not-ready' || !(isHeldUp || cannotStore(node)),
+      )
     return [
       ...severalClusters(state, pending),
-      ...sound.flatMap((node) => membershipOf(state, node, cluster)),
+      ...sound.flatMap(ofMember),
       ...membersElsewhere(cluster, nodes),
     ]
   }
   const running = nodes.filter(({ status }) => status !== null)
-  const voting = cluster?.able.filter(({ status }) => status?.hasSaved === false) ?? []
   const isElecting =
     cluster === undefined
       ? running.length === nodes.length
       : voting.length >= quorum(cluster.voters.length)
+  if (isElecting && isHeldUp) return []
   if (isElecting) {
     const text = `Let ${joined(namesOf(running))} reach each other on their peer ports.`
     const noLeader = 'The music has no leader, because its nodes cannot reach each other.'
@@ -279,6 +290,10 @@ function clusterFindings(
   const alternatives = cluster?.majority === 'present' ? [] : withoutTheUnknown(state)
   const about = nodes.filter(({ status }) => status === null)
   return [fault('no-majority', about, text, next, alternatives), ...severalClusters(state, next)]
+}
+
+function cannotStore({ disk, status }: NodeDescription): boolean {
+  return disk.kind === 'deleted' || status?.hasDiskTrouble === true
 }
 
 /** The unknown voters were added later, so only their peer addresses are known. They may well run. */
@@ -379,6 +394,9 @@ function membershipOf(state: Assessment, node: NodeDescription, cluster: Cluster
   const isIncomplete = cluster.awaited.includes(id) || facts === null || facts.recovering
   const code = isIncomplete ? 'incomplete-node' : 'not-ready'
   if (!takesPart(state, node)) {
+    const stored = cluster.leader?.status?.followers.find((it) => it.id === id)?.address
+    if (stored !== undefined && stored !== node.peerAddress)
+      return [wrongAddress(cluster, node, stored)]
     const text = `Let ${name} and the other nodes reach each other on their peer ports.`
     return [fault(code, [node], `${name} and its leader cannot reach each other.`, ifItLasts(text))]
   }
@@ -396,9 +414,31 @@ function membershipOf(state: Assessment, node: NodeDescription, cluster: Cluster
   return [note('learner', [node], `${name} is a learner, and does not vote.`, [promote])]
 }
 
+function wrongAddress(cluster: ClusterState, node: NodeDescription, stored: string): Finding {
+  const { id, name, peerAddress } = node
+  const text = `The cluster has stored the address ${stored} for ${name}, and gets no answer there. The node's own address is ${peerAddress}.`
+  const next = isUnheardLearner(cluster, id)
+    ? [removeStep(id), addStep(node)]
+    : ifItLasts(`Make ${name} reachable at ${stored}, or change its address (docs/DISKS.md).`)
+  return fault('wrong-address', [node], text, next)
+}
+
+/** A learner that has never answered holds nothing, so its removal is safe. `heard` also covers earlier leaders. */
+function isUnheardLearner({ learners, leader, holders }: ClusterState, id: NodeId): boolean {
+  return (
+    learners.includes(id) &&
+    leader?.status?.followers.find((it) => it.id === id)?.silentMs === null &&
+    !holders.some(({ facts }) => id in facts.heard)
+  )
+}
+
+function removeStep(id: NodeId): Step {
+  return { do: 'client', words: ['member', 'remove', `${id}`] }
+}
+
 /** Members that cannot be asked from here. The leader knows whether they answer. */
-function membersElsewhere({ leader }: ClusterState, nodes: readonly NodeDescription[]): Finding[] {
-  return (leader?.status?.followers ?? [])
+function membersElsewhere(cluster: ClusterState, nodes: readonly NodeDescription[]): Finding[] {
+  return (cluster.leader?.status?.followers ?? [])
     .filter(({ id }) => !nodes.some((node) => node.id === id))
     .filter(({ silentMs }) => silentMs === null || silentMs > MAX_SILENCE_MS)
     .map(({ id, address }) => ({
@@ -409,8 +449,10 @@ function membersElsewhere({ leader }: ClusterState, nodes: readonly NodeDescript
       next: [manual(`Start member ${id}.`)],
       alternatives: [
         {
-          when: 'Only if it is gone for good',
-          steps: [{ do: 'client', words: ['member', 'remove', `${id}`] }],
+          when: isUnheardLearner(cluster, id)
+            ? 'If that address is wrong'
+            : 'Only if it is gone for good',
+          steps: [removeStep(id)],
         },
       ],
     }))

@@ -1,3 +1,4 @@
+import { RUN_DOCTOR } from '../../common/run-doctor.ts'
 import type { Member } from '../raft/messages.ts'
 import type { Survivor } from './survivor.ts'
 
@@ -59,7 +60,7 @@ cluster refuses all other disks of the old one, so the other nodes can come back
 export function doneText(nodeId: number, clusterId: string, kept: string): string {
   return `
 Node ${nodeId} is the only member of the new cluster ${clusterId}. The old data are in ${kept}
-Start the node. The other nodes join it when they start with empty disks. For the next steps, run: votelab doctor
+Start the node. The other nodes join it when they start with empty disks. ${RUN_DOCTOR}
 `
 }
 

@@ -220,7 +220,11 @@ function* connections({ coordinator, participants }: Assessment): Generator<Find
     const next = thenLook(`Take load off ${listed(slow)}, or off the network to it.`)
     yield fault('node-slow', slow, text, next)
   }
-  const isWaiting = !handshake.isAccepted && answering.length === participants.length
+  // A node with a wrong or lost disk keeps the coordinator from being ready, and has its own finding.
+  const areAllSound = [coordinator, ...participants].every(
+    ({ process, defect }) => process === 'answers' && defect === null,
+  )
+  const isWaiting = !handshake.isAccepted && areAllSound
   if (unconnected.length > 0 || (isWaiting && slow.length === 0)) {
     const others = unconnected.length > 0 ? unconnected : participants
     const text = `${name} has no handshake with ${listed(others)}, although all of these answer from here.`

@@ -1,4 +1,5 @@
 import { escapeControls } from '../../common/escape-controls.ts'
+import { RUN_DOCTOR } from '../../common/run-doctor.ts'
 import type { Participants } from '../coordinator/participants.ts'
 import type { Decision, NodeName, TransactionId } from '../protocol/messages.ts'
 import { reasonOf } from '../shell/reason.ts'
@@ -66,14 +67,6 @@ export async function settle(
   return true
 }
 
-/** The decision about a transaction that the records of the participants prove. Null: none. */
-export async function provenDecision(
-  participants: Participants,
-  id: TransactionId,
-): Promise<Decision | null> {
-  return proof(await askAll(participants, id)).decision
-}
-
 function askAll(participants: Participants, id: TransactionId): Promise<ParticipantReport[]> {
   return Promise.all(participants.names.map((node) => ask(participants, node, id)))
 }
@@ -128,7 +121,7 @@ function proof(
   }
   if (reports.some(({ awaited }) => awaited)) {
     const why = coordinatorRuns
-      ? 'Not lost so far: the coordinator runs, but it decides only when all participants have accepted it. If this stays so, run: votelab doctor'
+      ? `Not lost so far: the coordinator runs, but it decides only when all participants have accepted it. If this stays so, something is wrong. ${RUN_DOCTOR}`
       : 'Not lost: the coordinator has the decision on its disk. Start it. If that disk is gone for good, start it with an empty one first.'
     return { decision: null, why }
   }

@@ -87,9 +87,11 @@ function surveyAll(
       (typeof verify === 'boolean' ? verify : verify.includes(name)) ||
       knowing.some(([node]) => node.name === name)
     const listsPictures = nodes.some(({ name }) => verifies(name))
-    const allAnswer = probed.every(([, each]) => 'answer' in each)
+    const canBeReady =
+      first.disk?.condition !== 'deleted' &&
+      probed.every(([, each]) => 'answer' in each && !each.answer.dataDirLost)
     const handshake =
-      waits && allAnswer ? await afterHandshake(inventory, first.handshake) : first.handshake
+      waits && canBeReady ? await afterHandshake(inventory, first.handshake) : first.handshake
     let participants = await Promise.all(
       probed.map(([node, each]) =>
         surveyParticipant(node, each, peers, { listsPictures, verifiesLog: verifies(node.name) }),

@@ -4,6 +4,7 @@ import type { StallDetector } from '../../common/disk/stall-detector.ts'
 import { OlderCopy } from '../../common/disk/storage-errors.ts'
 import { CodedError } from '../../common/errors.ts'
 import type { Logger } from '../../common/process/logger.ts'
+import { RUN_DOCTOR } from '../../common/run-doctor.ts'
 import type { Incarnation } from '../protocol/lineage.ts'
 import type { DecisionReply, HelloReply, Space, Vote } from '../protocol/messages.ts'
 import type { Participant } from '../protocol/participant.ts'
@@ -236,7 +237,7 @@ export class Driver {
       }
       case 'lacksPictures':
         log.error(
-          'This disk is empty, but this node had another one. Stop the node, and put the right disk back or fill this one with refill.js. For the exact command, run: votelab doctor',
+          `This disk is empty, but this node had another one. Stop the node, and put the right disk back or fill this one with refill.js. ${RUN_DOCTOR}`,
         )
         break
       case 'stillInDoubt': {

@@ -2,18 +2,25 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Argument, type Command, Option } from 'commander'
 import type { MembershipReply__Output } from '../../../protos/types/admin/MembershipReply.ts'
 import { completionScript } from '../completion.ts'
+import { memberAdvice, type WantedMember } from '../member-advice.ts'
 import { address, duration, nodeId, nodeOrNone, wholeNumber } from '../options.ts'
 import { CallFailed } from '../retry.ts'
 import { type Perform, printJson, type Session } from '../session.ts'
 import { bestInformed, fetchStatus, problemsOf, statusTable } from '../status.ts'
 import { table } from '../table.ts'
-import { EXIT, type Terminal } from '../terminal.ts'
+import { EXIT, type LocalAddresses, type Terminal } from '../terminal.ts'
 import { watchEvents } from './events.ts'
 import { watch } from './watch.ts'
 
-const MEMBER_HELP = `
+/** How people call this program, and where their nodes run. */
+export interface Caller {
+  readonly name: string
+  readonly local: LocalAddresses | null
+}
+
+const memberHelp = (local: LocalAddresses | null) => `
 Examples:
-  music-queue member add 6 raft-node6:50050 --voter   and wait until it votes
+  music-queue member add 6 ${local?.sixthPeer ?? 'raft-node6:50050'} --voter   and wait until it votes${local ? '' : ' (under Compose)'}
   music-queue member remove 6
 
 If the nodes have an ADMIN_TOKEN, set the same one in the environment of this command.`
@@ -26,7 +33,12 @@ Examples:
   music-queue watch --events --json     the stream as it is; docs/EVENTS.md describes it`
 
 /** Commands that show or change the cluster. They need the ports of the nodes, because the gateway refuses them. */
-export function addClusterCommands(program: Command, perform: Perform, terminal: Terminal): void {
+export function addClusterCommands(
+  program: Command,
+  perform: Perform,
+  terminal: Terminal,
+  caller: Caller,
+): void {
   program
     .command('status')
     .description('show every node: role, term, log, state')
@@ -37,7 +49,7 @@ export function addClusterCommands(program: Command, perform: Perform, terminal:
     .description('show the members of the cluster')
     .addHelpText('after', '\nExample:\n  music-queue members')
     .action((_options, command) => perform(command, members, 'silent'))
-  addMemberCommands(program, perform)
+  addMemberCommands(program, perform, caller)
   program
     .command('transfer')
     .description('hand leadership to another node')
@@ -71,27 +83,31 @@ export function addClusterCommands(program: Command, perform: Perform, terminal:
     .addArgument(new Argument('<shell>', 'for which shell').choices(['bash', 'zsh']))
     .addHelpText(
       'after',
-      '\nExamples:\n  source <(music-queue completion bash)\n  source <(music-queue completion zsh)',
+      '\nExamples:\n  source <(music-queue completion bash)\n  source <(music-queue completion zsh)\n\nThe script completes the installed command, and no call through npm.',
     )
     .action((shell) => terminal.out(completionScript(program, shell)))
 }
 
-function addMemberCommands(program: Command, perform: Perform): void {
+function addMemberCommands(program: Command, perform: Perform, { name, local }: Caller): void {
+  const help = memberHelp(local)
   const member = program
     .command('member')
     .description('add, promote or remove a member of the cluster')
-    .addHelpText('after', MEMBER_HELP)
+    .addHelpText('after', help)
   member
     .command('add')
     .description('add a node; it receives the log, and votes only when it is promoted')
     .argument('<id>', 'never used before in this cluster', nodeId)
     .argument('<address>', 'where the other nodes reach it, host:port', address)
     .option('--voter', 'wait until it has caught up, and promote it', false)
-    .addHelpText('after', MEMBER_HELP)
+    .addHelpText('after', help)
     .action((id, at, { voter }, command) =>
       perform(
         command,
-        (session, { timeout: timeoutMs }) => addMember(session, id, at, { voter, timeoutMs }),
+        (session, { timeout: timeoutMs }) =>
+          addMember(session, id, at, { voter, timeoutMs }).catch(
+            advise(session, { id, address: at, voter }, name),
+          ),
         'silent',
       ),
     )
@@ -99,15 +115,22 @@ function addMemberCommands(program: Command, perform: Perform): void {
     .command('promote')
     .description('make a node that has caught up a voter')
     .argument('<id>', 'the node', nodeId)
-    .addHelpText('after', MEMBER_HELP)
+    .addHelpText('after', help)
     .action((id, _options, command) =>
-      perform(command, (session) => promoteMember(session, id), 'silent'),
+      perform(
+        command,
+        (session) =>
+          promoteMember(session, id).catch(
+            advise(session, { id, address: null, voter: true }, name),
+          ),
+        'silent',
+      ),
     )
   member
     .command('remove')
     .description('take a node out of the cluster')
     .argument('<id>', 'the node', nodeId)
-    .addHelpText('after', MEMBER_HELP)
+    .addHelpText('after', help)
     .action((id, _options, command) =>
       perform(command, (session) => removeMember(session, id), 'silent'),
     )
@@ -186,10 +209,27 @@ async function retryWhileRefused<T>(
     try {
       return await change()
     } catch (error) {
-      const later = error instanceof CallFailed && error.failure.code === 'MEMBERSHIP_REFUSED'
+      const later = isRefusal(error) && !(error instanceof IdTaken)
       if (!later || performance.now() > until || terminal.signal.aborted) throw error
       await sleep(RETRY_MS)
     }
+  }
+}
+
+function isRefusal(error: unknown): error is CallFailed {
+  return error instanceof CallFailed && error.failure.code === 'MEMBERSHIP_REFUSED'
+}
+
+/** A member with another address has this id, so no retry helps. */
+class IdTaken extends CallFailed {}
+
+/** Throws the error again. A refusal gets the next step, if the leader's list of members shows one. */
+function advise(session: Session, wanted: WantedMember, program: string) {
+  return async (error: unknown): Promise<never> => {
+    if (!isRefusal(error)) throw error
+    const leader = await leaderStatus(session)
+    const advice = leader === null ? '' : memberAdvice(leader, wanted, program)
+    throw new CallFailed(error.rpc, error.outcome, error.failure, advice)
   }
 }
 
@@ -199,8 +239,10 @@ async function addLearner(session: Session, id: number, address: string) {
     return (await session.client.admin('AddLearner', { id, address })).answer
   } catch (error) {
     const member = await memberOf(session, id)
-    if (member?.address !== address) throw error
-    return member.all
+    if (member?.address === address) return member.all
+    throw member !== null && isRefusal(error)
+      ? new IdTaken(error.rpc, error.outcome, error.failure)
+      : error
   }
 }
 
@@ -215,12 +257,16 @@ async function promote(session: Session, id: number) {
 }
 
 /** A member as the leader knows it, and the other members. null: there is no such member, or no leader. */
-async function memberOf({ client }: Session, id: number) {
-  const nodes = await fetchStatus(client.cluster, STATUS_TIMEOUT_MS)
-  const leader = nodes.find((node) => node.status?.role === 'leader')?.status
+async function memberOf(session: Session, id: number) {
+  const leader = await leaderStatus(session)
   const member = leader?.members.find((known) => known.id === id)
-  if (leader === null || leader === undefined || member === undefined) return null
+  if (leader === null || member === undefined) return null
   return { ...member, all: { index: leader.commitIndex, members: leader.members } }
+}
+
+async function leaderStatus({ client }: Session) {
+  const nodes = await fetchStatus(client.cluster, STATUS_TIMEOUT_MS)
+  return nodes.find((node) => node.status?.role === 'leader')?.status ?? null
 }
 
 async function promoteMember(session: Session, id: number): Promise<number> {

@@ -1,6 +1,7 @@
 import type { Clock } from '../../../common/clock.ts'
 import { CorruptLog } from '../../../common/disk/storage-errors.ts'
 import type { Logger } from '../../../common/process/logger.ts'
+import { RUN_DOCTOR } from '../../../common/run-doctor.ts'
 import type { Entry, LogIndex, LogPosition, Message } from '../../raft/messages.ts'
 import type { Status } from '../../raft/status.ts'
 import { malformed } from '../../raft/validate.ts'
@@ -12,7 +13,7 @@ import { LogDigests } from './log-digests.ts'
 
 /** While entries are committed, the last one is saved this often. */
 const SAVE_INTERVAL_MS = 1000
-const CAUSE = 'Another node has voted with an older copy of its disk. Run: votelab doctor'
+const CAUSE = `Another node has voted with an older copy of its disk. ${RUN_DOCTOR}`
 
 export interface LostWriteDependencies {
   readonly member: Pick<LocalMember, 'id' | 'log'> & {

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks'
 import { Button, Card, Field } from '../../../common/web/view/parts.tsx'
+import { exampleAddress } from '../model/example-address.ts'
 import type { NodeView } from '../model/node-views.ts'
 import { confirmAction } from './actions.tsx'
 
@@ -11,6 +12,7 @@ interface AddLearnerProps {
 /** A form that adds a node as a learner: it receives the log, and does not vote yet. */
 export function AddLearner({ disabled, nodes }: AddLearnerProps) {
   const next = Math.max(0, ...nodes.map(({ id }) => id)) + 1
+  const members = nodes.flatMap(({ member }) => member ?? [])
   const [id, setId] = useState('')
   const [address, setAddress] = useState('')
   const submit = (event: Event) => {
@@ -47,7 +49,7 @@ export function AddLearner({ disabled, nodes }: AddLearnerProps) {
               id={field}
               class="input"
               required
-              placeholder="raft-node6:50050"
+              placeholder={exampleAddress(members, Number(id) || next)}
               pattern="[^\s]+:[0-9]+"
               autocomplete="off"
               value={address}

@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { NodeDescription } from './description.ts'
+import { findingsOf } from './diagnosis.ts'
+import { describeWorld } from './test/expected.ts'
+import { worldOf } from './test/model.ts'
+
+type Running = { readonly [K in keyof NodeDescription]: NonNullable<NodeDescription[K]> }
+
+/** The findings about five healthy nodes after a change of each. Node 1 leads. */
+function findingsAfter(change: (node: Running) => Partial<NodeDescription>) {
+  const { nodes, time } = describeWorld(worldOf({}, 'level'), null, false)
+  return findingsOf({ time, nodes: nodes.map((node) => ({ ...node, ...change(node as Running) })) })
+}
+
+for (const code of ['deleted-disk', 'disk-full']) {
+  test(`doctor blames the network for a missing leader only if the nodes without ${code} are a majority`, () => {
+    for (const count of [0, 1, 2, 3, 4, 5]) {
+      const found = findingsAfter(({ id, status }) => ({
+        disk: { kind: id <= count && code === 'deleted-disk' ? 'deleted' : 'data' },
+        status: {
+          ...status,
+          leaderId: 0,
+          notReadyBecause: 'No leader is known.',
+          hasDiskTrouble: id <= count && code === 'disk-full',
+        },
+      }))
+      assert.deepEqual(
+        found.map((each) => each.code),
+        [...Array(count).fill(code), ...(count < 3 ? ['no-leader'] : [])],
+      )
+    }
+  })
+}
+
+test('doctor does not add "not ready" for a node with a stuck disk, nor for one that waits for a majority of such nodes', () => {
+  const notReady = (stuck: readonly number[]) =>
+    findingsAfter(({ id, status }) => ({
+      status: {
+        ...status,
+        hasDiskTrouble: stuck.includes(id),
+        notReadyBecause: id === 2 ? 'It waits.' : '',
+      },
+    })).some(({ code }) => code === 'not-ready')
+  assert.deepEqual([[2], [3, 4, 5], [4, 5]].map(notReady), [false, false, true])
+})
+
+test('doctor names a wrong stored address, and advises a removal only for a learner that has never answered', () => {
+  for (const isLearner of [true, false]) {
+    for (const answered of ['never', 'this leader', 'an earlier leader']) {
+      const member = {
+        id: 5,
+        address: 'wrong:1',
+        silentMs: answered === 'this leader' ? 9000 : null,
+      }
+      const found = findingsAfter(({ status, facts }) => ({
+        status: { ...status, followers: status.followers.map((it) => (it.id === 5 ? member : it)) },
+        facts: {
+          ...facts,
+          ...(isLearner && { voters: [1, 2, 3, 4], learners: [5] }),
+          heard: answered === 'an earlier leader' ? facts.heard : {},
+        },
+      }))
+      assert.deepEqual(
+        found.map(({ text }) => text.includes('wrong:1')),
+        [true],
+      )
+      assert.equal(JSON.stringify(found).includes('"remove"'), isLearner && answered === 'never')
+    }
+  }
+})
