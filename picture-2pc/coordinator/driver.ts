@@ -6,6 +6,7 @@ import type { StallDetector } from '../../common/disk/stall-detector.ts'
 import { CodedError } from '../../common/errors.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import { hasStatus } from '../../common/rpc/client.ts'
+import { RUN_DOCTOR } from '../../common/run-doctor.ts'
 import type { Coordinator } from '../protocol/coordinator.ts'
 import type {
   CoordinatorEvent,
@@ -292,7 +293,7 @@ export class Driver {
         break
       case 'fenced':
         this.#deps.log.error(
-          `Node ${output.from} listens to another copy of this coordinator, so this one begins no more transactions. Stop one of the two. If only this one runs, put its right disk back, or start it with an empty one. For the exact command, run: votelab doctor`,
+          `Node ${output.from} listens to another copy of this coordinator, so this one begins no more transactions. Stop one of the two. If only this one runs, put its right disk back, or start it with an empty one. ${RUN_DOCTOR}`,
         )
         break
       case 'reply':
