@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
-import type * as Exercises from '../../exercises/cli.ts'
+import type { ExerciseCommand, ExerciseOptions } from '../../exercises/cli.ts'
 import { type CommandFormatter, quoted } from '../command-formatter.ts'
 
 /** A computed address keeps the exercises out of this program's bundle. */
@@ -9,8 +9,7 @@ const EXERCISES = pathToFileURL(join(import.meta.dirname, '../../exercises/cli.j
 const MAX_SEED = 999_999_999
 const MAX_EFFORT = 1_000
 
-type Options = Exercises.ExerciseOptions
-type Flags = Pick<Options, 'new' | 'svg' | 'replay' | 'seed' | 'effort'>
+type Flags = Pick<ExerciseOptions, 'new' | 'svg' | 'replay' | 'seed' | 'effort'>
 
 export function addExerciseCommand(
   program: Command,
@@ -43,16 +42,11 @@ export function addExerciseCommand(
       'after',
       '\nExit code 0: no rule was broken. 1: a counter-example. 2: it could not run.',
     )
-    .action(async (protocol: Options['protocol'], file: string, flags: Flags) => {
-      const { ExerciseCommand }: typeof Exercises = await import(EXERCISES)
+    .action(async (protocol: ExerciseOptions['protocol'], file: string, flags: Flags) => {
+      const bundle: { ExerciseCommand: typeof ExerciseCommand } = await import(EXERCISES)
       const command = called(`exercise ${protocol} ${quoted(file)}`)
-      process.exitCode = new ExerciseCommand({
-        ...flags,
-        protocol,
-        file,
-        cwd: cwd(),
-        command,
-      }).run()
+      const options = { ...flags, protocol, file, cwd: cwd(), command }
+      process.exitCode = new bundle.ExerciseCommand(options).run()
     })
 }
 
