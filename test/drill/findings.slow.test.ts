@@ -107,8 +107,14 @@ test('doctor reports full disks in both clusters until there is space', {
   await at.start()
   for (const cluster of CLUSTERS) await write(at, cluster, 'one')
   disk.fill()
-  await reports(at, 'disk-full grpc-node2', 'disk-full raft-node3')
-  assert.match((await at.run(['doctor'])).text, /Free space on the disk of raft-node3\./)
+  // A node frees a temporary file that it was just writing, and then the disk is no longer full.
+  const filling = setInterval(() => disk.fill(), 200)
+  try {
+    await reports(at, 'disk-full grpc-node2', 'disk-full raft-node3')
+    assert.match((await at.run(['doctor'])).text, /Free space on the disk of raft-node3\./)
+  } finally {
+    clearInterval(filling)
+  }
   disk.free()
   await reports(at)
 })
