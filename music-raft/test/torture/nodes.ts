@@ -41,10 +41,16 @@ export class TortureNodes implements AsyncDisposable, Tortured {
     try {
       for (const { child, dataDir } of cluster.nodes) {
         if (mountable) all.disks.set(child.name, await mountDisk(DISK_MEGABYTES))
+        await all.slowDisk(child, 1)
         child.start({
           DATA_DIR: join(all.disks.get(child.name)?.path ?? dataDir, 'data'),
           DISK_ORDERS: all.#ordersOf(child),
         })
+      }
+      // A later fault may meet an idle node, so the start shows that it takes effect.
+      for (const child of all.children) {
+        await child.line(/the disk delays a write/)
+        await all.slowDisk(child, 0)
       }
     } catch (error) {
       await all[Symbol.asyncDispose]()

@@ -19,14 +19,18 @@ export function slowDisk(orders: string): FileSystem {
     }
     return known
   }
+  const wait = () => {
+    console.log(`the disk delays a write by ${delay()} ms`)
+    return sleep(delay())
+  }
   return {
     ...nodeFileSystem,
     write: async (...args) => {
-      if (delay() > 0) await sleep(delay())
+      if (delay() > 0) await wait()
       return nodeFileSystem.write(...args)
     },
     sync: async (...args) => {
-      if (delay() > 0) await sleep(delay())
+      if (delay() > 0) await wait()
       return nodeFileSystem.sync(...args)
     },
   }

@@ -41,6 +41,8 @@ export class TortureNodes implements AsyncDisposable, Tortured {
         })
       }
       await cluster.ready()
+      // A later fault may meet an idle node, so the start shows that its writes pass the injector.
+      for (const child of cluster.all) await child.line(/^saved /)
     } catch (error) {
       await nodes[Symbol.asyncDispose]()
       throw error
