@@ -88,6 +88,18 @@ test('npm start: a crashed node is reported in one line and not restarted, and t
   assert.deepEqual(await runner.exit, { code: 0, signal: null })
 })
 
+test('npm start: a kill -9 by another program is remembered for the diagrams', {
+  skip: isWindows && 'Windows has no signals',
+}, async (context) => {
+  const { runner, control } = await started(context, { EXIT_WITH: 'SIGKILL' })
+  await runner.line(/^--> second is dead: SIGKILL/)
+  const [, second] = (await askControl(control, 'GET', '/nodes')) ?? []
+  assert.deepEqual(
+    second?.faults?.map(({ fault }) => fault),
+    ['start', 'kill'],
+  )
+})
+
 test('npm start: a node is killed, started and stopped on request', async (context) => {
   const { runner, order, state } = await started(context)
   assert.equal(state(await order('kill')), 'dead')

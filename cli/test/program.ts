@@ -1,5 +1,5 @@
 // A node for the tests of npm start. It prints one line in two parts and waits until it is told to stop. If EXIT_WITH
-// is set, it ends by itself with this exit code. SHOW names an environment variable that it prints. With FLOOD, it
+// is set, it ends by itself with this exit code, or by SIGKILL. SHOW names an environment variable that it prints. With FLOOD, it
 // prints more than a terminal can buffer.
 import { setTimeout as sleep } from 'node:timers/promises'
 
@@ -17,4 +17,5 @@ if (FLOOD !== undefined) {
 }
 process.send?.('serves', undefined, undefined, () => undefined)
 if (SHOW !== undefined) console.log(`${SHOW} is ${process.env[SHOW]}`)
+if (EXIT_WITH === 'SIGKILL') process.kill(process.pid, EXIT_WITH)
 if (EXIT_WITH !== undefined) process.exit(Number(EXIT_WITH))
