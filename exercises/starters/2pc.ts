@@ -8,8 +8,9 @@
 // - Without faults, the coordinator decides: commit if all can prepare, and otherwise abort. With
 //   faults, it may also abort although all could prepare.
 // - Once all can talk again, every participant that holds a prepared change decides, however long
-//   the faults have lasted. Retry at least every 3 s. Slowness earns advice. It is a failure only
-//   after 10 minutes.
+//   the faults have lasted. Taking over 15 s earns advice, so retry every 3 s or sooner. It is a
+//   failure only after 10 minutes. A participant that has voted no need not decide, and neither
+//   must the coordinator for a transaction that it has forgotten in a crash.
 //
 // The model
 // - This file is one node. It is run from the top at every start, so a crash erases all its

@@ -11,7 +11,7 @@ import { linesOf } from '../solution/accident.ts'
 const LAB = pathToFileURL(join(import.meta.dirname, '../../web/lab/lab.html'))
 const MAX_STACK_LINES = 3
 const LEGEND = [
-  'Legend: ──> a message, ╌╌> a reply, ─>× a lost message, × a crash, ? rows left out,',
+  'Legend: ──> a message, ╌╌> one named like a reply, ─>× a lost message, × a crash, ? rows left out,',
   '● what a node does, “…” its console.log, ◆ a change of the network.',
 ]
 
