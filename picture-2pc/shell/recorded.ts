@@ -1,12 +1,11 @@
 import type { CoordinatorConfig } from '../protocol/coordinator.ts'
 import type {
-  CoordinatorInput,
   CoordinatorOutput,
   CoordinatorRecord,
   CoordinatorState,
 } from '../protocol/coordinator-io.ts'
 import type { ParticipantConfig } from '../protocol/participant.ts'
-import type { ParticipantInput, ParticipantOutput } from '../protocol/participant-io.ts'
+import type { ParticipantOutput } from '../protocol/participant-io.ts'
 import type { ParticipantRecord } from '../protocol/participant-records.ts'
 import type { ParticipantSnapshot } from '../protocol/participant-state.ts'
 import type { Picture } from '../protocol/pictures.ts'
@@ -32,8 +31,6 @@ export type ParticipantHeld =
   | { readonly record: ParticipantRecord }
 
 export type CoordinatorHeld = { readonly record: CoordinatorRecord }
-
-export type RecordedInput = CoordinatorInput | ParticipantInput
 
 /** A short summary of each output of the core. */
 export function summarizeOutputs(
