@@ -72,13 +72,13 @@ async function costOf(cwd: string): Promise<Cost> {
     log += String(chunk)
   })
   try {
-    await eventually('nine nodes serve', () => new Set(log.match(SERVES)).size === 9)
+    await eventually('nine nodes serve', (see) => see(new Set(log.match(SERVES)).size) === 9)
     const serving = performance.now() - began
-    await eventually('a leader is elected', () => log.includes(' became LEADER '))
+    await eventually('a leader is elected', (see) => see(log).includes(' became LEADER '))
     for (const port of [ports[5001], ports[18081]]) {
       await eventually(
         `port ${port} is ready`,
-        async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).ok,
+        async (see) => see(await fetch(`http://127.0.0.1:${port}/readyz`)).ok,
       )
     }
     const ready = performance.now() - began

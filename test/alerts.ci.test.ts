@@ -63,15 +63,15 @@ test('the clusters export every metric that the Prometheus alerts use, and NoLea
   try {
     const rules = await readFile(join(FOLDER, 'alerts.yml'), 'utf8')
     const wanted = new Set(rules.match(/\b(up|(raft|picture|disk|tls)_\w+)\b(?=.*$)/gm))
-    await eventually('every metric is there', async () => {
-      const names = (await ask('label/__name__/values')) as string[] | null
+    await eventually('every metric is there', async (see) => {
+      const names = see(await ask('label/__name__/values')) as string[] | null
       return names !== null && [...wanted].every((name) => names.includes(name))
     })
     const alerts = async () => JSON.stringify(await ask('alerts'))
     assert.doesNotMatch(await alerts(), /firing/)
     for (const { child } of music.nodes.slice(1)) await child.end('SIGKILL')
-    await eventually('the alert fires', async () =>
-      /"alertname":"NoLeader"[^}]*\}[^}]*\}[^}]*"state":"firing"/.test(await alerts()),
+    await eventually('the alert fires', async (see) =>
+      /"alertname":"NoLeader"[^}]*\}[^}]*\}[^}]*"state":"firing"/.test(see(await alerts())),
     )
   } finally {
     prometheus.kill()

@@ -128,7 +128,7 @@ describe('running out of file descriptors is not a disk failure', { skip: noLimi
     for (let index = 0; index < 60; index += 1) await node.add(`track ${index}`)
     assert(node.child.running)
     limitFiles(node.child, 'many')
-    await eventually('a snapshot', async () => (await node.status()).snapshotIndex > 0)
+    await eventually('a snapshot', async (see) => see(await node.status()).snapshotIndex > 0)
     assert.equal(node.child.pid, pid)
   })
 

@@ -44,7 +44,7 @@ describe('a running node whose data directory is displaced', { skip: needsShell 
           await sleep(10)
         }
       })().catch(() => undefined)
-      await eventually('songs are added', () => added.length > 3)
+      await eventually('songs are added', (see) => see(added).length > 3)
       await displace(
         nodes.map(({ child }) => child),
         accident,
@@ -107,7 +107,10 @@ describe('a running node whose data directory is displaced', { skip: needsShell 
     assert.equal((await leader.status()).leaderId, 0)
     putBack(displaced.child)
     await (await cluster.leader()).add('c')
-    await eventually('it is ready', async () => (await statusOf(displaced, '/readyz')) === 200)
+    await eventually(
+      'it is ready',
+      async (see) => see(await statusOf(displaced, '/readyz')) === 200,
+    )
     assert.deepEqual(
       (await displaced.ids()).filter((id) => id !== 'b'),
       ['a', 'c'],

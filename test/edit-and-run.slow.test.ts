@@ -36,7 +36,7 @@ test('npm run dev restarts the nodes whose code was saved, despite type errors b
     const edited = source.replace('const refusal = this.refusal(', `${rule}$&`)
     writeFileSync(join(copy, RULES), edited)
     assert.doesNotMatch(await dev.says(/The new code runs on 3 of 3/), /the end of npm start/)
-    await eventually('they vote no', async () => (await like()).includes('TOO_POPULAR'))
+    await eventually('they vote no', async (see) => see(await like()).includes('TOO_POPULAR'))
     assert.equal(await at.processOf('http-node1'), coordinator)
     await dev.says(/Type errors.*TOO_POPULAR/s)
 
@@ -54,8 +54,8 @@ test('under npm start, a node that is started again says so if one of its own so
   await using at = await Installation.create()
   await using start = run(copy, 'cli/program.mjs', 'start', '2pc', '--data', at.data)
   const restart = async (node: string) => {
-    await eventually('it runs', async () =>
-      new RegExp(`${node} +running`).test((await at.run(['nodes'])).text),
+    await eventually('it runs', async (see) =>
+      new RegExp(`${node} +running`).test(see(await at.run(['nodes'])).text),
     )
     await at.succeed('nodes', 'kill', node)
     await at.succeed('nodes', 'start', node)

@@ -29,7 +29,7 @@ export class EventSourceClient {
 
   /** Resolves with the first event that matches. It may have arrived already. */
   async until(what: string, fits: (event: Seen) => boolean): Promise<Seen> {
-    await eventually(what, () => this.events.some(fits))
+    await eventually(what, (see) => see(this.events).some(fits))
     const found = this.events.find(fits)
     assert.ok(found)
     return found

@@ -32,8 +32,8 @@ async function explore(address: string, expected: readonly string[]): Promise<vo
     const [method = ''] = (await grpcurl(address, ['list', service])).split(/\s+/)
     assert.match(await grpcurl(address, ['describe', method]), /is a method/)
   }
-  await eventually(`${address} is SERVING`, async () => {
-    return (await call(address, `${HEALTH}/Check`)).status === 'SERVING'
+  await eventually(`${address} is SERVING`, async (see) => {
+    return see(await call(address, `${HEALTH}/Check`)).status === 'SERVING'
   })
   const { statuses } = await call(address, `${HEALTH}/List`)
   for (const name of ['', ...services])

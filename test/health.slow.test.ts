@@ -15,7 +15,7 @@ async function checkHealth(address: string, served: readonly string[], other: st
   const status = async (service: string) =>
     Number((await health.call('Check', { service }))['status'])
   try {
-    await eventually(`${address} serves`, async () => (await status('')) === SERVING)
+    await eventually(`${address} serves`, async (see) => see(await status('')) === SERVING)
     for (const service of [...served, HEALTH, 'grpc.reflection.v1.ServerReflection']) {
       assert.equal(await status(service), SERVING, service)
     }

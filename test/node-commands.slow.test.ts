@@ -25,17 +25,19 @@ async function raft(context: TestContext) {
 test('through one Raft node’s fault injection API, another node can be made to start an election, be partitioned, and be killed', async (context) => {
   const { cluster, leader, one, other, url } = await raft(context)
   assert.equal(await command(url, `${other.id}/elect`), 200)
-  await eventually('it leads', async () => (await other.status()).role === 'leader')
+  await eventually('it leads', async (see) => see(await other.status()).role === 'leader')
   const names = `${leader.id},${one.id}`
   assert.equal(await command(url, `${other.id}/cut?from=${names}`), 200)
-  await eventually('the others have a leader of their own', async () => {
-    const { leader_id: led } = await one.status().then(({ leaderId }) => ({ leader_id: leaderId }))
+  await eventually('the others have a leader of their own', async (see) => {
+    const { leader_id: led } = see(
+      await one.status().then(({ leaderId }) => ({ leader_id: leaderId })),
+    )
     return led !== 0 && led !== other.id
   })
   assert.equal(await command(url, `${other.id}/cut?form=${names}`), 400)
   assert.equal(await command(url, `${other.id}/cut`), 200)
   await cluster.leader()
-  await eventually('it follows', async () => (await other.status()).role === 'follower')
+  await eventually('it follows', async (see) => see(await other.status()).role === 'follower')
   assert.equal(await command(url, `${other.id}/kill`), 200)
   assert.deepEqual(await other.child.exit, { code: null, signal: 'SIGKILL' })
 })
@@ -50,7 +52,10 @@ test('the fault injection API can partition a participant so that uploads abort,
   assert.equal(await command(url, 'grpc-node1/cut?from=http-node1'), 200)
   assert.equal((await cluster.upload('a.png', 'bytes')).status, 409)
   assert.equal(await command(url, 'grpc-node1/cut'), 200)
-  await eventually('it votes', async () => (await cluster.upload('b.png', 'bytes')).status === 200)
+  await eventually(
+    'it votes',
+    async (see) => see(await cluster.upload('b.png', 'bytes')).status === 200,
+  )
   assert.equal(await command(url, 'grpc-node1/burn'), 404)
 })
 

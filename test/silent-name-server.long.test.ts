@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Client } from '../music-raft/test/client.ts'
 import { RaftCluster } from '../music-raft/test/cluster.ts'
 import { PictureCluster } from '../picture-2pc/test/cluster.ts'
-import { eventually } from './child.ts'
+import { eventually, type See } from './child.ts'
 import { whyNoDisks } from './disk-mount.ts'
 import { NameServer } from './name-server.ts'
 
@@ -85,9 +85,9 @@ test('a coordinator connects to the third participant although DNS lookups of th
   third.start()
   coordinator.resolvConf = names.resolvConf
   coordinator.start({ PARTICIPANTS: addresses.join(',') })
-  const isStored = async () => {
+  const isStored = async (see: See) => {
     const upload = cluster.upload('a.png', 'a', third.name).catch(() => null)
-    const answer = await Promise.race([upload, sleep(SOON_MS, null, { ref: false })])
+    const answer = see(await Promise.race([upload, sleep(SOON_MS, null, { ref: false })]))
     return answer?.status === 200
   }
   await eventually('the third takes a picture', isStored, SOON_MS)
@@ -114,6 +114,6 @@ test('a coordinator that starts before its participants’ DNS names exist conne
     names.known.add(participant.name)
     participant.start()
   }
-  const isReady = async () => (await cluster.get('/readyz')).status === 200
+  const isReady = async (see: See) => see(await cluster.get('/readyz')).status === 200
   await eventually('all are found', isReady, SOON_MS)
 })

@@ -32,8 +32,8 @@ export async function tryOut(user: OrdinaryUser): Promise<void> {
 export async function findAgain(user: OrdinaryUser): Promise<void> {
   const clusters = await startClusters(user)
   assert.match(await user.run('votelab', 'client', 'queue'), /title: "Bachelorette"/)
-  await eventually('the pictures are served', async () => {
-    const answer = await fetch(`${PICTURES}/list`).catch(() => null)
+  await eventually('the pictures are served', async (see) => {
+    const answer = see(await fetch(`${PICTURES}/list`).catch(() => null))
     return answer?.status === 200
   })
   const list = await (await fetch(`${PICTURES}/list`)).text()
@@ -61,10 +61,12 @@ export async function findAgain(user: OrdinaryUser): Promise<void> {
 
 /** The pictures are ready a little later than the music. */
 async function upload(name: string): Promise<void> {
-  await eventually(`${name} is stored`, async () => {
+  await eventually(`${name} is stored`, async (see) => {
     const body = new FormData()
-    body.append('file', new Blob([await readFile('samples/demo.png')]), name)
-    const answer = await fetch(`${PICTURES}/upload`, { method: 'POST', body }).catch(() => null)
+    body.append('file', new Blob([see(await readFile('samples/demo.png'))]), name)
+    const answer = see(
+      await fetch(`${PICTURES}/upload`, { method: 'POST', body }).catch(() => null),
+    )
     return answer?.status === 200
   })
 }
@@ -98,6 +100,6 @@ async function openLab(user: OrdinaryUser): Promise<void> {
   await chmod(browser, 0o755)
   await user.run('votelab', 'lab')
   const page = async () => (await readFile(opened, 'utf8').catch(() => '')).trim()
-  await eventually('the lab is opened', async () => (await page()) !== '')
+  await eventually('the lab is opened', async (see) => see(await page()) !== '')
   assert.match(await readFile(await page(), 'utf8'), /<title>[^<]*<[\s\S]*<script type="module">/)
 }

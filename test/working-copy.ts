@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync, readdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { eventually } from './child.ts'
+import { eventually, type See } from './child.ts'
 import { temporaryFolder, watchProcess } from './leftovers.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -29,7 +29,7 @@ export function run(copy: string, ...words: string[]) {
   return {
     /** Waits for this output, and returns all that came since the last wait. */
     async says(pattern: RegExp): Promise<string> {
-      const isOver = () => pattern.test(text) || child.exitCode !== null
+      const isOver = (see: See) => pattern.test(see(text)) || child.exitCode !== null
       await eventually(`${pattern}`, isOver, 240_000).catch(() => undefined)
       const said = text
       assert.match(said, pattern)

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { Child, eventually } from '../../test/child.ts'
+import { Child, eventually, type See } from '../../test/child.ts'
 import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
 import { freePorts } from '../../test/ports.ts'
 import { nodeAt } from '../load/client.ts'
@@ -75,7 +75,7 @@ export class Etcd implements RaftSystem {
       leader = all.findIndex(({ header }) => memberOf(header) === followed)
       return leader !== -1 && all.every((each) => Number(each['leader']) === followed)
     }
-    const settled = () => agree().catch(() => false)
+    const settled = (see: See) => agree().catch((error) => !see(error))
     await eventually('five etcd nodes follow one leader', settled, 120_000)
     return leader
   }

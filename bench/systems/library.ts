@@ -68,8 +68,8 @@ export class Library implements Embedded {
   /** Waits until all nodes follow one leader, which has committed an entry. */
   async leader(): Promise<number> {
     let ids: (number | null)[] = []
-    await eventually('all nodes follow one leader', async () => {
-      ids = await Promise.all(this.programs.map((each) => ask<number | null>(each, 'leader?')))
+    await eventually('all nodes follow one leader', async (see) => {
+      ids = see(await Promise.all(this.programs.map((each) => ask<number | null>(each, 'leader?'))))
       return ids.every((id) => id !== null && id === ids[0])
     })
     return Number(ids[0]) - 1

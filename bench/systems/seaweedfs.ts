@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Child, eventually } from '../../test/child.ts'
+import { Child, eventually, type See } from '../../test/child.ts'
 import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
 import { freePorts } from '../../test/ports.ts'
 import { assignFile } from '../load/photos.ts'
@@ -41,7 +41,8 @@ export class SeaweedFs implements System {
   static async start(): Promise<SeaweedFs> {
     const system = new SeaweedFs(await freePorts(2 * NODES.length))
     for (const node of system.#nodes) node.start()
-    const isReady = () => assignFile(system.addresses[0]).then(Boolean, () => false)
+    const isReady = (see: See) =>
+      assignFile(system.addresses[0]).then(Boolean, (error) => !see(error))
     try {
       await eventually('SeaweedFS has a volume with three copies', isReady, 120_000)
       await sleep(MASTER_WARM_UP_MS)

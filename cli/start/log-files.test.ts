@@ -20,8 +20,8 @@ async function open() {
     await files.close()
   }
   const has = (text: string) =>
-    eventually(`the file has ${text}`, async () =>
-      (await readFile(current, 'utf8').catch(() => '')).includes(text),
+    eventually(`the file has ${text}`, async (see) =>
+      see(await readFile(current, 'utf8').catch(() => '')).includes(text),
     )
   return { data, said, files, current, older, written, has }
 }

@@ -18,7 +18,10 @@ async function voters(at: Installation): Promise<string> {
 }
 
 const isHealthy = (at: Installation) =>
-  eventually('the music is healthy', async () => (await at.doctor('--cluster', 'raft')).healthy)
+  eventually(
+    'the music is healthy',
+    async (see) => see(await at.doctor('--cluster', 'raft')).healthy,
+  )
 
 test('npm start: a sixth music node joins, and belongs to the cluster until its folder is deleted', async () => {
   await using at = await Installation.create()
@@ -51,7 +54,9 @@ test('npm start: a sixth music node joins, and belongs to the cluster until its 
 
   // The buttons of its card, at another node and at the gateway.
   assert.equal((await at.fetch('raft-node1', '/nodes/6/kill', { method: 'POST' })).status, 200)
-  await eventually('it is dead', async () => /raft-node6 +dead/.test(await at.succeed('nodes')))
+  await eventually('it is dead', async (see) =>
+    /raft-node6 +dead/.test(see(await at.succeed('nodes'))),
+  )
   assert.equal((await fetch(`${gateway}/nodes/6/start`, { method: 'POST' })).status, 200)
   await isHealthy(at)
 
@@ -60,13 +65,13 @@ test('npm start: a sixth music node joins, and belongs to the cluster until its 
   await at.stop()
   await at.start('raft')
   assert.match(await at.succeed('nodes'), /raft-node6 +running/)
-  await eventually('doctor names its address', async () =>
-    (await at.run(['doctor'])).text.includes(`member add 6 127.0.0.1:${portFor(15156)} --voter`),
+  await eventually('doctor names its address', async (see) =>
+    see(await at.run(['doctor'])).text.includes(`member add 6 127.0.0.1:${portFor(15156)} --voter`),
   )
   assert.equal(await voters(at), '1,2,3,4,5')
   await at.succeed('nodes', 'stop', '6')
   await at.succeed('nodes', 'start', '6')
-  await eventually('it votes again', async () => (await voters(at)) === '1,2,3,4,5,6')
+  await eventually('it votes again', async (see) => see(await voters(at)) === '1,2,3,4,5,6')
 
   await at.succeed('reset', '--cluster', 'raft')
   assert.doesNotMatch(await at.succeed('nodes'), /raft-node6/)

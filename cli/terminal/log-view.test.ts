@@ -86,6 +86,6 @@ test('terminal: the lines of different nodes are printed in the order of their t
   const { log, printed } = open()
   log('the decision', { second: '38.710' })
   log('the vote', { second: '38.705', node: 'grpc-node1' })
-  await eventually('both are printed', () => printed.length === 2)
+  await eventually('both are printed', (see) => see(printed).length === 2)
   assert.deepEqual(printed, ['38.705 g1 the vote', '38.710 r5 the decision'])
 })

@@ -43,15 +43,17 @@ test('npm start: an idle terminal is quiet, and a delete or a song fits on 100 Ã
     output += text
   })
   const footerHas = (pattern: RegExp) =>
-    eventually(`the footer has ${pattern}`, () => pattern.test(read(output).footer.join('\n')))
+    eventually(`the footer has ${pattern}`, (see) =>
+      pattern.test(see(read(output).footer.join('\n'))),
+    )
   /** What is printed from now on, until there are two seconds without a line. */
   const printedBy = async (act: () => Promise<unknown>) => {
     const from = read(output).log.length
     await act()
-    await eventually('it is quiet', async () => {
+    await eventually('it is quiet', async (see) => {
       const { length } = read(output).log
       await sleep(2000)
-      return read(output).log.length === length
+      return see(read(output).log).length === length
     })
     return read(output).log.slice(from)
   }
@@ -61,7 +63,7 @@ test('npm start: an idle terminal is quiet, and a delete or a song fits on 100 Ã
   }
 
   await footerHas(/raft-node\d leads in term \d+/)
-  await eventually('both clusters are healthy', async () => (await at.doctor()).healthy)
+  await eventually('both clusters are healthy', async (see) => see(await at.doctor()).healthy)
   const body = new FormData()
   body.set('file', new Blob(['bytes']), 'demo.png')
   await printedBy(() => at.fetch('http-node1', '/upload', { method: 'POST', body }))
@@ -78,8 +80,8 @@ test('npm start: an idle terminal is quiet, and a delete or a song fits on 100 Ã
   assertFits(added)
 
   terminal.stdin.write('h')
-  await eventually('heartbeats are shown', () =>
-    read(output).log.some((line) => line.endsWith('heartbeat')),
+  await eventually('heartbeats are shown', (see) =>
+    see(read(output).log).some((line) => line.endsWith('heartbeat')),
   )
   terminal.stdin.write('0')
   await footerHas(/h hides \d+ heartbeats.*0:raft-node6 runs/s)

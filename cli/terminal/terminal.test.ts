@@ -32,7 +32,7 @@ async function started(context: TestContext, second: Record<string, string> = {}
   context.after(() => terminal.kill('SIGKILL'))
   const states = async () =>
     (await askControl(control, 'GET', '/nodes').catch(() => null))?.map(({ state }) => state).join()
-  await eventually('both nodes run', async () => (await states()) === 'running,running')
+  await eventually('both nodes run', async (see) => see(await states()) === 'running,running')
   return { terminal, control, states }
 }
 
@@ -68,7 +68,7 @@ test('npm start keeps serving, and can be stopped, while terminal output is bloc
   await askControl(control, 'POST', '/nodes/one/kill')
   assert.equal(await states(), 'dead,running')
   await askControl(control, 'POST', '/stop')
-  await eventually('it has ended', async () => !(await answers(control.port, '127.0.0.1')))
+  await eventually('it has ended', async (see) => !see(await answers(control.port, '127.0.0.1')))
   terminal.stdout.resume()
   assert.deepEqual(await ended, [0, null])
 })

@@ -65,7 +65,10 @@ describe('the open segment of a log', { skip: needsShell }, () => {
     const { guard, active, append } = await watchedLog(context)
     const { birthtimeMs } = statSync(active)
     if (birthtimeMs === 0) return context.skip('this file system has no creation times')
-    await eventually('the coarse clock of files has moved on', () => Date.now() > birthtimeMs + 50)
+    await eventually(
+      'the coarse clock of files has moved on',
+      (see) => see(Date.now()) > birthtimeMs + 50,
+    )
     renameSync(active, `${active}~`)
     copyFileSync(`${active}~`, active)
     assert(await guard.look())

@@ -51,7 +51,7 @@ test('serveEvents: a client that never reads its stream uses little server memor
   const dead = connect(port, '127.0.0.1')
   dead.pause()
   dead.write('GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n')
-  await eventually('it is served', () => responses.length === 1)
+  await eventually('it is served', (see) => see(responses).length === 1)
   const alive = await EventSourceClient.open(url)
   const text = 'x'.repeat(8000)
   const rounds = 25
@@ -60,7 +60,7 @@ test('serveEvents: a client that never reads its stream uses little server memor
     for (let i = 0; i < 100; i += 1) log.emit({ kind: 'thing', text })
     await eventually(
       'the other has them',
-      () => (alive.events.at(-1)?.sequence ?? 0) >= log.sequence,
+      (see) => see(alive.events.at(-1)?.sequence ?? 0) >= log.sequence,
     )
     most = Math.max(most, responses[0]?.writableLength ?? 0)
   }
@@ -70,7 +70,7 @@ test('serveEvents: a client that never reads its stream uses little server memor
   assert.ok(most < 512 * 1024, `${most} bytes wait for one that never reads`)
   dead.destroy()
   alive.close()
-  await eventually('both are gone', () => log.feed.viewers === 0)
+  await eventually('both are gone', (see) => see(log.feed.viewers) === 0)
 })
 
 test('serveEvents: a client that reconnects with Last-Event-ID gets the events it missed, without duplicates', async (t) => {
@@ -93,9 +93,9 @@ test('serveEvents: a client that closes its connection is unsubscribed', async (
   const leaving = connect({ host: '127.0.0.1', port, allowHalfOpen: true })
   leaving.resume()
   leaving.write('GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n')
-  await eventually('it looks', () => log.feed.viewers === 1)
+  await eventually('it looks', (see) => see(log.feed.viewers) === 1)
   leaving.end()
-  await eventually('it does not any more', () => log.feed.viewers === 0)
+  await eventually('it does not any more', (see) => see(log.feed.viewers) === 0)
   leaving.destroy()
 })
 

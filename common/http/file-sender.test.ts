@@ -42,7 +42,7 @@ test('fileSender limits concurrent downloads, and rejects cross-site requests', 
     socket.write('GET /backup HTTP/1.1\r\nHost: localhost\r\n\r\n')
     t.after(() => socket.destroy())
   }
-  await eventually('all permits are taken', () => made === 4)
+  await eventually('all permits are taken', (see) => see(made) === 4)
   const read = await fetch(url)
   assert.equal(read.status, 200)
   assert((await read.arrayBuffer()).byteLength > 400 * 64 * 1024)

@@ -41,7 +41,7 @@ test('the idle timeout ends a download whose client does not read, but not one w
   const port = await serving(t, express().use(slowly))
   stalled(t, port)
   assert.equal(await (await fetch(`http://127.0.0.1:${port}/small`)).text(), 'late')
-  await eventually('both have ended', () => finished.length === 2)
+  await eventually('both have ended', (see) => see(finished).length === 2)
   assert.deepEqual(finished, [true, false])
 })
 
@@ -63,7 +63,7 @@ test('TransferSemaphore: any number of clients that do not read their responses 
     response.destroy()) as express.ErrorRequestHandler)
   const port = await serving(t, app)
   for (let client = 0; client < 200; client += 1) stalled(t, port)
-  await eventually('all have arrived', () => arrived === 200)
+  await eventually('all have arrived', (see) => see(arrived) === 200)
   for (let round = 0; round < 3; round += 1) {
     // Only the head counts: on a busy machine, this client may itself be too slow for the body.
     const answer = await fetch(`http://127.0.0.1:${port}/`)
@@ -111,9 +111,13 @@ test('when clients wait for a download slot, a download at 4 KiB/s is cut off to
     )
   })
   for (const rate of rates) steadyReader(t, port, rate)
-  await eventually('all have begun', () => admitted.length === rates.length)
+  await eventually('all have begun', (see) => see(admitted).length === rates.length)
   for (let waiter = 0; waiter < 10; waiter += 1) stalled(t, port)
-  await eventually('two were evicted, one after the other', () => evicted.length >= 2, 90_000)
+  await eventually(
+    'two were evicted, one after the other',
+    (see) => see(evicted).length >= 2,
+    90_000,
+  )
   assert.deepEqual(evicted, ['4', 'none'])
 })
 
@@ -149,7 +153,7 @@ async function gated(t: TestContext, options: Partial<TransferSemaphoreOptions> 
 test('TransferSemaphore: a burst of requests waits, and is admitted in the order of arrival', async (t) => {
   const { post, open, arrived, admitted } = await gated(t, { waitsForClient: () => false })
   const statuses = Promise.all(Array.from({ length: 200 }, () => post(10)))
-  await eventually('all have arrived', () => arrived.length === 200)
+  await eventually('all have arrived', (see) => see(arrived).length === 200)
   assert.equal(admitted.length, 1)
   open()
   assert.deepEqual(new Set(await statuses), new Set([200]))
@@ -159,7 +163,7 @@ test('TransferSemaphore: a burst of requests waits, and is admitted in the order
 test('an upload is not cut off as too slow if it is the server that is slow to read it, even while another client waits', async (t) => {
   const { post, open, arrived } = await gated(t)
   const first = post(LARGE.length)
-  await eventually('its body is arriving', () => (arrived[0]?.readableLength ?? 0) > 0)
+  await eventually('its body is arriving', (see) => see(arrived[0]?.readableLength ?? 0) > 0)
   const second = post(10)
   await sleep(3000)
   open()
@@ -170,13 +174,13 @@ test('TransferSemaphore: a waiting request is removed from the queue when its cl
   const stop = new AbortController()
   const { port, arrived, admitted, refused } = await gated(t, { stopping: stop.signal })
   stalled(t, port)
-  await eventually('the permit is taken', () => admitted.length === 1)
+  await eventually('the permit is taken', (see) => see(admitted).length === 1)
   const [leaving] = [stalled(t, port), stalled(t, port)]
-  await eventually('two wait', () => arrived.length === 3)
+  await eventually('two wait', (see) => see(arrived).length === 3)
   leaving.destroy()
-  await eventually('one has left', () => refused.length === 1)
+  await eventually('one has left', (see) => see(refused).length === 1)
   stop.abort()
-  await eventually('all have ended', () => refused.length === 3)
+  await eventually('all have ended', (see) => see(refused).length === 3)
   assert.deepEqual(refused, ['CALLER_GONE', 'STOPPING', 'STOPPING'])
   assert.equal(admitted.length, 1)
 })

@@ -52,7 +52,10 @@ test('Recorder: a node that had no space to record its events is listed as missi
 
 test('a node stops recording its execution trace when the disk is nearly full', async (t) => {
   const recorder = await begun(t, 2000, 1)
-  await eventually('it ends', async () => (await read(fileOf(recorder))).parts[0]?.isFull === true)
+  await eventually(
+    'it ends',
+    async (see) => see(await read(fileOf(recorder))).parts[0]?.isFull === true,
+  )
   recorder.held(() => assert.fail('nothing more is written'))
   await recorder.close()
 })

@@ -134,14 +134,14 @@ test('gRPC admission control: a small chunk of a streaming upload has a longer r
   const others = [begin(session, 1000), begin(session, 500_000, definition.TakeAll)]
   await eventually('the others have ended', () => others.every(({ code }) => code !== null))
   assert.equal(chunk.code, null)
-  await eventually('the chunk has ended', () => chunk.code === 'REQUEST_TIMEOUT')
+  await eventually('the chunk has ended', (see) => see(chunk.code) === 'REQUEST_TIMEOUT')
 })
 
 test('gRPC admission control: if partly received requests exceed the memory limit, the oldest are aborted and new ones are served', async (t) => {
   const { session, take } = await start(t, { bytes: 1024 * 1024, idleTimeoutMs: 60_000 })
   const calls = Array.from({ length: 100 }, () => begin(session, 50_000))
   const ended = () => calls.filter(({ code }) => code === 'OVERLOADED').length
-  await eventually('most have ended', () => ended() >= 80)
+  await eventually('most have ended', (see) => see(ended()) >= 80)
   assert.equal(calls.at(-1)?.code, null)
   assert.equal(await take(10), 10)
 })
@@ -151,7 +151,7 @@ test('gRPC admission control: if stalled large requests hold all concurrency per
   const calls = Array.from({ length: 4 }, () => begin(session, 200_000))
   await eventually(
     'they have arrived',
-    () => (streams[0]?.session?.socket.bytesRead ?? 0) > 800_000,
+    (see) => see(streams[0]?.session?.socket.bytesRead ?? 0) > 800_000,
   )
   assert.equal(await take(LARGE), LARGE)
   assert(calls.some(({ code }) => code === 'REQUEST_TIMEOUT'))
@@ -198,8 +198,8 @@ test(
       idleTimeoutMs: 500,
     })
     const calls = Array.from({ length: 20 }, () => begin(session, 300_000))
-    await eventually('the oldest is refused', () => calls[0]?.code === 'OVERLOADED', 10_000)
-    await eventually('its stream is gone', () => streams[0]?.destroyed === true, 10_000)
+    await eventually('the oldest is refused', (see) => see(calls[0]?.code) === 'OVERLOADED', 10_000)
+    await eventually('its stream is gone', (see) => see(streams[0]?.destroyed) === true, 10_000)
   },
 )
 
@@ -269,7 +269,7 @@ test('gRPC admission control: a new large request is served without waiting behi
   const calls = Array.from({ length: 200 }, () => begin(session, 40_000))
   const ended = () => calls.filter(({ code }) => code !== null).length
   const waiting = () => streams.filter((stream) => stream.isPaused()).length
-  await eventually('all have arrived', () => ended() + waiting() >= 198, 60_000)
+  await eventually('all have arrived', (see) => see(ended() + waiting()) >= 198, 60_000)
   const before = waiting()
   assert.equal(await take(200_000), 200_000)
   assert(waiting() > before / 2)

@@ -39,5 +39,5 @@ test('gRPC: server shutdown force-closes the connection of an unresponsive clien
   await server.close(10)
   const open = () => process.getActiveResourcesInfo().filter((name) => name === 'TCPSocketWrap')
   socket.unref()
-  await eventually('no socket keeps this process alive', () => open().length === 0, 20_000)
+  await eventually('no socket keeps this process alive', (see) => see(open()).length === 0, 20_000)
 })

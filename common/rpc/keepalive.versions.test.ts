@@ -78,7 +78,7 @@ describe('keepalive', { concurrency: true }, () => {
   }, async (context) => {
     const { client, relay, calls } = await link(context, 3000)
     const unanswered = client.unary('DecisionRequest', { run: 'never' }, options)
-    await eventually('the call has arrived', () => calls.open === 1)
+    await eventually('the call has arrived', (see) => see(calls.open) === 1)
     relay.throttle(128_000)
     const large = Array.from({ length: 12 }, () =>
       client.unary('DecisionRequest', { number: 1_000_000 }, options),
@@ -88,17 +88,17 @@ describe('keepalive', { concurrency: true }, () => {
     assert(calls.open > 0, 'the server has closed the connection')
     relay.cut('there')
     relay.cut('back')
-    await eventually('the server has ended the calls', () => calls.open === 0, 20_000)
+    await eventually('the server has ended the calls', (see) => see(calls.open) === 0, 20_000)
   })
 
   for (const direction of ['there', 'back'] as const) {
     test(`keepalive: both ends notice a link that is cut in the direction "${direction}"`, async (context) => {
       const { client, relay, calls } = await link(context)
       const waiting = client.unary('DecisionRequest', { run: 'never' }, options)
-      await eventually('the call has arrived', () => calls.open === 1)
+      await eventually('the call has arrived', (see) => see(calls.open) === 1)
       relay.cut(direction)
       await assert.rejects(waiting, { code: grpc.status.UNAVAILABLE })
-      await eventually('the server has ended the call', () => calls.open === 0)
+      await eventually('the server has ended the call', (see) => see(calls.open) === 0)
     })
   }
 
@@ -106,7 +106,7 @@ describe('keepalive', { concurrency: true }, () => {
     const { client, relay } = await link(context)
     relay.throttle(128_000)
     const sending = client.unary('DecisionRequest', { log: 'x'.repeat(1_000_000) }, options)
-    await eventually('the transfer has begun', () => relay.bytesThere > 10_000)
+    await eventually('the transfer has begun', (see) => see(relay.bytesThere) > 10_000)
     relay.cut('there')
     relay.cut('back')
     await assert.rejects(sending, { code: grpc.status.UNAVAILABLE })

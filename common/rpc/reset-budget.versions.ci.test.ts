@@ -74,7 +74,7 @@ test('gRPC: cancelling thousands of calls simultaneously does not break the clie
   // All in one turn would block a busy machine for longer than the client waits for a new connection.
   while (calls.length < 3000) {
     calls.push(...Array.from({ length: 150 }, begin))
-    await eventually('all have arrived', () => seen.unanswered === calls.length)
+    await eventually('all have arrived', (see) => see(seen.unanswered) === calls.length)
   }
   for (const { stop } of calls) stop.abort()
   await Promise.all(calls.map(({ failed }) => failed))

@@ -194,7 +194,7 @@ test('gRPC: a client stuck connecting to a node’s unresponsive old address rea
     await using silent = await Relay.start(await freePort(), server.port)
     silent.cut('back')
     await using relay = await Relay.start(port, silent.port)
-    await eventually('both connect to the old address', () => silent.carried === 2)
+    await eventually('both connect to the old address', (see) => see(silent.carried) === 2)
     relay.redirect(server.port)
     const found = await Promise.all(clients.map((each) => each.ready(15_000)))
     assert.deepEqual(found, [true, true])
@@ -228,7 +228,7 @@ test('gRPC: keepalive pings on an idle connection cause no GOAWAY and no reconne
     assert.equal((await pinging.unary('DecisionRequest', {}, { deadlineMs: 5000 })).nodeId, 'n1')
     const before = relay.bytesThere
     const PING_BYTES = 17
-    await eventually('sixty pings went', () => relay.bytesThere >= before + 60 * PING_BYTES)
+    await eventually('sixty pings went', (see) => see(relay.bytesThere) >= before + 60 * PING_BYTES)
     assert.ok(pinging.connected())
     assert.equal((await pinging.unary('DecisionRequest', {}, { deadlineMs: 5000 })).nodeId, 'n1')
     assert.equal(relay.carried, 1)

@@ -100,7 +100,7 @@ async function intrude(pem: string | null, reason: string): Promise<void> {
   client.close()
   assert.equal(error?.code, grpc.status.UNAVAILABLE)
   const line = `WARN  refused a connection from 127.0.0.1: ${reason}`
-  await eventually(line, () => lines.includes(line), 10_000)
+  await eventually(line, (see) => see(lines).includes(line), 10_000)
 }
 
 test('TLS: only clients with a certificate from the CA are accepted; rejections are logged with the reason', async () => {

@@ -74,7 +74,7 @@ test('a fatal error stops the Raft node and fails its requests, but does not exi
     const told: boolean[] = []
     node.onReady((ready) => told.push(ready))
     node.start()
-    await eventually('it is ready', () => told.length > 0)
+    await eventually('it is ready', (see) => see(told).length > 0)
     cause(node, machine, fileSystem)
     if (what !== 'tick') await assert.rejects(add(node, 'a'), { code: 'OUTCOME_UNKNOWN' })
     await assert.rejects(node.stopped, what === 'disk' ? StorageFailure : broken)

@@ -48,7 +48,7 @@ function opened({
     },
   })
   const finish = async () => {
-    await eventually('a save is on its way', () => disk.saves.length > 0)
+    await eventually('a save is on its way', (see) => see(disk.saves).length > 0)
     disk.saves.shift()?.finish()
     await nextTurn()
   }
@@ -104,11 +104,11 @@ async function elect({
     }
     loop.submit({ kind: 'receive', message })
   }
-  await eventually('it asks for pre-votes', () => sent.some(asked(true)))
+  await eventually('it asks for pre-votes', (see) => see(sent).some(asked(true)))
   answer(sent.find(asked(true)), true)
   await finish()
   answer(sent.find(asked(false)), false)
-  await eventually('it leads', () => events.some(({ kind }) => kind === 'becameLeader'))
+  await eventually('it leads', (see) => see(events).some(({ kind }) => kind === 'becameLeader'))
 }
 
 describe('the Raft loop orders disk writes, messages and applies', () => {
@@ -175,9 +175,11 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
           loop.submit({ kind: 'receive', message: reply })
         }
       }, 2)
-      await eventually('the write has hung for a while', () => loop.savingTicks > 40)
+      await eventually('the write has hung for a while', (see) => see(loop.savingTicks) > 40)
       loop.submit({ kind: 'handOver', reason: 'diskStalled', abstainTicks: 0 })
-      await eventually('it hands over', () => sent.some(({ type }) => type === 'TimeoutNow'))
+      await eventually('it hands over', (see) =>
+        see(sent).some(({ type }) => type === 'TimeoutNow'),
+      )
       clearInterval(answering)
       assert(beats() > 4, 'heartbeats do not wait for the disk')
       assert.equal(loop.status.role, 'follower')
@@ -233,7 +235,7 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
     await settle()
     assert.deepEqual([disk.released, sent.length], [[], 1], 'nothing before it is saved')
     await finish()
-    await eventually('it is restored', () => machine.list.length === 9)
+    await eventually('it is restored', (see) => see(machine.list).length === 9)
     await settle()
     assert.deepEqual(disk.released, [9])
     assert.equal(loop.status.lastApplied, 9)
@@ -302,7 +304,7 @@ test('observers see only what leaves a node whose directory is displaced', async
   t.after(() => loop.stop())
   loop.start()
   for (const message of [vote(2, 1), append(0, ['a'], 0)]) loop.submit({ kind: 'receive', message })
-  await eventually('it has responded', () => sent.length > 0)
+  await eventually('it has responded', (see) => see(sent).length > 0)
   assert.deepEqual(
     sent.map((message) => 'matchIndex' in message && message.matchIndex),
     [0],

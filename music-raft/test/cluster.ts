@@ -272,14 +272,14 @@ export class RaftCluster implements AsyncDisposable {
   /** Waits until one node leads and its term is the highest, and every running node says so. */
   async leader(among: readonly Node[] = this.running): Promise<Node> {
     let leader: Node | undefined
-    await eventually('all nodes agree on a leader that is ready', async () => {
-      const all = await Promise.all(among.map((node) => node.statusOrNull()))
+    await eventually('all nodes agree on a leader that is ready', async (see) => {
+      const all = see(await Promise.all(among.map((node) => node.statusOrNull())))
       const ids = new Set(all.map((status) => status?.leaderId ?? 0))
       const terms = new Set(all.map((status) => status?.term ?? 0))
       const [id = 0] = ids
       leader = among.find((node) => node.id === id)
       if (ids.size !== 1 || terms.size !== 1 || leader === undefined) return false
-      return (await leader.http('/readyz').catch(() => null))?.status === 200
+      return see(await leader.http('/readyz').catch(() => null))?.status === 200
     })
     if (leader === undefined) throw new Error('no leader')
     return leader
@@ -291,8 +291,8 @@ export class RaftCluster implements AsyncDisposable {
 
   /** Waits until all hold the same state up to the same index. */
   async agree(among: readonly Node[] = this.running): Promise<void> {
-    await eventually('all nodes hold the same state', async () => {
-      const all = await Promise.all(among.map((node) => node.statusOrNull()))
+    await eventually('all nodes hold the same state', async (see) => {
+      const all = see(await Promise.all(among.map((node) => node.statusOrNull())))
       const states = all.map((status) => `${status?.lastApplied} ${status?.stateHash}`)
       return new Set(states).size === 1 && all.every((status) => status !== null)
     })

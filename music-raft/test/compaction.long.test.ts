@@ -17,8 +17,8 @@ describe('log compaction in real processes', { concurrency }, () => {
     }
     await cluster.agree()
     for (const node of cluster.nodes) {
-      await eventually(`node ${node.id} let go of what it needs no more`, async () => {
-        const { firstLogIndex, lastLogIndex } = await node.status()
+      await eventually(`node ${node.id} let go of what it needs no more`, async (see) => {
+        const { firstLogIndex, lastLogIndex } = see(await node.status())
         assert(lastLogIndex >= 600)
         return lastLogIndex - firstLogIndex < 200
       })
@@ -37,8 +37,8 @@ describe('log compaction in real processes', { concurrency }, () => {
     await leader.add('seldom')
     await cluster.agree()
     for (const node of cluster.nodes) {
-      await eventually(`node ${node.id} took a snapshot`, async () => {
-        const { snapshotIndex, lastApplied } = await node.status()
+      await eventually(`node ${node.id} took a snapshot`, async (see) => {
+        const { snapshotIndex, lastApplied } = see(await node.status())
         return snapshotIndex > 0 && snapshotIndex === lastApplied
       })
     }

@@ -61,8 +61,8 @@ describe('after a disaster, following the advice of the doctor command restores 
     await using cluster = await RaftCluster.create(OPTIONS)
     fromBackup(cluster, backupOf(100_000))
     for (const { child } of [...cluster.nodes].reverse()) child.start()
-    await eventually('all vote', async () => {
-      const all = await Promise.all(cluster.nodes.map((node) => node.statusOrNull()))
+    await eventually('all vote', async (see) => {
+      const all = see(await Promise.all(cluster.nodes.map((node) => node.statusOrNull())))
       const voters = all[0]?.members.filter(({ voter }) => voter).length
       return voters === 3 && all.every((each) => each?.queueLength === 100_000)
     })
@@ -126,8 +126,8 @@ describe('after a disaster, following the advice of the doctor command restores 
       await new Client(cluster).add('after')
       await cluster.agree()
       const { lastApplied } = await cluster.node(3).status()
-      await eventually('node 3 knows better', async () => {
-        const heard = (await readIdentity(cluster.node(3).dataFolder))?.heard
+      await eventually('node 3 knows better', async (see) => {
+        const heard = see(await readIdentity(cluster.node(3).dataFolder))?.heard
         return [1, 2].every((id) => (heard?.[id]?.index ?? 0) >= lastApplied)
       })
       await kill(...cluster.nodes)
@@ -156,8 +156,8 @@ describe('after a disaster, following the advice of the doctor command restores 
     const putBack = await copyOf(copied)
     await new Client(cluster).add('lost')
     const { lastApplied } = await leader.status()
-    await eventually('the position is saved', async () => {
-      return (await readIdentity(leader.dataFolder))?.committed?.index === lastApplied
+    await eventually('the position is saved', async (see) => {
+      return see(await readIdentity(leader.dataFolder))?.committed?.index === lastApplied
     })
     await kill(leader)
     await putBack()

@@ -25,7 +25,10 @@ describe('a disk that fails', { timeout: 300_000 }, () => {
       await node.child.line(/FATAL .*EIO/, { from })
       const before = workload.acknowledged.length
       await cluster.leader()
-      await eventually('the others take writes', () => workload.acknowledged.length > before)
+      await eventually(
+        'the others take writes',
+        (see) => see(workload.acknowledged).length > before,
+      )
       node.child.start() // with another disk of the same content, as far as it could tell
       await cluster.leader()
     }

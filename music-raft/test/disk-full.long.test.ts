@@ -120,13 +120,13 @@ describe('real processes on small disks', { concurrency, timeout: 300_000 }, () 
     assert(held < commitIndex, `it confirms ${held}, which it has no room for`)
     assert.equal((await cluster.leader()).id, next.id)
     const isReady = async () => (await full.http('/readyz')).status === 200
-    await eventually('it says that it cannot serve what the others commit', async () => {
-      return !(await isReady())
+    await eventually('it says that it cannot serve what the others commit', async (see) => {
+      return !see(await isReady())
     })
     for (const code of filling.refused.keys()) assert(CLEAR.includes(code), code)
 
     disk.free()
-    await eventually('it has room', async () => !(await full.status()).diskTrouble)
+    await eventually('it has room', async (see) => !see(await full.status()).diskTrouble)
     await cluster.agree()
     await eventually('it serves again', isReady)
     assert.equal(full.child.pid, pid, 'no restart')
@@ -167,7 +167,7 @@ describe('real processes on small disks', { concurrency, timeout: 300_000 }, () 
     assert(limited.reply.more && limited.reply.queue.length < read.ids.length)
 
     disk.free()
-    await eventually('it has room', async () => !(await node.status()).diskTrouble)
+    await eventually('it has room', async (see) => !see(await node.status()).diskTrouble)
     for (const [method, request] of WRITES) await node.call('queue', method, request)
     assert.equal(node.child.pid, pid, 'no restart')
   })

@@ -92,7 +92,7 @@ test('a browser can still open the HTTP event stream when stalled gRPC Watch cli
     stream.on('error', () => undefined)
     stream.on('status', ({ code }) => codes.push(code))
   }
-  await eventually('those beyond the bound are refused', () => codes.length === 8)
+  await eventually('those beyond the bound are refused', (see) => see(codes).length === 8)
   const page = await watch(node)
   t.after(() => page.close())
   await page.until('a greeting', ({ kind }) => kind === 'hello')
@@ -135,14 +135,14 @@ test('music-queue watch --events streams cluster events across a node’s death,
   const errors: string[] = []
   createInterface({ input: child.stdout }).on('line', (line) => events.push(JSON.parse(line)))
   createInterface({ input: child.stderr }).on('line', (line) => errors.push(line))
-  await eventually('all nodes are shown', () => {
+  await eventually('all nodes are shown', (see) => {
     const shown = events.filter(({ kind }) => kind === 'snapshot').map(({ node }) => node)
-    return new Set(shown).size === 3
+    return see(new Set(shown).size) === 3
   })
   const asked = cluster.node(Number(events[0]?.node))
   await asked.child.end('SIGKILL')
-  await eventually('another node tells', () =>
-    events.some(({ kind, node }) => kind === 'hello' && node !== String(asked.id)),
+  await eventually('another node tells', (see) =>
+    see(events).some(({ kind, node }) => kind === 'hello' && node !== String(asked.id)),
   )
   assert.match(errors.join('\n'), new RegExp(`^music-queue: node ${asked.id} is not heard: `, 'm'))
   child.kill('SIGINT')

@@ -110,14 +110,19 @@ describe('five processes', { timeout: 180_000 }, () => {
     const moving = Array.from({ length: 20 }, (_, i) => `moving-${i}`)
     const writing = Promise.all(moving.map((id) => new Client(cluster).add(id, 60_000)))
     // A leader gives a transfer up after an election timeout (§3.10), which a busy machine can exceed.
-    const transferring = eventually('a transfer ends with the target as the leader', async () => {
-      const from = await cluster.leader()
-      const to = from === target ? leader : target
-      const answer = await from
-        .call<{ leaderId: number }>('admin', 'TransferLeadership', { to: to.id })
-        .catch(() => null)
-      return answer?.reply.leaderId === target.id && (await cluster.leader()) === target
-    })
+    const transferring = eventually(
+      'a transfer ends with the target as the leader',
+      async (see) => {
+        const from = see(await cluster.leader())
+        const to = from === target ? leader : target
+        const answer = see(
+          await from
+            .call<{ leaderId: number }>('admin', 'TransferLeadership', { to: to.id })
+            .catch(() => null),
+        )
+        return answer?.reply.leaderId === target.id && see(await cluster.leader()) === target
+      },
+    )
     await Promise.all([writing, transferring])
     const queued = (await target.ids()).filter((id) => id.startsWith('moving-'))
     acknowledged.push(...queued)
@@ -132,8 +137,8 @@ describe('five processes', { timeout: 180_000 }, () => {
     leader.child.signal('SIGSTOP')
     for (let i = 0; i < 5; i += 1) await add(`stopped-${i}`)
     leader.child.signal('SIGCONT')
-    await eventually('the old leader follows', async () => {
-      const status = await leader.statusOrNull()
+    await eventually('the old leader follows', async (see) => {
+      const status = see(await leader.statusOrNull())
       return status !== null && status.role === 'follower' && status.leaderId !== 0
     })
     await cluster.agree()

@@ -29,7 +29,7 @@ test('with FAST_FAILOVER, followers replace a killed leader before their electio
     await cluster.agree()
     const before = probes()
     for (const { child } of followers) cluster.mesh?.reset(leader.child.name, child.name)
-    await eventually('the followers probe the leader', () => probes() > before)
+    await eventually('the followers probe the leader', (see) => see(probes()) > before)
   }
   assert.equal((await leader.add('last')).code, 'APPLIED')
   await cluster.agree()

@@ -98,10 +98,10 @@ test('when a node hangs, the gateway retries reads on another node, does not ret
     )
     const call = (name: string) =>
       fetch(`http://127.0.0.1:${port}/api/queue/${name}`, { method: 'POST', body: '{}' })
-    await eventually('the gateway answers', () =>
+    await eventually('the gateway answers', (see) =>
       call('GetQueue').then(
         ({ ok }) => ok,
-        () => false,
+        (error) => !see(error),
       ),
     )
     const reads = await Promise.all(Array.from({ length: 8 }, () => call('GetHistory')))
@@ -150,7 +150,7 @@ test('the gateway sends calls to a current member instead of a node that was rem
   assert(removed !== undefined)
   await leader.add('a')
   await leader.call('admin', 'RemoveServer', { id: removed.id })
-  await eventually('it knows', async () => (await removed.status()).noMember)
+  await eventually('it knows', async (see) => see(await removed.status()).noMember)
   const [port = 0, grpcPort = 0] = await freePorts(2)
   const [pages, grpcNodes] = [nodes.map((node) => node.httpPort), nodes.map((node) => node.port)]
   const text = await configuration(folder, port, pages, grpcNodes, `127.0.0.1:${grpcPort}`)
@@ -164,10 +164,10 @@ test('the gateway sends calls to a current member instead of a node that was rem
     return { status: answer.status, body: (await answer.json()) as Record<string, unknown> }
   }
   try {
-    await eventually('the gateway answers', () =>
+    await eventually('the gateway answers', (see) =>
       call('GetQueue', {}).then(
         () => true,
-        () => false,
+        (error) => !see(error),
       ),
     )
     for (let i = 0; i < 10; i += 1) {

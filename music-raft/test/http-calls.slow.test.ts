@@ -291,8 +291,8 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     assert.ok(left !== undefined)
     for (const node of cluster.nodes) if (node !== left) await node.child.end('SIGKILL')
     let refused: Answer | null = null
-    await eventually('nobody leads', async () => {
-      refused = await post(left, 'queue/AddTrack', { id: 'lonely' })
+    await eventually('nobody leads', async (see) => {
+      refused = see(await post(left, 'queue/AddTrack', { id: 'lonely' }))
       return refused.json['code'] === 'NO_LEADER'
     })
     assert.deepEqual(

@@ -32,7 +32,10 @@ describe('a majority of the nodes dies', { timeout: 180_000 }, () => {
       const local = await node.ids('GetQueue', { 'x-consistency': 'stale' })
       assert(!local.includes('lonely'))
     }
-    await eventually('nobody leads', async () => (await leader.statusOrNull())?.leaderId === 0)
+    await eventually(
+      'nobody leads',
+      async (see) => see(await leader.statusOrNull())?.leaderId === 0,
+    )
     assert.equal((await leader.add('too-late')).message, 'No Leader Elected Yet')
     await assert.rejects(leader.call('queue', 'PlayNext'), /UNAVAILABLE: No Leader Elected Yet/)
     assert.equal((await leader.http('/readyz')).status, 503)

@@ -12,10 +12,10 @@ interface Members {
 /** Repeats a membership change while the answer is "not yet". */
 async function change(cluster: RaftCluster, method: string, request: object): Promise<Members> {
   let members: Members | null = null
-  await eventually(`${method} is done`, async () => {
-    const leader = await cluster.leader()
+  await eventually(`${method} is done`, async (see) => {
+    const leader = see(await cluster.leader())
     try {
-      members = (await leader.call<Members>('admin', method, request)).reply
+      members = see(await leader.call<Members>('admin', method, request)).reply
       return true
     } catch (error) {
       assert.match(String(error), /try again|not the leader/)
@@ -134,7 +134,9 @@ test('a node that first starts after the others have formed the cluster catches 
   await late.child.line(/from an empty disk: it votes when it has caught up/)
   await late.child.line(/Node 3 caught up from an empty disk/)
   const lines = () => cluster.nodes.flatMap(({ child }) => child.lines).join('\n')
-  await eventually('the leader tells', () => /Node [12] hears that Node 3 caught up/.test(lines()))
+  await eventually('the leader tells', (see) =>
+    /Node [12] hears that Node 3 caught up/.test(see(lines())),
+  )
   assert.doesNotMatch(lines(), /(lost|losing) its disk/)
 })
 

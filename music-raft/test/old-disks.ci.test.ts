@@ -14,8 +14,8 @@ async function known(cluster: RaftCluster, node: Node): Promise<void> {
   const { lastApplied } = await node.status()
   const own = await readIdentity(node.dataFolder)
   for (const other of cluster.followers(node)) {
-    await eventually(`node ${other.id} knows the disk of node ${node.id}`, async () => {
-      const heard = (await readIdentity(other.dataFolder))?.heard[node.id]
+    await eventually(`node ${other.id} knows the disk of node ${node.id}`, async (see) => {
+      const heard = see(await readIdentity(other.dataFolder))?.heard[node.id]
       return heard !== undefined && heard.disk === own?.disk && heard.index >= lastApplied
     })
   }
@@ -68,10 +68,10 @@ describe('nodes whose disk or address has changed', { timeout: 240_000 }, () => 
     for (const { child } of cluster.nodes) child.start({ PEERS })
     await cluster.leader()
     await cluster.agree()
-    await eventually('it forwards a write to the leader', () =>
+    await eventually('it forwards a write to the leader', (see) =>
       first.add('a').then(
         () => true,
-        () => false,
+        (error) => !see(error),
       ),
     )
   })
@@ -95,15 +95,15 @@ describe('nodes whose disk or address has changed', { timeout: 240_000 }, () => 
     cluster.nodes.push(moved)
     moved.child.start()
     const address = { id: old.id, address: peerAddress }
-    await eventually('it is added', () =>
+    await eventually('it is added', (see) =>
       leader.call('admin', 'AddLearner', address).then(
         () => true,
-        () => false,
+        (error) => !see(error),
       ),
     )
     await eventually(
       'it has the queue',
-      async () => (await moved.statusOrNull())?.lastApplied !== 0,
+      async (see) => see(await moved.statusOrNull())?.lastApplied !== 0,
     )
     await cluster.agree()
 
@@ -112,7 +112,7 @@ describe('nodes whose disk or address has changed', { timeout: 240_000 }, () => 
     for (const { child, dataFolder } of others) {
       await eventually(
         'it is saved',
-        async () => (await readIdentity(dataFolder))?.outdated.length === 1,
+        async (see) => see(await readIdentity(dataFolder))?.outdated.length === 1,
       )
       await child.end('SIGKILL')
       child.start(LONG_TIMEOUTS)

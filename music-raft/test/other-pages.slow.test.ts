@@ -52,8 +52,8 @@ test('CORS: with API_TOKEN set, an allowed origin without the token passes the p
   await using cluster = await RaftCluster.create({ size: 1, env })
   const node = cluster.node(1)
   node.child.start()
-  await eventually('it is ready', async () => {
-    return (await node.http('/readyz').catch(() => null))?.status === 200
+  await eventually('it is ready', async (see) => {
+    return see(await node.http('/readyz').catch(() => null))?.status === 200
   })
   assert.deepEqual(await ask(node, 'OPTIONS /api/queue/GetQueue', FELLOW), [204, FELLOW])
   for (const each of ['POST /api/queue/GetQueue', 'POST /api/queue/PlayNext', 'GET /events']) {

@@ -115,10 +115,10 @@ test('with TLS, the gateway serves a gRPC client that has a certificate, and tel
   try {
     const page = `https://localhost:${pagePort}/about`
     const headers = { authorization: `Bearer ${protection.env('client')['API_TOKEN']}` }
-    await eventually('the page answers', () =>
+    await eventually('the page answers', (see) =>
       fetch(page, { headers }).then(
         ({ ok }) => ok,
-        () => false,
+        (error) => !see(error),
       ),
     )
     assert.equal((await fetch(page)).status, 401)

@@ -17,8 +17,8 @@ describe('a removed node', { timeout: 300_000 }, () => {
   after(() => cluster.stop())
 
   async function remove(node: Node): Promise<void> {
-    await eventually(`node ${node.id} is removed`, async () => {
-      const leader = await cluster.leader(members())
+    await eventually(`node ${node.id} is removed`, async (see) => {
+      const leader = see(await cluster.leader(members()))
       return leader.call('admin', 'RemoveServer', { id: node.id }).then(
         () => true,
         (error) => /no such member/.test(String(error)),
@@ -35,7 +35,7 @@ describe('a removed node', { timeout: 300_000 }, () => {
   }
 
   async function saysItIsNoMember(node: Node): Promise<void> {
-    await eventually('it knows', async () => (await node.statusOrNull())?.noMember === true)
+    await eventually('it knows', async (see) => see(await node.statusOrNull())?.noMember === true)
     assert.equal((await node.status()).leaderId, 0)
     const ready = await node.http('/readyz')
     assert.equal(ready.status, 503)
@@ -99,8 +99,8 @@ describe('a removed node', { timeout: 300_000 }, () => {
     await node.child.end('SIGKILL')
     await remove(node)
     const leader = await cluster.leader(members())
-    await eventually('the leader has given up telling it', async () => {
-      const { peers } = (await leader.http('/status')).body as { peers: { id: number }[] }
+    await eventually('the leader has given up telling it', async (see) => {
+      const { peers } = see(await leader.http('/status')).body as { peers: { id: number }[] }
       return !peers.some(({ id }) => id === node.id)
     })
     node.child.start()

@@ -84,8 +84,8 @@ describe('the doctor command (diagnosis and repair advice) against real processe
       cluster.mesh?.cut(child.name, name)
     }
     const inventory = new Operator(cluster).inventory()
-    await eventually('the doctor says so', async () => {
-      const [first] = await faults(inventory)
+    await eventually('the doctor says so', async (see) => {
+      const [first] = see(await faults(inventory))
       return first?.text === `${name} and its leader cannot reach each other.`
     })
   })

@@ -39,8 +39,8 @@ describe('restarts', { timeout: 180_000 }, () => {
       assert.equal(code, 0)
       if (wasLeader) await node.child.line(/hands leadership to Node/, { from })
       node.child.start(NEXT_BUILD)
-      await eventually('it is ready again', async () => {
-        return (await node.http('/readyz').catch(() => null))?.status === 200
+      await eventually('it is ready again', async (see) => {
+        return see(await node.http('/readyz').catch(() => null))?.status === 200
       })
     }
     await eventually('the new kind of entry is used', usesNew)
@@ -153,8 +153,8 @@ describe('restarts', { timeout: 180_000 }, () => {
 
 async function eventuallyAnswers(node: RaftCluster['nodes'][number]) {
   let answer: { message: string } | null = null
-  await eventually('it answers', async () => {
-    answer = await node.add('x').catch(() => null)
+  await eventually('it answers', async (see) => {
+    answer = see(await node.add('x').catch(() => null))
     return answer !== null
   })
   assert(answer !== null)

@@ -68,7 +68,7 @@ describe('clients that do not read their responses', { timeout: 300_000 }, () =>
     }
     await workload.stop()
     const refused = () => statuses.filter((status) => status === String(grpc.RESOURCE_EXHAUSTED))
-    await eventually('most are refused', () => refused().length > LISTS / 2, 90_000)
+    await eventually('most are refused', (see) => see(refused()).length > LISTS / 2, 90_000)
     end()
     const grown = (most - before.residentBytes) / MB
     // Unread, all of them would take 480 MB and more.
@@ -90,7 +90,7 @@ describe('clients that do not read their responses', { timeout: 300_000 }, () =>
         .flatMap(({ child }) => child.lines)
         .filter((line) => /runs RPC GetQueue called by/.test(line)).length
     const workload = Workload.start(cluster, 'watched', { pauseMs: 5 })
-    await eventually('it asked', () => asked() > 0)
+    await eventually('it asked', (see) => see(asked()) > 0)
     let last = -1
     await eventually('it asks no more', async () => {
       const before = asked()
@@ -100,7 +100,10 @@ describe('clients that do not read their responses', { timeout: 300_000 }, () =>
       return stood
     })
     const shown = workload.acknowledged.length
-    await eventually('there is more to show', () => workload.acknowledged.length > shown + 10)
+    await eventually(
+      'there is more to show',
+      (see) => see(workload.acknowledged).length > shown + 10,
+    )
     const [, pages = ''] = readFileSync(`/proc/${watch.pid}/statm`, 'utf8').split(' ')
     assert(Number(pages) * 4096 < 250 * MB, `${pages} pages`)
 
@@ -108,7 +111,7 @@ describe('clients that do not read their responses', { timeout: 300_000 }, () =>
     assert(stdout !== null)
     stdout.resume()
     const before = asked()
-    await eventually('it asks again', () => asked() > before)
+    await eventually('it asks again', (see) => see(asked()) > before)
     watch.kill('SIGINT')
     await once(watch, 'close')
     await workload.stop()

@@ -53,9 +53,9 @@ describe('divergent logs in one term', { timeout: 600_000 }, () => {
       const queue = ['before', 'other', 'another']
 
       for (const { child } of returning) child.start(WAITS)
-      await eventually('they have ended', async () => {
+      await eventually('they have ended', async (see) => {
         // They may refuse or end, but never answer from their own history.
-        for (const read of await Promise.allSettled(returning.map((node) => node.ids()))) {
+        for (const read of see(await Promise.allSettled(returning.map((node) => node.ids())))) {
           if (read.status === 'fulfilled') assert.deepEqual(read.value, queue)
           else assert.ok(hasStatus(read.reason, ...NO_ANSWER), read.reason)
         }

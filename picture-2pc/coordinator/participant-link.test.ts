@@ -183,7 +183,7 @@ test('ParticipantLink: when the link is closed, open requests fail', async (t) =
   const batches = fake.batches.length
   fake.onBatch = () => undefined
   const pending = assert.rejects(vote(), { code: grpc.status.CANCELLED })
-  await eventually('it is asked', () => fake.batches.length > batches)
+  await eventually('it is asked', (see) => see(fake.batches).length > batches)
   link.close()
   await pending
 })

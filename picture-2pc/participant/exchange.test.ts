@@ -160,7 +160,7 @@ test('participant’s gRPC stream: on shutdown, requests already received are an
   idle.stream.write({ messages: [commit(1)] })
   await once(idle.stream, 'data')
   busy.stream.write({ messages: [vote(1)] })
-  await eventually('the request has arrived', async () => asked.length === 1)
+  await eventually('the request has arrived', async (see) => see(asked).length === 1)
   exchanges.stop()
   assert.equal(await idle.ended, status.OK)
   busy.stream.write({ messages: [vote(2)] })
@@ -189,16 +189,16 @@ test('participant’s gRPC stream: a batch with too many requests ends the strea
   stream.write({ messages: Array.from({ length: 1025 }, (_, index) => vote(index)) })
   assert.equal(await ended, status.INVALID_ARGUMENT)
   assert.equal(asked, 0)
-  await eventually('it is forgotten', async () => serving() === 0)
+  await eventually('it is forgotten', async (see) => see(serving()) === 0)
 })
 
 test('participant’s gRPC stream: a stream that the coordinator cancels is released, even with a request still unanswered', async (t) => {
   const { open, serving } = await start(t, { vote: () => new Promise(() => undefined) })
   const { stream } = open()
   stream.write({ messages: [vote(1)] })
-  await eventually('it is served', async () => serving() === 1)
+  await eventually('it is served', async (see) => see(serving()) === 1)
   stream.cancel()
-  await eventually('it is forgotten', async () => serving() === 0)
+  await eventually('it is forgotten', async (see) => see(serving()) === 0)
 })
 
 test('participant’s gRPC stream: no more requests are read from a coordinator that does not read the responses', async () => {

@@ -66,5 +66,5 @@ test('a participant enlarges the HTTP/2 flow-control window of a connection once
     .request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' })
     .on('error', () => undefined)
     .write(Buffer.concat([Buffer.from([0, 0, 0, 0, header.length]), header]))
-  await eventually('the window has grown', () => window() > TRANSFER_WINDOW_BYTES / 2)
+  await eventually('the window has grown', (see) => see(window()) > TRANSFER_WINDOW_BYTES / 2)
 })

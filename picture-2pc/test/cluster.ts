@@ -126,8 +126,8 @@ export class PictureCluster {
 
   /** Waits until a transaction begun now could commit. */
   async ready(): Promise<void> {
-    await eventually('the coordinator is ready', async () => {
-      const answer = await this.get('/readyz').catch(() => null)
+    await eventually('the coordinator is ready', async (see) => {
+      const answer = see(await this.get('/readyz').catch(() => null))
       return answer?.status === 200
     })
   }

@@ -53,7 +53,7 @@ export async function settled(cluster: PictureCluster, within = 15_000): Promise
   // The test process may have been too busy to use its connection in time. Then it asks again.
   await eventually(
     'nothing is in doubt or to be delivered',
-    () => over().catch(() => false),
+    (see) => over().catch((error) => !see(error)),
     within,
   )
 }

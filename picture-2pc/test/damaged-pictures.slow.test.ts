@@ -79,13 +79,16 @@ test('a backup is refused as possibly incomplete if the only reachable participa
   await rm(join(cluster.folder, 'grpc-node3'), { recursive: true })
   replaced.start()
   // The coordinator may still send the first upload to the run that was killed. Then it aborts.
-  await eventually('all store a picture', async () => {
-    return (await cluster.upload('new.png', 'bytes')).status === 200
+  await eventually('all store a picture', async (see) => {
+    return see(await cluster.upload('new.png', 'bytes')).status === 200
   })
   await cluster.participant('grpc-node1').end('SIGKILL')
   assert.equal(unpacked(await backupOf(cluster), 'old.png').toString(), 'bytes')
   await cluster.participant('grpc-node2').end('SIGKILL')
-  await eventually('a backup is refused', async () => (await cluster.get('/backup')).status === 503)
+  await eventually(
+    'a backup is refused',
+    async (see) => see(await cluster.get('/backup')).status === 503,
+  )
   assert.match(
     String((await cluster.get('/backup')).body['error']),
     /grpc-node1 and grpc-node2 may have more pictures/,
@@ -94,8 +97,8 @@ test('a backup is refused as possibly incomplete if the only reachable participa
 
   await rm(join(cluster.folder, 'grpc-node2'), { recursive: true })
   cluster.participant('grpc-node2').start()
-  await eventually('two that have lost their disks are not believed either', async () => {
-    const { body } = await cluster.get('/backup')
+  await eventually('two that have lost their disks are not believed either', async (see) => {
+    const { body } = see(await cluster.get('/backup'))
     return String(body['error']).includes('grpc-node1 may have more pictures')
   })
 })

@@ -21,7 +21,10 @@ async function stored(): Promise<string> {
   await heal(cluster) // after a test that failed
   count += 1
   const filename = `picture-${count}.png`
-  await eventually('it is stored', async () => (await cluster.upload(filename, 'x')).status === 200)
+  await eventually(
+    'it is stored',
+    async (see) => see(await cluster.upload(filename, 'x')).status === 200,
+  )
   await settled(cluster)
   return filename
 }
@@ -33,8 +36,8 @@ async function stored(): Promise<string> {
 async function halfVoted(filename: string): Promise<{ answer: Promise<Answer | null> }> {
   one.signal('SIGSTOP')
   const answer = cluster.deleteEverywhere(filename).catch(() => null)
-  await eventually('two votes are counted', async () => {
-    const { body } = await cluster.get('/transactions?limit=1')
+  await eventually('two votes are counted', async (see) => {
+    const { body } = see(await cluster.get('/transactions?limit=1'))
     const [latest] = body['transactions'] as Shown[]
     const yes = latest?.participants.filter(({ vote }) => vote === 'VoteCommit') ?? []
     return latest?.filename === filename && yes.length === 2
@@ -67,7 +70,7 @@ describe('delivery of decisions to the participants', () => {
     two.signal('SIGSTOP')
     one.signal('SIGCONT')
     assert.equal((await answer)?.status, 200)
-    await eventually('it rises', async () => (await failures(two)) >= before + 2)
+    await eventually('it rises', async (see) => see(await failures(two)) >= before + 2)
     assert.equal(await metric(cluster, 'picture_transactions_committing'), 1)
     two.signal('SIGCONT')
     await assertGone(filename)

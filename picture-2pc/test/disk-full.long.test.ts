@@ -95,8 +95,8 @@ describe('real processes on full disks', { concurrency }, () => {
     assert.equal(ready.status, 200, 'deletes are still possible')
     const client = pictureClient(cluster, child.name)
     // The log still has some room: likes are accepted until only the reserve is left.
-    await eventually('likes are refused', async () => {
-      const answers = await Promise.all(SMALL.map((name) => cluster.like(name)))
+    await eventually('likes are refused', async (see) => {
+      const answers = see(await Promise.all(SMALL.map((name) => cluster.like(name))))
       return answers.some((answer) => reasons(answer).includes('DISK_FULL'))
     })
     await child.line(/the disk is full: until there is room, only deletes are accepted/)
@@ -133,7 +133,7 @@ describe('real processes on full disks', { concurrency }, () => {
     disk.free()
     await eventually(
       'likes are taken again',
-      async () => (await cluster.like('b.png')).status === 200,
+      async (see) => see(await cluster.like('b.png')).status === 200,
     )
     assert.equal((await cluster.upload('new.png', big)).status, 200)
     await child.line(/the disk has room again: everything is accepted/)
@@ -269,8 +269,8 @@ describe('real processes on full disks', { concurrency }, () => {
     let last: Answer | null = null
     await eventually(
       'nothing is begun',
-      async () => {
-        const answers = await Promise.all(SMALL.map((name) => cluster.like(name)))
+      async (see) => {
+        const answers = see(await Promise.all(SMALL.map((name) => cluster.like(name))))
         last = answers.find(({ status }) => status === 503) ?? null
         return last !== null
       },
@@ -293,8 +293,8 @@ describe('real processes on full disks', { concurrency }, () => {
     assert.deepEqual(await cluster.holders('a.png'), ['grpc-node1'])
     const likes = (await cluster.get('/search/a.png')).body['likes']
     disk.free()
-    await eventually('the disk has room again', async () => {
-      return (await cluster.get('/readyz')).body['disk_full'] === false
+    await eventually('the disk has room again', async (see) => {
+      return see(await cluster.get('/readyz')).body['disk_full'] === false
     })
     assert.equal((await cluster.like('a.png')).body['likes'], Number(likes) + 1)
     assert.equal((await cluster.deleteEverywhere('a.png')).status, 200)

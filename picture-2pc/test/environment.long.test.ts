@@ -269,7 +269,7 @@ test('on SIGTERM a 2PC node exits with 0 in time, whether idle, in a transaction
   }
   for (const child of cluster.all) child.start()
   await cluster.ready()
-  await eventually('nothing is in doubt', async () => (await cluster.inDoubt()) === 0)
+  await eventually('nothing is in doubt', async (see) => see(await cluster.inDoubt()) === 0)
   assert.deepEqual(await cluster.holders('half'), [])
   assert.equal((await cluster.deleteEverywhere('a')).body['status'], 'COMMITTED')
 })

@@ -66,7 +66,7 @@ test('one event stream shows all 2PC nodes, with a commit’s steps in order and
       .filter((event) => event.kind === 'message' && event['direction'] === way)
       .map(({ type, from, to, number }) => `${type} ${from} ${to} ${number}`)
       .toSorted()
-  await eventually('each has arrived', () => ends('received').length >= 12)
+  await eventually('each has arrived', (see) => see(ends('received')).length >= 12)
   assert.deepEqual(ends('received'), ends('sent'))
   assert.equal(new Set(ends('sent')).size, 12)
 

@@ -159,7 +159,7 @@ test('a participant refuses a second file upload for the same transaction, and d
   assert.equal(await stage([header(about.transactionId), data(10), LAST]), INVALID)
   assert.equal(await blobs(cluster), 2)
   await client.unary('GlobalAbort', about, deadline)
-  await eventually('the bytes are gone', async () => (await blobs(cluster)) === 1)
+  await eventually('the bytes are gone', async (see) => see(await blobs(cluster)) === 1)
   const { voteGranted, reason } = await vote()
   assert.deepEqual([voteGranted, reason], [false, 'TRANSACTION_ABORTED'])
   call.end()

@@ -107,9 +107,9 @@ test('a hung participant makes a transaction abort on timeout, and nothing stays
   const late = nodes[2]?.call('Health', {}, 300) ?? never()
   assert.equal(await refusal(late), 'DEADLINE_EXCEEDED')
   hanging?.signal('SIGCONT')
-  await eventually('nobody is in doubt', async () => (await cluster.inDoubt()) === 0)
-  await eventually('the picture can be deleted', async () => {
-    return (await cluster.deleteEverywhere('hang.png')).body['status'] === 'COMMITTED'
+  await eventually('nobody is in doubt', async (see) => see(await cluster.inDoubt()) === 0)
+  await eventually('the picture can be deleted', async (see) => {
+    return see(await cluster.deleteEverywhere('hang.png')).body['status'] === 'COMMITTED'
   })
 })
 

@@ -473,5 +473,5 @@ test('picture API: randomly corrupted HTTP requests cause no internal error, and
     const errors = lines.filter((line) => /^\S+ (ERROR|FATAL)/.test(line))
     assert.deepEqual(errors, [], `${name} reports no failure of its own`)
   }
-  await eventually('nothing is in doubt', async () => (await cluster.inDoubt()) === 0)
+  await eventually('nothing is in doubt', async (see) => see(await cluster.inDoubt()) === 0)
 })

@@ -66,8 +66,8 @@ test('with a thousand clients that do not read their downloads, each node stays 
     }
   }
   for (const path of ['/download/large.png', '/backup', '/list']) {
-    await eventually(`${path} is answered`, async () => {
-      const answer = await fetch(cluster.url + path)
+    await eventually(`${path} is answered`, async (see) => {
+      const answer = see(await fetch(cluster.url + path))
       await answer.arrayBuffer()
       return answer.status === 200
     })
@@ -119,11 +119,11 @@ test('a participant limits how many downloads it starts for a gRPC client that d
           })
           .end(Buffer.from('\0\0\0\0\x03\n\x01a')), // the name of the picture, framed
     )
-    await eventually('the first have begun', () => begun >= most)
+    await eventually('the first have begun', (see) => see(begun) >= most)
     assert.equal((await cluster.get('/download/a')).status, 200)
     assert.equal(begun, most, method)
     for (const call of calls) call.resume()
-    await eventually('the others follow when those are read', () => begun === calls.length)
+    await eventually('the others follow when those are read', (see) => see(begun) === calls.length)
   }
 })
 
@@ -156,9 +156,9 @@ test('unread streaming downloads do not block other gRPC clients', async (t) => 
   }
   downloads(128)
   downloads(128)
-  await eventually('they hold all permits', () => begun === 256, 60_000)
+  await eventually('they hold all permits', (see) => see(begun) === 256, 60_000)
   let bytes = 0
   for await (const data of downloads(1)[0] ?? []) bytes += data.length
   assert.ok(bytes > 2 * MIB, `${bytes} bytes`)
-  await eventually('one was evicted, and one has ended', () => reset === 2)
+  await eventually('one was evicted, and one has ended', (see) => see(reset) === 2)
 })

@@ -15,7 +15,7 @@ test('a commit completes even if every participant takes far longer to reply tha
   assert.deepEqual([status, body['status']], [200, 'COMMITTED'])
   await eventually(
     'all have acknowledged',
-    async () => (await cluster.get('/drain')).status === 200,
+    async (see) => see(await cluster.get('/drain')).status === 200,
   )
   cluster.mesh?.assertTookEffect()
 })

@@ -14,9 +14,9 @@ test('participants acknowledge a finished commit again if the coordinator lost i
   coordinator.start()
   await coordinator.line(/serves on port/, { from })
   await cluster.ready()
-  await eventually('nothing is left to deliver', async () => {
-    const metrics = await fetch(`${cluster.url}/metrics`)
-    return /^\w*committing(\{.*\})? 0$/m.test(await metrics.text())
+  await eventually('nothing is left to deliver', async (see) => {
+    const metrics = see(await fetch(`${cluster.url}/metrics`))
+    return /^\w*committing(\{.*\})? 0$/m.test(see(await metrics.text()))
   })
   assert.deepEqual(
     coordinator.lines.slice(from).filter((line) => line.includes('failed to respond')),

@@ -138,8 +138,8 @@ export class OperatedCluster {
 
   /** Waits until a transaction can commit. */
   ready(): Promise<unknown> {
-    return eventually('the coordinator is ready', async () => {
-      const { status, text } = await this.request('/readyz')
+    return eventually('the coordinator is ready', async (see) => {
+      const { status, text } = see(await this.request('/readyz'))
       return status === 200 && text.match(/"connected"/g)?.length === PARTICIPANTS.length
     })
   }

@@ -76,8 +76,8 @@ describe('commands of the operator', { concurrency }, () => {
     assert.match(done, /Stopped, because grpc-node3 has not aborted it.*\nexit 1/)
     await dead(last)
     last.start()
-    await eventually('the others tell the one that died', async () => {
-      return (await inDoubt(cluster).catch(() => null)) === 0
+    await eventually('the others tell the one that died', async (see) => {
+      return see(await inDoubt(cluster).catch(() => null)) === 0
     })
     assert.match(await settle(), /No participant is in doubt about a transaction/)
     const again = await settle(id, 'abort', '--i-understand')
@@ -93,8 +93,8 @@ describe('commands of the operator', { concurrency }, () => {
         /The coordinator says commit about \S+, but the opposite was decided here by hand/,
       )
     }
-    await eventually('nothing is left to deliver', async () => {
-      return (await cluster.get('/drain')).status === 200
+    await eventually('nothing is left to deliver', async (see) => {
+      return see(await cluster.get('/drain')).status === 200
     })
   })
 
@@ -199,7 +199,7 @@ describe('commands of the operator', { concurrency }, () => {
     await mkdir(join(disk, 'before-refill-2')) // the operator has deleted the first
     assert.match(await refill(), /now in \S+before-refill-3.*exit 0/s)
     await heal(cluster)
-    await eventually('nobody is in doubt', async () => (await cluster.inDoubt()) === 0)
+    await eventually('nobody is in doubt', async (see) => see(await cluster.inDoubt()) === 0)
     assert.deepEqual([...(await agreement(cluster)).keys()], ['new.png'])
   })
 })

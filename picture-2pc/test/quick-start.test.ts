@@ -38,7 +38,7 @@ test('a 2PC delete commits if all participants have the picture, and its phases 
   ])
   for (const { name, lines } of cluster.participants) {
     const phases = () => messages(lines).filter((line) => line.startsWith('Phase'))
-    await eventually('the lines of both transactions', () => phases().length >= 8)
+    await eventually('the lines of both transactions', (see) => see(phases()).length >= 8)
     assert.deepEqual(phases().slice(-4), [
       `Phase Voting of Node ${name} received RPC VoteRequest from Phase Voting of Node http-node1 · ${id} · delete demo.png`,
       `Phase Voting of Node ${name} sends RPC VoteCommit to Phase Voting of Node http-node1 · ${id}`,
@@ -94,8 +94,8 @@ test('a delete aborts while a participant is dead, and a new delete commits afte
   await cluster.ready()
   assert.equal((await cluster.holders('kept.png')).length, 3)
   // On a busy machine the first vote after a start can come too late.
-  await eventually('a delete commits', async () => {
-    return (await cluster.deleteEverywhere('kept.png')).status === 200
+  await eventually('a delete commits', async (see) => {
+    return see(await cluster.deleteEverywhere('kept.png')).status === 200
   })
   assert.deepEqual(await cluster.holders('kept.png'), [])
 })

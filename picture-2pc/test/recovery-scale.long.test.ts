@@ -181,7 +181,10 @@ describe('recovery of real processes with many transactions or long outages', {
     child.start()
     // /readyz may still say 200, because the coordinator has not yet noticed the kill.
     const search = () => cluster.get('/search/lane-3.png')
-    await eventually('the picture is found', async () => (await search()).body['found'] === true)
+    await eventually(
+      'the picture is found',
+      async (see) => see(await search()).body['found'] === true,
+    )
     const { body } = await search()
     assert.equal(body['likes'], Math.ceil(rounds / 16))
   })
@@ -201,7 +204,8 @@ describe('recovery of real processes with many transactions or long outages', {
     // grpc-js by itself would by now wait longer than this before it tries again.
     await eventually(
       'it is contacted',
-      async () => (await metric(cluster, 'picture_participant_connected{node="grpc-node1"}')) === 1,
+      async (see) =>
+        see(await metric(cluster, 'picture_participant_connected{node="grpc-node1"}')) === 1,
       10_000,
     )
     t.diagnostic(`contacted ${Math.round(performance.now() - began)} ms after it was back`)

@@ -118,7 +118,7 @@ describe('edge cases of the repair command', { concurrency }, () => {
       await (await cluster.plan(COORDINATOR)).saveState?.()
       await eventually(
         'it has looked',
-        async () => (await cluster.request('/readyz')).status === likeStatus,
+        async (see) => see(await cluster.request('/readyz')).status === likeStatus,
       )
       assert.equal((await cluster.request('/like/a', ONCE)).status, likeStatus)
       await cluster.stop(COORDINATOR)
@@ -186,7 +186,7 @@ describe('edge cases of the repair command', { concurrency }, () => {
       ).on('error', () => undefined),
     )
     try {
-      await eventually('the downloads take all places', () => started.length >= 128)
+      await eventually('the downloads take all places', (see) => see(started).length >= 128)
       const { coordinator } = await survey(cluster.inventory())
       assert.equal(coordinator.process, 'answers')
       assert(started.length < downloads.length, 'the survey has waited for all downloads')

@@ -81,7 +81,10 @@ describe('repair of a cluster by following the advice of the doctor command', {
       await cluster.stop(...NODES)
       for (const putBack of copies) await putBack()
       await cluster.start(...NODES)
-      await eventually('all participants are refused', async () => cluster.refused.size === 3)
+      await eventually(
+        'all participants are refused',
+        async (see) => see(cluster.refused.size) === 3,
+      )
       for (const name of where === 'in containers' ? [ONE, TWO, THREE] : []) {
         const [first] = await maintenance.diagnose(cluster.inventory(name), { verify: false })
         const steps = first?.alternatives?.[0]?.steps ?? first?.next

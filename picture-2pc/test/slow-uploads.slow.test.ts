@@ -43,11 +43,11 @@ test('uploads that trickle in byte by byte do not block other uploads', async ()
   try {
     // For the first two seconds a slow upload is left alone. After that, one of them must make room.
     for (let more = 0; more < 6; more += 1) {
-      await eventually('an upload is taken', async () => {
-        return (await cluster.upload('quick.png', 'bytes')).status === 200
+      await eventually('an upload is taken', async (see) => {
+        return see(await cluster.upload('quick.png', 'bytes')).status === 200
       })
     }
-    await eventually('the one that made room is told', () => codes.length > 0)
+    await eventually('the one that made room is told', (see) => see(codes).length > 0)
     assert.deepEqual(new Set(codes), new Set(['REQUEST_TIMEOUT']))
   } finally {
     clearInterval(trickle)

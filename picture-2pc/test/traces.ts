@@ -29,6 +29,9 @@ export async function assertUntouched(
   assert.equal(status, 200)
   assert.deepEqual(Object.keys(body).sort(), [...names].sort())
   const expected = names.length * cluster.participants.length
-  await eventually('no staged bytes are left', async () => (await blobs(cluster)) === expected)
+  await eventually(
+    'no staged bytes are left',
+    async (see) => see(await blobs(cluster)) === expected,
+  )
   assert.equal(await cluster.inDoubt(), 0)
 }

@@ -20,8 +20,8 @@ test('a retry of a committed request gets "outcome unknown" until at least one p
   assert.deepEqual([status, body['code']], [504, 'OUTCOME_UNKNOWN'])
 
   for (const child of cluster.participants) child.start()
-  await eventually('the repetition is told the commit', async () => {
-    const again = await cluster.deleteEverywhere('a', key)
+  await eventually('the repetition is told the commit', async (see) => {
+    const again = see(await cluster.deleteEverywhere('a', key))
     if (again.status === 504) return false
     assert.equal(again.body['status'], 'COMMITTED')
     return (again.body['details'] as string[]).includes('ACK')

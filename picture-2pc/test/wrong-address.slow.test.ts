@@ -56,8 +56,8 @@ test('a node running at another node’s address rejects requests addressed to t
     () => cluster.get('/download/kept.png?node=grpc-node2'),
   ]) {
     // The participant counts as down, so a request fails fast while its connection is not open.
-    await eventually('the wrong node rejects the request', async () => {
-      const { status, body } = await request()
+    await eventually('the wrong node rejects the request', async (see) => {
+      const { status, body } = see(await request())
       assert.match(`${status} ${body['code']}`, /^503 (WRONG_NODE|UNREACHABLE)$/)
       return body['code'] === 'WRONG_NODE'
     })

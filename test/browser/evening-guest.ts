@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Browser } from 'playwright-core'
 import type { Node } from '../../music-raft/test/cluster.ts'
-import { eventually } from '../child.ts'
+import { eventually, type See } from '../child.ts'
 import { PicturesPage } from './pictures-page.ts'
 import { plain } from './png.ts'
 import { RaftPage } from './raft-page.ts'
@@ -141,8 +141,8 @@ export class Guest {
     const { page } = this.#gallery
     const row = page.locator(`[data-testid=request][data-kind=${kind}]`)
     let state: string | null = null
-    const isKnown = async () => {
-      state = await row.getAttribute('data-state')
+    const isKnown = async (see: See) => {
+      state = see(await row.getAttribute('data-state'))
       if (state === 'unknown') await row.getByRole('button', { name: 'Ask again' }).click()
       return ['committed', 'aborted', 'refused'].includes(state ?? '')
     }

@@ -103,7 +103,7 @@ test('while a teacher kills and restarts nodes, no student’s browser gets stuc
   }
   const read = async (method: string) => {
     const ask = () => room.teacher.call(`queue/${method}`, { limit: 1000 })
-    await eventually('the queue can be read', async () => (await ask()).status === 200)
+    await eventually('the queue can be read', async (see) => see(await ask()).status === 200)
     return (await ask()).body.queue
   }
   const queued = await assertMusic(read, told)

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { LONG_TIMEOUTS, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import type { QueueList__Output } from '../../protos/types/queue/QueueList.ts'
-import { type Child, eventually } from '../child.ts'
+import { type Child, eventually, type See } from '../child.ts'
 import { CHANGE_TIMEOUT_MS, Guest, LIKED, type Told } from './evening-guest.ts'
 import { PARTICIPANTS } from './pictures-page.ts'
 import { plain } from './png.ts'
@@ -77,8 +77,8 @@ export async function allGoOn(
   ...kinds: readonly Told['kind'][]
 ): Promise<void> {
   const before = guests.map((guest) => guest.done(...kinds))
-  const haveGoneOn = () =>
-    guests.every((guest, place) => guest.done(...kinds) > (before[place] ?? 0))
+  const haveGoneOn = (see: See) =>
+    guests.every((guest, place) => see(guest.done(...kinds)) > (before[place] ?? 0))
   await eventually(`all guests go on ${when}`, haveGoneOn, CHANGE_TIMEOUT_MS)
 }
 
@@ -158,7 +158,7 @@ interface Pictures {
 export async function assertPictures(pictures: Pictures, told: readonly Told[]): Promise<void> {
   await eventually(
     'all decisions are delivered',
-    async () => (await pictures.get('/drain')).status === 200,
+    async (see) => see(await pictures.get('/drain')).status === 200,
   )
   const { body, headers } = await pictures.get('/list')
   assert.equal(headers.get('x-next-after'), null)

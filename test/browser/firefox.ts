@@ -90,7 +90,7 @@ export class Firefox implements AsyncDisposable {
       const box = document.querySelector(${JSON.stringify(selector)})?.getBoundingClientRect()
       return box ? [box.x + box.width / 2, box.y + box.height / 2].map(Math.round).join(' ') : ''
     })()`
-    await eventually(selector, async () => (await this.evaluate(middle)) !== '')
+    await eventually(selector, async (see) => see(await this.evaluate(middle)) !== '')
     const [x, y] = String(await this.evaluate(middle))
       .split(' ')
       .map(Number)

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { askControl } from '../../cli/processes/control.ts'
-import { Child, eventually } from '../child.ts'
+import { Child, eventually, type See } from '../child.ts'
 import { freePorts } from '../ports.ts'
 import { picturesOn } from './own-ports.ts'
 import { PicturesPage } from './pictures-page.ts'
@@ -35,9 +35,9 @@ test('the page’s fault buttons take down nodes run by npm start, and restart t
     return answer?.status
   }
   // The coordinator answers before it has reached a participant, and cannot list the pictures until then.
-  const isReady = async () => {
+  const isReady = async (see: See) => {
     const signal = AbortSignal.timeout(5000)
-    return (await fetch(`${url}/readyz`, { signal }).catch(() => null))?.ok === true
+    return see(await fetch(`${url}/readyz`, { signal }).catch(() => null))?.ok === true
   }
   await eventually('it is ready', isReady)
   await using pictures = await PicturesPage.open(browser, `${url}`)
@@ -57,20 +57,20 @@ test('the page’s fault buttons take down nodes run by npm start, and restart t
   assert.equal(await state('grpc-node1'), 'dead')
   await click('Start grpc-node1')
   await heard('grpc-node1', 'yes')
-  await eventually('all vote again', async () => (await like()) === 200)
+  await eventually('all vote again', async (see) => see(await like()) === 200)
 
   await click('Pause grpc-node2')
-  await eventually('nobody waits for it', async () => (await like()) === 409)
-  await eventually('it goes on by itself', async () => (await like()) === 200)
+  await eventually('nobody waits for it', async (see) => see(await like()) === 409)
+  await eventually('it goes on by itself', async (see) => see(await like()) === 200)
 
   await click('Cut off grpc-node3')
   const dialog = pictures.page.getByRole('dialog', { name: 'Cut off grpc-node3' })
   await dialog.getByRole('button', { name: 'Cut off' }).click()
-  await eventually('its vote is missing', async () => (await like()) === 409)
+  await eventually('its vote is missing', async (see) => see(await like()) === 409)
   await pictures.node('grpc-node3').getByText('Cut off from 3 nodes').waitFor()
   await click('Cut off grpc-node3')
   await dialog.getByRole('button', { name: 'Join again' }).click()
-  await eventually('it votes', async () => (await like()) === 200)
+  await eventually('it votes', async (see) => see(await like()) === 200)
 
   await pictures.tab.assertSound()
   // A coordinator that has just started may not reach any participant yet.

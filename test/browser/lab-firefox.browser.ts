@@ -18,7 +18,7 @@ async function does(firefox: Firefox, click: Click): Promise<void> {
   } else {
     const stopped = `document.querySelector('${byId('play')}').ariaLabel === 'Play'`
     const script = click.until === 'stopped' ? stopped : stepsDone(click.until)
-    await eventually(script, async () => (await firefox.evaluate(script)) === true)
+    await eventually(script, async (see) => see(await firefox.evaluate(script)) === true)
   }
 }
 
@@ -31,7 +31,7 @@ for (const lesson of ['lose-no-song', 'in-doubt']) {
     await firefox.click(byId(`lesson-${lesson}`))
     for (const click of play.clicks) await does(firefox, click)
     const learned = `document.querySelector('${byId('learned')}') !== null`
-    await eventually(learned, async () => (await firefox.evaluate(learned)) === true)
+    await eventually(learned, async (see) => see(await firefox.evaluate(learned)) === true)
     assert.equal(await firefox.evaluate(`document.querySelectorAll('.lamp.out').length`), 0)
   })
 }

@@ -38,7 +38,7 @@ async function atWork(looked: Looked, least: number, run: () => Promise<void>): 
   const working = (async () => {
     for (; !over || done < least; done += 1) await looked.change(done)
   })()
-  await eventually('changes are made', () => done >= least / 2)
+  await eventually('changes are made', (see) => see(done) >= least / 2)
   await run()
   over = true
   await working

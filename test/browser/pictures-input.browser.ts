@@ -124,9 +124,9 @@ test('gallery: with a thousand pictures only a few are drawn, scrolling is smoot
   assert.ok(box !== null)
   await page.mouse.move(box.x + box.width / 2, box.y + Math.min(box.height / 2, 300))
   const measuring = page.evaluate(frames(2000)) as Promise<readonly number[]>
-  await eventually('the last is there', async () => {
+  await eventually('the last is there', async (see) => {
     await page.mouse.wheel(0, 2000)
-    return (await pictures.picture('many-0999.png').count()) === 1
+    return see(await pictures.picture('many-0999.png').count()) === 1
   })
   const gaps = await measuring
   const drawn = await page

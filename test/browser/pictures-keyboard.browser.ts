@@ -63,7 +63,10 @@ test('gallery: uploading, liking, viewing details, and cancelling or confirming 
   await tabTo(page, page.getByRole('dialog').getByRole('button', { name: 'Delete from all nodes' }))
   await page.keyboard.press('Enter')
   await card.waitFor({ state: 'detached' })
-  await eventually('it is deleted', async () => (await cluster.holders('keys.png')).length === 0)
+  await eventually(
+    'it is deleted',
+    async (see) => see(await cluster.holders('keys.png')).length === 0,
+  )
   assert.notEqual(
     await page.evaluate('document.activeElement.tagName'),
     'BODY',

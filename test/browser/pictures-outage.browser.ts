@@ -70,13 +70,14 @@ for (const victim of ['grpc-node2', 'http-node1']) {
     node.start()
     await eventually(
       'all are stored',
-      async () => (await stored(victim).catch(() => [])).length === 20,
+      async (see) => see(await stored(victim).catch(() => [])).length === 20,
       90_000,
     )
     await page.getByRole('button', { name: 'All 20' }).click()
     await eventually(
       'all are called committed',
-      async () => (await page.getByRole('dialog').locator('[data-state=committed]').count()) === 20,
+      async (see) =>
+        see(await page.getByRole('dialog').locator('[data-state=committed]').count()) === 20,
     )
     await page.getByText(why).waitFor({ state: 'detached' })
     for (const name of names) assert.deepEqual(await cluster.holders(name), PARTICIPANTS)
@@ -133,8 +134,8 @@ test('gallery: on a phone, pictures begin near the top of the screen, and a newl
   for (const name of ['zz last.png', '0 first.png']) {
     await page.getByTestId('picture').nth(60).scrollIntoViewIfNeeded()
     await choose(page, [name])
-    await eventually(`${name} is in view`, async () => {
-      const box = await pictures.picture(name).boundingBox()
+    await eventually(`${name} is in view`, async (see) => {
+      const box = see(await pictures.picture(name).boundingBox())
       return box !== null && box.y > 0 && box.y + box.height < SIZES.phone.height / 2
     })
   }

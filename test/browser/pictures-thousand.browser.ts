@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import { NEEDS_SHARP, photo, variant } from '../../picture-2pc/test/photos.ts'
-import { eventually } from '../child.ts'
+import { eventually, type See } from '../child.ts'
 import { PATIENT, PicturesPage } from './pictures-page.ts'
 import { openBrowser } from './tab.ts'
 
@@ -70,9 +70,9 @@ test(
     try {
       await pictures.page.mouse.move(640, 400)
       const last = pictures.picture(nameOf(PHOTOS - 1)).locator('img.loaded')
-      const scroll = async () => {
+      const scroll = async (see: See) => {
         await pictures.page.mouse.wheel(0, 700)
-        return (await last.count()) === 1
+        return see(await last.count()) === 1
       }
       await eventually('the last photo is shown', scroll, 300_000)
     } finally {

@@ -61,7 +61,10 @@ test('at 1280×720, the picture grid is still over 300 px tall and fully on scre
 test('the page lists the nodes that store an uploaded picture, and draws the 2PC steps of its delete in order', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   await pictures.upload('first.png')
-  await eventually('all hold it', async () => (await pictures.holders('first.png')).length === 3)
+  await eventually(
+    'all hold it',
+    async (see) => see(await pictures.holders('first.png')).length === 3,
+  )
   assert.deepEqual(await cluster.holders('first.png'), PARTICIPANTS)
   await pictures.delete('first.png')
   await pictures.picture('first.png').waitFor({ state: 'detached' })
@@ -70,8 +73,8 @@ test('the page lists the nodes that store an uploaded picture, and draws the 2PC
   let shown: readonly Shown[] = []
   const isDrawn = (all: readonly Shown[]) =>
     all.filter(({ what }) => /^arrow: .* \(Ack\)/.test(what)).length === 3
-  await eventually('three Acks are drawn', async () => {
-    shown = await pictures.swimlane(id)
+  await eventually('three Acks are drawn', async (see) => {
+    shown = see(await pictures.swimlane(id))
     return isDrawn(shown)
   })
   for (const node of PARTICIPANTS) {

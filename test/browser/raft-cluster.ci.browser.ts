@@ -67,7 +67,7 @@ test('the page marks a killed node as unreachable, and reconnects after the node
   const { shown, other } = await cast()
   await using raft = await RaftPage.open(browser, shown)
   raft.tab.expect(OFFLINE)
-  await eventually('all are heard', async () => (await raft.heard()) === 5)
+  await eventually('all are heard', async (see) => see(await raft.heard()) === 5)
   await other.child.end('SIGKILL')
   await raft
     .node(other, '[data-knowledge=stale]')
@@ -76,11 +76,11 @@ test('the page marks a killed node as unreachable, and reconnects after the node
   assert.equal(await raft.heard(), 4)
   await shown.child.end('SIGKILL')
   await raft.connected('lost')
-  await eventually('nobody is claimed to be heard', async () => (await raft.heard()) === 0)
+  await eventually('nobody is claimed to be heard', async (see) => see(await raft.heard()) === 0)
   other.child.start()
   shown.child.start()
   await raft.connected('live')
-  await eventually('all are heard', async () => (await raft.heard()) === 5)
+  await eventually('all are heard', async (see) => see(await raft.heard()) === 5)
   await raft.tab.assertSound()
 })
 
@@ -98,14 +98,14 @@ test('a hidden tab closes its event stream, and resumes when it is visible again
   await raft.connected('connecting')
   await raft.page.evaluate(look(false))
   await raft.connected('live')
-  await eventually('all are heard', async () => (await raft.heard()) === 5)
+  await eventually('all are heard', async (see) => see(await raft.heard()) === 5)
 })
 
 test('at 1280×720, the election timeline shows all five nodes without scrolling', async () => {
   const { shown } = await cast()
   await using raft = await RaftPage.open(browser, shown)
   await raft.page.setViewportSize({ width: 1280, height: 720 })
-  await eventually('all are heard', async () => (await raft.heard()) === 5)
+  await eventually('all are heard', async (see) => see(await raft.heard()) === 5)
   const last = raft.page.getByTestId('timeline').getByText('Node 5', { exact: true }).first()
   const box = await last.boundingBox()
   assert.ok(box !== null && box.y + box.height < 720, JSON.stringify(box))
@@ -114,21 +114,21 @@ test('at 1280×720, the election timeline shows all five nodes without scrolling
 test('if the node that serves the page hangs, the page reports missing updates, not a lost majority', async (t) => {
   const { shown } = await cast()
   await using raft = await RaftPage.open(browser, shown)
-  await eventually('all are heard', async () => (await raft.heard()) === 5)
+  await eventually('all are heard', async (see) => see(await raft.heard()) === 5)
   t.after(() => shown.child.signal('SIGCONT'))
   shown.child.signal('SIGSTOP')
   const banner = raft.page.getByTestId('leader')
   const said = new Set<string>()
-  await eventually('nobody is claimed to be heard', async () => {
-    said.add(await banner.innerText())
-    return (await raft.heard()) === 0
+  await eventually('nobody is claimed to be heard', async (see) => {
+    said.add(see(await banner.innerText()))
+    return see(await raft.heard()) === 0
   })
   await raft.page.getByText(/^This page has had no news for \d s$/).waitFor()
   said.add(await banner.innerText())
   assert.doesNotMatch([...said].join(), /Nothing can be written/)
   assert.equal(await raft.page.getByRole('button', { name: 'Start' }).count(), 0)
   shown.child.signal('SIGCONT')
-  await eventually('all are heard', async () => (await raft.heard()) === 5)
+  await eventually('all are heard', async (see) => see(await raft.heard()) === 5)
 })
 
 test('a song added on the Cluster tab is listed, also after a reload, and its diagram can be copied and saved', async () => {

@@ -145,8 +145,8 @@ test('with API_TOKEN set, a page whose node dies links to a live node, and does 
   })
   const [own, living] = [locked.node(1), locked.node(3)]
   for (const { child } of [own, living]) child.start()
-  await eventually('it is ready', async () => {
-    return (await own.http('/readyz').catch(() => null))?.status === 200
+  await eventually('it is ready', async (see) => {
+    return see(await own.http('/readyz').catch(() => null))?.status === 200
   })
   const httpCredentials = { username: '', password: API_TOKEN, origin: own.url }
   await using context = await browser.newContext({ httpCredentials })

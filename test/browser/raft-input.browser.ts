@@ -44,8 +44,8 @@ test('queue page: titles with markup, 512 bytes, right-to-left letters or emoji 
   for (const [at, title] of TITLES.entries()) {
     const track = raft.track(idOf(at))
     await track.waitFor()
-    await eventually('its title is shown', async () => {
-      const text = (await track.textContent()) ?? ''
+    await eventually('its title is shown', async (see) => {
+      const text = see(await track.textContent()) ?? ''
       return text.includes(title.trim())
     })
   }
@@ -67,7 +67,7 @@ test('queue page: a long queue shows its first tracks, a click shows more, and t
   await using raft = await RaftPage.open(browser, leader)
   const { page } = raft
   const shown = (count: number) =>
-    eventually(`${count} are shown`, async () => (await raft.queue()).length === count)
+    eventually(`${count} are shown`, async (see) => see(await raft.queue()).length === count)
   await raft.show('Queue')
   await shown(100)
   await page.getByRole('button', { name: 'Show more' }).click()

@@ -62,9 +62,9 @@ export class RaftPage implements AsyncDisposable {
       .filter({ hasText: `Node ${node.id}` })
       .filter({ hasText: words })
     let top = 0
-    await eventually(`it is told that ${kind} ${words} at node ${node.id}`, async () => {
-      if ((await line.count()) > 0) return true
-      const height = await list.evaluate((each) => each.scrollHeight)
+    await eventually(`it is told that ${kind} ${words} at node ${node.id}`, async (see) => {
+      if (see(await line.count()) > 0) return true
+      const height = see(await list.evaluate((each) => each.scrollHeight))
       top = top > height ? 0 : top + 200
       await list.evaluate((each, to) => each.scrollTo(0, to), top)
       return false

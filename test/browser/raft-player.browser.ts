@@ -118,7 +118,7 @@ for (const screen of SCREENS) {
   test(`${screen.size}: the cluster view starts with the logs collapsed; the queue view has no fault injection buttons`, async (t) => {
     await using raft = await RaftPage.open(browser, leader, screen)
     const { page } = raft
-    await eventually('all are heard', async () => (await raft.heard()) === 3)
+    await eventually('all are heard', async (see) => see(await raft.heard()) === 3)
     await page
       .getByTestId(/^commands-/)
       .first()
@@ -155,9 +155,9 @@ test('queue page: an upvote cast in one tab can be withdrawn in another, and a r
   await up(false).click()
   await raft.page.locator('[data-testid=change][data-state=refused]').waitFor()
   await up(false).click()
-  await eventually('it is counted', async () => (await votesOf(leader, 'song')) === 1)
+  await eventually('it is counted', async (see) => see(await votesOf(leader, 'song')) === 1)
   await up(true, other).click()
-  await eventually('it is taken back', async () => (await votesOf(leader, 'song')) === 0)
+  await eventually('it is taken back', async (see) => see(await votesOf(leader, 'song')) === 0)
   await up(false).waitFor()
   await raft.tab.assertSound()
 })

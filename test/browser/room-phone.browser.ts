@@ -42,8 +42,8 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
     return Number(/wifi: *(\d+)/.exec(counters)?.[1])
   }
   const inSight = (row: Locator) =>
-    eventually('the song is in sight', async () => {
-      const box = await row.boundingBox()
+    eventually('the song is in sight', async (see) => {
+      const box = see(await row.boundingBox())
       return box !== null && box.y >= 0 && box.y + box.height <= SIZES.phone.height + 1
     })
 
@@ -145,7 +145,7 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
       const [program, namespace] = room.phones.enter
       execFileSync(program, [namespace, 'ss', '--kill', 'dst', LAPTOP], { stdio: 'ignore' })
       await Promise.all(Array.from({ length: 50 }, (_, at) => sleep(200 * (at + 1)).then(act)))
-      await eventually('the page has connected again', () => streams >= lost)
+      await eventually('the page has connected again', (see) => see(streams) >= lost)
     }
     return (receivedBytes() - receivedBefore) / (performance.now() - began)
   }
@@ -153,7 +153,7 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
   test('after twenty elections, a phone that connects again every ten seconds receives under 10 kB/s', async (t) => {
     for (let elections = 0; elections < 20; elections += 1) {
       const transfer = () => room.teacher.call('admin/TransferLeadership', { to: '0' })
-      await eventually('another node leads', async () => (await transfer()).status === 200)
+      await eventually('another node leads', async (see) => see(await transfer()).status === 200)
     }
     await room.ready()
     for (const view of ['Queue', 'Cluster'] as const) {

@@ -65,7 +65,7 @@ export async function playDay(day: Day, report: (line: string) => void): Promise
   await tally.attempt('the health', async () => note(await health.check()))
 
   await tally.attempt('the transactions', async () => {
-    await eventually('no transaction is in doubt', async () => (await store.inDoubt()) === 0)
+    await eventually('no transaction is in doubt', async (see) => see(await store.inDoubt()) === 0)
     note(`${await checkNoAbort(pictures)} transactions have committed`)
   })
   await Promise.all([

@@ -19,7 +19,7 @@ export async function watchHealth(
   const urls = [store, ...queue.nodes].map(({ url }) => `${url}/readyz`)
   const poll = async () => (await Promise.all(urls.map(complaintsOf))).flat()
   const terms = () => Promise.all(queue.nodes.map(async (node) => (await node.status()).term))
-  await eventually('all nodes are ready', async () => (await poll()).length === 0)
+  await eventually('all nodes are ready', async (see) => see(await poll()).length === 0)
   const firstTerms = await terms()
   const logs = queue.nodes.map(({ child }) => ({ child, from: child.lines.length }))
 

@@ -51,9 +51,9 @@ function scenario(name: string, body: () => Promise<void>): void {
 async function ready(): Promise<void> {
   await eventually(
     'the coordinator is connected to all participants',
-    async () => {
+    async (see) => {
       try {
-        return (await request('GET', '/readyz', {}, 2000)).status === 200
+        return see(await request('GET', '/readyz', {}, 2000)).status === 200
       } catch {
         return false
       }
@@ -262,8 +262,8 @@ scenario('two participants swap their addresses: nobody votes for another', asyn
   assert.equal(await compose.address('grpc-node3'), second)
   await ready()
   // A channel may find the wrong container at the old address. It notices that, and looks the name up again.
-  await eventually('the delete commits', async () => {
-    const { body } = await deleteEverywhere('swap.png')
+  await eventually('the delete commits', async (see) => {
+    const { body } = see(await deleteEverywhere('swap.png'))
     return body['status'] === 'COMMITTED'
   })
   assert.deepEqual(await holders('swap.png'), [])
@@ -278,8 +278,8 @@ scenario(
     const { body } = await deleteEverywhere('cut.png')
     assert.equal(body['status'], 'ABORTED', JSON.stringify(body))
     await docker('network', 'connect', '--alias', 'grpc-node2', network, 'grpc-node2')
-    await eventually('the delete commits', async () => {
-      const again = await deleteEverywhere('cut.png')
+    await eventually('the delete commits', async (see) => {
+      const again = see(await deleteEverywhere('cut.png'))
       return again.body['status'] === 'COMMITTED'
     })
     assert.deepEqual(await holders('cut.png'), [])
@@ -294,8 +294,8 @@ scenario('a participant comes back at another address, its connections left hang
   await compose.occupying(network, was, () => docker('network', 'connect', network, 'grpc-node2'))
   assert.notEqual(await compose.address('grpc-node2'), was)
   // Nobody has the old address now, so nobody answers that its connections are closed.
-  await eventually('the delete commits', async () => {
-    const { body } = await deleteEverywhere('moved.png')
+  await eventually('the delete commits', async (see) => {
+    const { body } = see(await deleteEverywhere('moved.png'))
     return body['status'] === 'COMMITTED'
   })
   assert.deepEqual(await holders('moved.png'), [])
@@ -305,7 +305,7 @@ scenario('containers are well, without root, capabilities, or a disk to write on
   for (const name of ALL) {
     await eventually(
       `${name} is healthy`,
-      async () => (await compose.inspect(name)).State.Health?.Status === 'healthy',
+      async (see) => see(await compose.inspect(name)).State.Health?.Status === 'healthy',
       40_000,
     )
     const { HostConfig } = await compose.inspect(name)

@@ -137,8 +137,8 @@ export class Compose {
   }
 
   async logged(container: string, pattern: RegExp, from = 0): Promise<void> {
-    await eventually(`${container} logs ${pattern}`, async () =>
-      (await this.messages(container, from)).some((line) => pattern.test(line)),
+    await eventually(`${container} logs ${pattern}`, async (see) =>
+      see(await this.messages(container, from)).some((line) => pattern.test(line)),
     )
   }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { eventually } from '../child.ts'
+import { eventually, type See } from '../child.ts'
 import { temporaryFolder } from '../leftovers.ts'
 import { Compose, command, docker } from './engine.ts'
 
@@ -32,10 +32,10 @@ after(() => compose?.down())
 test('both Compose clusters accept writes when built from a clone made under umask 077, with an unusable http_proxy set', async () => {
   assert.equal(await docker('exec', 'grpc-node1', 'printenv', 'http_proxy'), PROXY)
   const curl = (...words: readonly string[]) => command('curl', '--noproxy', '*', '-sS', ...words)
-  const isReady = () =>
+  const isReady = (see: See) =>
     curl('-f', 'localhost:5001/readyz').then(
       () => true,
-      () => false,
+      (error) => !see(error),
     )
   await eventually('the coordinator reaches all participants', isReady)
   await curl('-F', `file=@${join(ROOT, 'samples/demo.png')}`, 'localhost:5001/upload')
@@ -45,8 +45,8 @@ test('both Compose clusters accept writes when built from a clone made under uma
   const queue = (...words: readonly string[]) =>
     compose.run(['exec', '-T', 'raft-node1', 'music-queue', '--timeout', '60s', ...words])
   assert.match(await queue('add', '--id', '123', '--title', 'Retry'), /"Queued by Leader"/)
-  await eventually('the command line finds every node', async () => {
-    const { length } = (await queue('status')).match(/ (leader|follower) /g) ?? []
+  await eventually('the command line finds every node', async (see) => {
+    const { length } = see(await queue('status')).match(/ (leader|follower) /g) ?? []
     return length === MUSIC.length
   })
 })
@@ -65,12 +65,13 @@ test('votelab diagram in a container draws that delete, that song and the electi
 
 test('the nginx gateway resolves the Raft nodes’ host names and serves their web page', async () => {
   const page = () => command('curl', '--noproxy', '*', '-sS', 'localhost:18080/')
-  await eventually('the page comes', async () => /<!doctype html>/i.test(await page()))
+  await eventually('the page comes', async (see) => /<!doctype html>/i.test(see(await page())))
 })
 
 test('every container becomes healthy with an unusable http_proxy set, and no health check starts Node.js', async () => {
   for (const name of ALL) {
-    const isHealthy = async () => (await compose.inspect(name)).State.Health?.Status === 'healthy'
+    const isHealthy = async (see: See) =>
+      see(await compose.inspect(name)).State.Health?.Status === 'healthy'
     await eventually(`${name} is healthy`, isHealthy)
     const asked = await docker('inspect', '--format', '{{.Config.Healthcheck.Test}}', name)
     assert.doesNotMatch(asked, /node /, name)

@@ -88,8 +88,8 @@ async function settled(ids: readonly number[] = NODES): Promise<number> {
   let leader = 0
   await eventually(
     `nodes ${ids} follow one leader`,
-    async () => {
-      const known = (await statuses()).filter(({ id }) => ids.includes(id))
+    async (see) => {
+      const known = see(await statuses()).filter(({ id }) => ids.includes(id))
       leader = known.find(({ role }) => role === 'leader')?.id ?? 0
       const states = new Set(
         known.map(({ stateHash, lastApplied }) => `${lastApplied} ${stateHash}`),
@@ -106,8 +106,8 @@ const others = (id: number) => NODES.filter((other) => other !== id)
 
 scenario('the gateway starts without any node, and says so the gRPC way', async () => {
   await compose.run(['up', '-d', 'nginx-grpc'])
-  await eventually('the gateway is healthy', async () => {
-    return (await compose.inspect('nginx-grpc')).State.Health?.Status === 'healthy'
+  await eventually('the gateway is healthy', async (see) => {
+    return see(await compose.inspect('nginx-grpc')).State.Health?.Status === 'healthy'
   })
   const { code, stderr } = await run('--endpoints', GATEWAY, '--timeout', '2', 'add', '--id', '1')
   assert.equal(code, 1, stderr)
@@ -372,17 +372,17 @@ scenario('report case 5: a sixth node joins, gets the whole log, and leaves', as
   await compose.run(['--profile', 'sixth', 'up', '-d', ...SIXTH])
   await eventually(
     'the sixth node votes',
-    async () => {
-      const { State } = await compose.inspect('raft-node6-joins')
-      const leader = (await statuses()).find(({ role }) => role === 'leader')
+    async (see) => {
+      const { State } = see(await compose.inspect('raft-node6-joins'))
+      const leader = see(await statuses()).find(({ role }) => role === 'leader')
       const sixth = leader?.members.find(({ id }) => id === 6)
       return State.ExitCode === 0 && sixth?.voter === true
     },
     60_000,
   )
-  await eventually('it has the whole queue', async () => {
-    const [sixth] = await statuses('6=localhost:50056')
-    const [first] = await statuses()
+  await eventually('it has the whole queue', async (see) => {
+    const [sixth] = see(await statuses('6=localhost:50056'))
+    const [first] = see(await statuses())
     return sixth?.queueLength === LOADED && sixth.stateHash === first?.stateHash
   })
   const removed = await run('member', 'remove', '6')
@@ -397,7 +397,7 @@ scenario('containers are well, without root, capabilities, or a disk to write on
   for (const container of [...NODES.map(name), 'nginx-grpc']) {
     await eventually(
       `${container} is healthy`,
-      async () => (await compose.inspect(container)).State.Health?.Status === 'healthy',
+      async (see) => see(await compose.inspect(container)).State.Health?.Status === 'healthy',
       40_000,
     )
     const { HostConfig } = await compose.inspect(container)

@@ -63,8 +63,8 @@ test('a participant whose Docker volume was wiped gets its pictures back by the 
   await shell("docker compose run --rm -T grpc-node2 sh -c 'rm -r /data/*'")
   await compose.run(['up', '-d', 'grpc-node2'])
   let report = ''
-  await eventually('doctor advises a repair', async () => {
-    report = await shell('docker compose exec -T http-node1 votelab doctor || true')
+  await eventually('doctor advises a repair', async (see) => {
+    report = see(await shell('docker compose exec -T http-node1 votelab doctor || true'))
     return report.includes('votelab repair grpc-node2')
   })
   const block = /^ +\$ (.+)$/m.exec(report)?.[1] ?? assert.fail(report)

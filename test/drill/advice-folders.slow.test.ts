@@ -49,7 +49,7 @@ test('if the logs of most nodes are replaced by copies, the advice of doctor kee
   await displace(at, nodes, 'log replaced by its copy')
   await eventually(
     'the leader has handed over, and nobody gets a majority',
-    async () => !/ leader /.test(await at.succeed('client', 'status')),
+    async (see) => !/ leader /.test(see(await at.succeed('client', 'status'))),
   )
   await blamesOnlyDisksOf(at, nodes)
   assert.match(

@@ -46,7 +46,7 @@ test('a sixth node joins by the advice after a wrong address, and the commands k
   assert.doesNotMatch(await at.succeed('client', 'status'), /not among the endpoints/)
   await blamesOnlyDisksOf(at, ['raft-node6'])
   assert.match(await at.succeed('repair', '6', '--yes'), /Started raft-node6/)
-  await eventually('it is healthy', async () => (await faults(at)).length === 0)
+  await eventually('it is healthy', async (see) => see(await faults(at)).length === 0)
 
   await displace(at, ['raft-node6'], 'deleted')
   await at.succeed('reset', '--cluster', 'raft')

@@ -12,8 +12,8 @@ export async function displace(
 ): Promise<void> {
   const from = at.transcript.length
   for (const node of nodes) ACCIDENTS[accident](join(at.data, node))
-  await eventually('the nodes have noticed', () =>
-    nodes.every((node) => at.transcript.slice(from).join('').includes(`${node} is lost`)),
+  await eventually('the nodes have noticed', (see) =>
+    nodes.every((node) => see(at.transcript.slice(from).join('')).includes(`${node} is lost`)),
   )
 }
 

@@ -42,7 +42,7 @@ async function redirected(path: string, ...words: readonly string[]) {
 async function waiting(name: string) {
   const begun = (await partials()).length
   const backup = at.spawn(['backup', name])
-  await eventually('the backup has begun', async () => (await partials()).length > begun)
+  await eventually('the backup has begun', async (see) => see(await partials()).length > begun)
   return backup
 }
 
@@ -120,8 +120,8 @@ test('a backup taken while a participant is down succeeds, and warns that pictur
     /holds 2 pictures.*Not in the backup: the pictures that are only on grpc-node3/s,
   )
   await at.order('start', ['grpc-node3'])
-  await eventually('all are read', async () => {
-    const { text } = await at.run(['backup', '-', '--cluster', '2pc'])
+  await eventually('all are read', async (see) => {
+    const { text } = see(await at.run(['backup', '-', '--cluster', '2pc']))
     return /holds 3 pictures/.test(text) && !/Not in the backup/.test(text)
   })
 })

@@ -11,7 +11,8 @@ import { missing, write } from './users.ts'
 // These tests build on each other.
 let at: Installation
 const file = (name: string) => join(at.folder, name)
-const healthy = () => eventually('doctor reports health', async () => (await at.doctor()).healthy)
+const healthy = () =>
+  eventually('doctor reports health', async (see) => see(await at.doctor()).healthy)
 
 async function refused(words: readonly string[], message: RegExp, code = 1): Promise<void> {
   const outcome = await at.run(words)
@@ -97,8 +98,8 @@ test('nodes refuse to start after a restore from backup is interrupted, and repe
   const both = await readFile(file('both.tar'))
   const { child, done } = at.spawn(['restore', '-'])
   child.stdin.write(both.subarray(0, both.lastIndexOf('music.gz') + 512))
-  await eventually('the pictures are restored', () =>
-    at.transcript.join('').includes('pictures: restored'),
+  await eventually('the pictures are restored', (see) =>
+    see(at.transcript.join('')).includes('pictures: restored'),
   )
   await refused(['restore', 'both.tar'], /Another restore/)
   child.kill('SIGKILL')

@@ -39,8 +39,8 @@ async function drawn(words: RegExp, ...asked: string[]): Promise<string> {
   let text = ''
   await eventually(
     `the diagram has ${words}`,
-    async () => {
-      text = (await at.run(['diagram', ...asked])).text
+    async (see) => {
+      text = see(await at.run(['diagram', ...asked])).text
       return words.test(text)
     },
     30_000,
@@ -60,7 +60,7 @@ before(async () => {
   at.settings['VOTE_TIMEOUT_MS'] = '20000'
   await refused(['election'], /No music node answers/, 1)
   await at.start()
-  await eventually('doctor reports health', async () => (await at.doctor()).healthy)
+  await eventually('doctor reports health', async (see) => see(await at.doctor()).healthy)
 })
 after(() => at[Symbol.asyncDispose]())
 
@@ -132,8 +132,8 @@ test('while the coordinator is dead the participants show their doubt, and after
   await upload('other-key')
   await at.order('pause', ['grpc-node3'])
   const liking = json('http-node1', '/like/demo.png', { method: 'POST' }).catch(() => null)
-  await eventually('two have voted yes', async () => {
-    const { transactions } = await json('http-node1', '/transactions?limit=1')
+  await eventually('two have voted yes', async (see) => {
+    const { transactions } = see(await json('http-node1', '/transactions?limit=1'))
     return count(JSON.stringify(transactions), 'VoteCommit') === 2
   })
   await at.order('kill', ['http-node1', 'grpc-node3'])

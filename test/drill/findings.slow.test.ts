@@ -24,8 +24,8 @@ async function faults(at: Installation): Promise<string[]> {
 
 async function reports(at: Installation, ...expected: readonly string[]): Promise<void> {
   let found: string[] = []
-  await eventually('doctor reports the faults', async () => {
-    found = await faults(at)
+  await eventually('doctor reports the faults', async (see) => {
+    found = see(await faults(at))
     return found.join() === expected.join()
   }).catch(() => assert.deepEqual(found, expected))
 }
@@ -87,7 +87,9 @@ for (const early of sampleOf(EARLY, 3)) {
     await lose(at, ...ALL)
     await at.succeed('nodes', 'start', ...early)
     for (const node of early.filter((name) => name.startsWith('raft-'))) {
-      await eventually(`${node} answers`, () => at.fetch(node, '/livez').then(Boolean, () => false))
+      await eventually(`${node} answers`, (see) =>
+        at.fetch(node, '/livez').then(Boolean, (error) => !see(error)),
+      )
     }
     await new Operator(at, backup).heal()
     for (const cluster of CLUSTERS)
@@ -129,7 +131,7 @@ test('doctor reports an in-doubt transaction with its picture, and starting the 
   // The coordinator waits for this vote, while the others have voted yes.
   await at.order('pause', ['grpc-node3'])
   const deleting = at.fetch('http-node1', '/delete-2pc/one', { method: 'DELETE' }).catch(() => null)
-  await eventually('two participants have voted', () => yesVotes() === before + 2)
+  await eventually('two participants have voted', (see) => see(yesVotes()) === before + 2)
   await at.order('kill', ['http-node1', 'grpc-node3'])
   await deleting
   await reports(

@@ -153,8 +153,8 @@ export class Installation implements AsyncDisposable {
     for (const [, { control }] of named.length > 0 ? named : all) {
       await eventually(
         'start has started every node',
-        async () => {
-          const nodes = await askControl(control, 'GET', '/nodes')
+        async (see) => {
+          const nodes = see(await askControl(control, 'GET', '/nodes'))
           const said = this.transcript.slice(from).join('')
           return (
             nodes?.every(

@@ -43,7 +43,7 @@ async function startUnmounted(
   // An election would make them write.
   Object.assign(at.settings, { ELECTION_TIMEOUT_MIN_MS: '5000', ELECTION_TIMEOUT_MAX_MS: '8000' })
   await at.start()
-  await eventually('the empty clusters are healthy', async () => (await at.doctor()).healthy)
+  await eventually('the empty clusters are healthy', async (see) => see(await at.doctor()).healthy)
   return async () => {
     await untilIdle(at)
     await move(at.data, join(at.folder, 'hidden'))

@@ -31,7 +31,7 @@ async function findingsIn(folder: string): Promise<string[]> {
 }
 
 async function assertWhole(): Promise<void> {
-  await eventually('both are healthy', async () => (await at.doctor()).healthy)
+  await eventually('both are healthy', async (see) => see(await at.doctor()).healthy)
   for (const cluster of CLUSTERS) assert.deepEqual(await missing(at, cluster, NAMES), [])
 }
 

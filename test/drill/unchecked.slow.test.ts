@@ -125,7 +125,7 @@ test('if TLS certificates are created or deleted while nodes run, doctor reports
   )
   await at.stop()
   await at.start()
-  await eventually('the clusters are healthy', async () => (await at.doctor()).healthy)
+  await eventually('the clusters are healthy', async (see) => see(await at.doctor()).healthy)
   await rm(join(at.data, 'certificates'), { recursive: true })
   assert.match(
     `${await faults()}`,

@@ -7,14 +7,14 @@ const bytesOf = (name: string) => `the picture ${name} `.repeat(100)
 
 /** Writes a picture or a song of this name, and resolves when it is acknowledged. */
 export async function write(at: Installation, cluster: ClusterName, name: string): Promise<void> {
-  await eventually(`${name} is acknowledged by ${cluster}`, async () => {
+  await eventually(`${name} is acknowledged by ${cluster}`, async (see) => {
     const body = new FormData()
     body.set('file', new Blob([bytesOf(name)]), name)
     const sent =
       cluster === 'raft'
         ? call(at, 'AddTrack', { id: name, title: name, artist: 'a', duration: 100 })
         : at.fetch('http-node1', '/upload', { method: 'POST', body })
-    const response = await sent.catch(() => null)
+    const response = see(await sent.catch(() => null))
     await response?.arrayBuffer()
     return response?.ok === true
   })
@@ -28,9 +28,9 @@ export async function missing(
 ): Promise<readonly string[]> {
   if (cluster === 'raft') {
     let ids: readonly string[] = []
-    await eventually('the queue is read', async () => {
-      const response = await call(at, 'GetQueue', {})
-      const { queue = [] } = (await response.json()) as { queue?: readonly { id: string }[] }
+    await eventually('the queue is read', async (see) => {
+      const response = see(await call(at, 'GetQueue', {}))
+      const { queue = [] } = see(await response.json()) as { queue?: readonly { id: string }[] }
       ids = queue.map(({ id }) => id)
       return response.ok
     })

@@ -196,7 +196,7 @@ async function checkRules(
   if (role === 'leader' && fault.says === 'slow' && fault.deposes) {
     await eventually(
       'another node leads',
-      async () => (await victim.status()).term > term,
+      async (see) => see(await victim.status()).term > term,
       START_MS,
     )
     await allReady({ nodes: others })
@@ -213,7 +213,7 @@ async function checkRules(
     const neededMs = (8000 * (fault.bulkBytes ?? 0)) / fault.bitsPerSecond
     const leftMs = since + Math.max(1.5 * neededMs, LASTING_MS) + 10_000 - performance.now()
     const { commitIndex } = await leader.status()
-    const hasAll = async () => (await victim.status()).lastApplied >= commitIndex
+    const hasAll = async (see: See) => see(await victim.status()).lastApplied >= commitIndex
     await eventually('the slow follower has caught up', hasAll, Math.max(leftMs, 5000))
     const hasWarned = leader.child.lines.some((line) =>
       line.includes(`Node ${victim.id} is behind`),
@@ -263,7 +263,7 @@ async function checkVictim(cluster: RaftCluster, victim: Node, fault: Fault): Pr
   const reported = new RegExp(`^raft_follower_trouble\\{.*follower="${victim.id}".*\\} 1$`, 'm')
   await eventually(
     'the metrics of the leader name the node',
-    async () => reported.test(String((await leader.http('/metrics')).body['text'])),
+    async (see) => reported.test(String(see(await leader.http('/metrics')).body['text'])),
     10_000,
   )
   const findings = findingsOf(

@@ -8,7 +8,7 @@ import { maintenance } from '../../picture-2pc/operator/maintenance.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import { originalClient, PlainClient } from '../../picture-2pc/test/grpc-clients.ts'
 import { assertUntouched } from '../../picture-2pc/test/traces.ts'
-import { eventually } from '../child.ts'
+import { eventually, type See } from '../child.ts'
 import type { Relay } from '../proof/relay.ts'
 import { SlowDisk } from './slow-disk.ts'
 
@@ -130,10 +130,10 @@ export async function checkCell(name: keyof typeof FAULTS, node: string, env = {
   heal()
   await cluster.ready()
   // Whatever the first answer was, the like counts at most once.
-  await eventually('no lock is left', async () => (await cluster.inDoubt()) === 0)
+  await eventually('no lock is left', async (see) => see(await cluster.inDoubt()) === 0)
   const again = await cluster.request('POST', '/like/old.gif', first)
   const likes = Number(again.status === 200) + Number(!stops)
-  await eventually('no lock is left', async () => (await cluster.inDoubt()) === 0)
+  await eventually('no lock is left', async (see) => see(await cluster.inDoubt()) === 0)
   assert.equal((await cluster.get('/search/old.gif')).body['likes'], likes)
   assert.equal((await cluster.upload('new.gif', picture)).status, 200)
   await assertUntouched(cluster, ['new.gif', 'old.gif'])
@@ -141,14 +141,14 @@ export async function checkCell(name: keyof typeof FAULTS, node: string, env = {
 
 /** Rule 1: health is true. */
 async function checkReported(cluster: PictureCluster, node: string, { isStall }: Fault) {
-  const isUnready = async () => (await inTime(cluster.get('/readyz'))).status === 503
+  const isUnready = async (see: See) => see(await inTime(cluster.get('/readyz'))).status === 503
   await eventually('it says that it is not ready', isUnready, GRACE_MS)
   const blamed = node === COORDINATOR && !isStall ? 'grpc-node1' : node
-  const isNamed = async () => {
-    const { body } = await cluster.get('/readyz')
+  const isNamed = async (see: See) => {
+    const { body } = see(await cluster.get('/readyz'))
     const states = body['participants'] as Record<string, string>
     const alarm = `(disk_stalled|too_slow)\\{node="${blamed}"\\} 1|connected\\{node="${blamed}"\\} 0`
-    const metrics = String((await inTime(cluster.get('/metrics'))).body['text'])
+    const metrics = String(see(await inTime(cluster.get('/metrics'))).body['text'])
     const isListed = blamed === COORDINATOR ? body['disk_stalled'] : states[blamed] !== 'connected'
     return isListed === true && new RegExp(alarm).test(metrics)
   }

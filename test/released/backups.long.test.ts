@@ -37,8 +37,8 @@ for (const release of sampleOf(['d9225b2', '83386c0', '970b523b'], 3)) {
         await old.end()
         current.start()
       }
-      await eventually('doctor names the versions of both halves', async () => {
-        const { text } = await at.run(['doctor'])
+      await eventually('doctor names the versions of both halves', async (see) => {
+        const { text } = see(await at.run(['doctor']))
         const fault = `FAULT .*(an earlier release|commit ${release}\\)) on .*\\n +Finish the upgrade`
         return text.match(new RegExp(fault, 'g'))?.length === 2
       })

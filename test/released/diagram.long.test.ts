@@ -30,19 +30,19 @@ test('in a mixed music cluster, diagrams show an older node as unknown, whether 
   const before = older(WITHOUT_TRACES, 'music-raft/server/main.js', old.child)
   for (const child of [before, fresh.child, cluster.node(3).child]) child.start()
   for (const to of [fresh, old]) {
-    await eventually(`node ${to.id} leads`, async () => {
-      const { leaderId } = await fresh.status().catch(() => ({ leaderId: 0 }))
-      if (leaderId === to.id) return (await to.http('/readyz')).status === 200
+    await eventually(`node ${to.id} leads`, async (see) => {
+      const { leaderId } = see(await fresh.status().catch(() => ({ leaderId: 0 })))
+      if (leaderId === to.id) return see(await to.http('/readyz')).status === 200
       if (leaderId === 0) return false
       const transfer = cluster.node(leaderId).call('admin', 'TransferLeadership', { to: to.id })
       return transfer.then(
         () => false,
-        () => false,
+        (error) => !see(error),
       )
     })
     await fresh.add(`song-${to.id}`)
-    await eventually('both new nodes have applied it', async () => {
-      const text = await drawnBy(fresh, 'write')
+    await eventually('both new nodes have applied it', async (see) => {
+      const text = see(await drawnBy(fresh, 'write'))
       return text.includes(`song-${to.id}`) && text.split('applies').length - 1 === 2
     })
     const [election, write] = [await drawnBy(fresh, 'election'), await drawnBy(fresh, 'write')]
@@ -89,15 +89,15 @@ test(
     for (const node of [old, fresh, cluster.node(3)]) {
       await eventually(
         'it is ready',
-        async () => (await node.http('/readyz').catch(() => null))?.status === 200,
+        async (see) => see(await node.http('/readyz').catch(() => null))?.status === 200,
       )
     }
     for (const called of [old, fresh]) {
       await called.add(`song-${called.id}`)
       for (const asked of [old, fresh]) {
         const whole = new RegExp(`AddTrack “[^”]*song-${called.id}.*(applies.*){3}`, 's')
-        await eventually('all have applied it', async () =>
-          whole.test(await drawnBy(asked, 'write')),
+        await eventually('all have applied it', async (see) =>
+          whole.test(see(await drawnBy(asked, 'write'))),
         )
         assert.match(await drawnBy(asked, 'election'), /wins: leader/)
       }

@@ -34,7 +34,7 @@ export async function musicContent(cluster: RaftCluster): Promise<unknown> {
 /** Each picture with its likes, its holders and its bytes. */
 export async function pictureContent(cluster: PictureCluster): Promise<unknown> {
   await cluster.ready()
-  await eventually('nothing is in doubt', async () => (await cluster.inDoubt()) === 0)
+  await eventually('nothing is in doubt', async (see) => see(await cluster.inDoubt()) === 0)
   const pictures = Object.entries((await cluster.get('/list')).body)
   return Promise.all(
     pictures.map(async ([name, about]) => {

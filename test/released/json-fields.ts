@@ -40,8 +40,8 @@ async function ofMusic(build: Build): Promise<string[]> {
   for (const rpc of ['GetMetadata', 'PlayTrack']) await ask(`POST /api/queue/${rpc}`, { id: 'b' })
   await ask('POST /api/queue/RemoveTrack', { id: 'c' })
   for (const rpc of ['PlayNext', 'GetQueue', 'GetHistory']) await ask(`POST /api/queue/${rpc}`, {})
-  await eventually('every node has a snapshot', async () => {
-    const all = await Promise.all(cluster.nodes.map((node) => node.http('/status')))
+  await eventually('every node has a snapshot', async (see) => {
+    const all = see(await Promise.all(cluster.nodes.map((node) => node.http('/status'))))
     return all.every(({ body }) => body['snapshot'] !== null)
   })
   for (const path of ['/status', '/about', '/readyz', '/livez', '/none']) await ask(`GET ${path}`)
@@ -86,8 +86,8 @@ async function ofPictures(build: Build): Promise<string[]> {
   // One participant is in doubt, and the other does not answer.
   cluster.participant('grpc-node2').signal('SIGSTOP')
   cluster.deleteEverywhere('a').catch(() => undefined)
-  await eventually('grpc-node1 has voted', async () => {
-    const { body } = await cluster.get('/transactions?limit=1')
+  await eventually('grpc-node1 has voted', async (see) => {
+    const { body } = see(await cluster.get('/transactions?limit=1'))
     return (
       /"delete".*VoteCommit|VoteCommit.*"delete"/.test(JSON.stringify(body)) &&
       JSON.stringify(body).includes('"a"')

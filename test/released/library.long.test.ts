@@ -137,8 +137,8 @@ for (const isUpgraded of [false, true]) {
       await work()
       lines.length = 0
       await start(3, released, 'empty', true)
-      await eventually('it votes', () =>
-        lines.some((line) => /Node 3 hears that Node 3 caught up/.test(line)),
+      await eventually('it votes', (see) =>
+        see(lines).some((line) => /Node 3 hears that Node 3 caught up/.test(line)),
       )
       if (hasSnapshots) await snapshots()
       assert.deepEqual(node(3).status().members, [])

@@ -161,7 +161,7 @@ async function library(): Promise<unknown> {
   const { id } = follower.status()
   await follower.close()
   const retried = leader.write('push', 'retried').catch(() => undefined)
-  await eventually('the leader steps down', () => leader.status().role !== 'leader')
+  await eventually('the leader steps down', (see) => see(leader.status()).role !== 'leader')
   await sleep(2000)
   const returned = await open(id)
   await retried

@@ -46,7 +46,7 @@ describe('data of released builds', () => {
       unpack(commit, cluster.folder)
       for (const child of cluster.all) child.start()
       await cluster.ready()
-      await eventually('nothing is in doubt', async () => (await cluster.inDoubt()) === 0)
+      await eventually('nothing is in doubt', async (see) => see(await cluster.inDoubt()) === 0)
       const { body } = await cluster.get('/list')
       const likes = Object.entries(body).map(([name, about]) => [
         name,
@@ -95,10 +95,10 @@ describe('data of released builds', () => {
       }
       child.start()
       try {
-        await eventually('the node leads', async () =>
+        await eventually('the node leads', async (see) =>
           fetch(`${url}/readyz`).then(
             ({ ok }) => ok,
-            () => false,
+            (error) => !see(error),
           ),
         )
         const plain = Array.from({ length: 24 }, (_, index) => `s${index + 1}`)

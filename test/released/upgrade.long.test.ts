@@ -36,9 +36,9 @@ function hasEndedOnSnapshot({ name, running }: Child): boolean {
 
 /** `released`: its process of an older build. */
 function ready(node: Node, released?: Child): Promise<void> {
-  return eventually(`node ${node.id} is ready`, async () => {
+  return eventually(`node ${node.id} is ready`, async (see) => {
     if (released !== undefined && hasEndedOnSnapshot(released)) released.start()
-    return (await node.http('/readyz').catch(() => null))?.status === 200
+    return see(await node.http('/readyz').catch(() => null))?.status === 200
   })
 }
 
@@ -60,7 +60,10 @@ for (const commit of RELEASES) {
         await swap(cluster.node(id).child, before[id - 1])
         await ready(cluster.node(id), before[id - 1])
         const enough = workload.acknowledged.length + 10
-        await eventually('clients have added some', () => workload.acknowledged.length > enough)
+        await eventually(
+          'clients have added some',
+          (see) => see(workload.acknowledged).length > enough,
+        )
       }
     } finally {
       await workload.stop()
@@ -86,9 +89,9 @@ test('during a rolling upgrade, the new PlayTrack RPC is refused until all nodes
     )
   }
   for (const to of [old, fresh]) {
-    await eventually(`node ${to.id} leads`, async () => {
-      const { leaderId } = await fresh.status()
-      if (leaderId === to.id) return (await to.http('/readyz')).status === 200
+    await eventually(`node ${to.id} leads`, async (see) => {
+      const { leaderId } = see(await fresh.status())
+      if (leaderId === to.id) return see(await to.http('/readyz')).status === 200
       if (leaderId !== 0)
         await cluster
           .node(leaderId)
@@ -100,12 +103,12 @@ test('during a rolling upgrade, the new PlayTrack RPC is refused until all nodes
     assert.equal(await play('d', { 'x-first-tried-ms': '100' }), 'UPGRADE_UNFINISHED')
     await fresh.call('queue', 'PlayNext')
   }
-  await eventually('old and new nodes have the same state hash', async () => {
-    const all = await Promise.all(cluster.nodes.map((node) => node.status()))
+  await eventually('old and new nodes have the same state hash', async (see) => {
+    const all = see(await Promise.all(cluster.nodes.map((node) => node.status())))
     return new Set(all.map(({ stateHash }) => stateHash)).size === 1
   })
   await swap(old.child, before)
-  await eventually('the last node knows it', async () => (await play('d')) === 'APPLIED')
+  await eventually('the last node knows it', async (see) => see(await play('d')) === 'APPLIED')
   assert.equal(await play('d'), 'NOT_QUEUED')
   assert.deepEqual([await fresh.ids('GetHistory'), await fresh.ids()], [['a', 'b', 'd'], ['c']])
   await cluster.agree()
@@ -185,7 +188,7 @@ for (const commit of RELEASES) {
         await swap(child, before[index])
         await cluster.ready()
         const enough = stored() + 2
-        await eventually('clients have stored some', () => stored() > enough)
+        await eventually('clients have stored some', (see) => see(stored()) > enough)
       }
       working = false
       await client

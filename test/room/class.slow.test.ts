@@ -87,8 +87,8 @@ describe('concurrent load from a classroom of users', {
       await sleep(200)
     }
     for (const { status } of await Promise.all(votes)) assert.equal(status, 200)
-    await eventually('all have seen the votes', () =>
-      [program, ...watchers].every(({ applied }) => applied > votes.length),
+    await eventually('all have seen the votes', (see) =>
+      [program, ...watchers].every(({ applied }) => see(applied) > votes.length),
     )
     const most = Math.max(...watchers.map(({ bytes }) => bytes))
     context.diagnostic(`a phone got ${most} bytes, and the program ${program.bytes}`)
@@ -97,7 +97,7 @@ describe('concurrent load from a classroom of users', {
 
   test('the terminal and /about report when the host loses the IP address that guests connect to, and when it is back', async () => {
     const warning = async () => (await room.teacher.ask('/about')).body.room.warning
-    const says = (text: string) => eventually(text, () => room.output.includes(text))
+    const says = (text: string) => eventually(text, (see) => see(room.output).includes(text))
     room.laptop.ip(`address del ${LAPTOP}/24 dev wifi`)
     assert.match(await warning(), /no longer has the address/)
     await says('no longer has the address')

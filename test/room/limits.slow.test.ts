@@ -108,7 +108,7 @@ describe('the limits on guests in classroom mode', { skip: needsNamespaces }, ()
       if (socket === null) refused += 1
       else sockets.push(socket)
     }
-    await eventually('connections are refused', () => refused > SPARE_CONNECTIONS / 2)
+    await eventually('connections are refused', (see) => see(refused) > SPARE_CONNECTIONS / 2)
     await visit(room.guest(PHONES[1]), 'meanwhile.png', plain(2), end.signal)
   })
 

@@ -109,7 +109,7 @@ export class Room implements AsyncDisposable {
         status === 200 && Object.values(body.participants).every((is) => is === 'connected')
       return all && (await this.teacher.call('queue/GetQueue')).status === 200
     }
-    await eventually('both clusters work', () => works().catch(() => false), 120_000)
+    await eventually('both clusters work', (see) => works().catch((error) => !see(error)), 120_000)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -22,7 +22,7 @@ function run(context: TestContext, machine: Machine, words: readonly string[], e
   child.start()
   context.after(() => child.end())
   const output = () => readFileSync(log, 'utf8')
-  const says = (text: string) => eventually(text, () => output().includes(text), 120_000)
+  const says = (text: string) => eventually(text, (see) => see(output()).includes(text), 120_000)
   return { child, output, says }
 }
 
@@ -60,7 +60,7 @@ test('with HOST set to a LAN address, the admin web gateway still listens only o
   assert.deepEqual([await stateOf(1), await stateOf(2)], ['dead', 'paused'])
   await answers(teacher)
   assert.equal((await teacher.ask('/nodes/1/start', POST)).status, 200)
-  await eventually('the pause ends', async () => (await stateOf(2)) === 'running')
+  await eventually('the pause ends', async (see) => see(await stateOf(2)) === 'running')
   assert.equal((await teacher.ask('/backup')).status, 200)
   await teacher.agent.destroy()
 })

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, afterEach, before, test } from 'node:test'
 import { containerCommands } from '../../common/operator/container-commands.ts'
-import { eventually } from '../child.ts'
+import { eventually, type See } from '../child.ts'
 import { protectTest } from '../protected.ts'
 import { deploy, machine, remove } from './machines.ts'
 import { ManagerShell } from './manager-shell.ts'
@@ -147,6 +147,7 @@ test('with a Docker Swarm host down, the doctor command blames only the nodes on
   } finally {
     await machine('start', 2)
   }
-  const isHealthy = async () => (await shell.run(votelab('raft-node1', 'doctor'))).code === 0
+  const isHealthy = async (see: See) =>
+    see(await shell.run(votelab('raft-node1', 'doctor'))).code === 0
   await eventually('the nodes are back', isHealthy, BACK_MS)
 })

@@ -25,10 +25,10 @@ export async function deploy(file: string, stack: string): Promise<void> {
     const name = await machine('run', number, 'info', '--format', '{{.Name}}')
     const label = ['node', 'update', '--label-add', `machine=${number}`, name]
     // Docker refuses it while the swarm itself changes what it knows about the machine.
-    await eventually(`${name} has its label`, () =>
+    await eventually(`${name} has its label`, (see) =>
       machine('run', 1, ...label).then(
         () => true,
-        () => false,
+        (error) => !see(error),
       ),
     )
   }

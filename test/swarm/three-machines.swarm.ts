@@ -55,7 +55,11 @@ after(async () => {
 
 /** Waits until all nodes of both clusters run and have a leader or a coordinator. */
 async function whole(): Promise<void> {
-  await eventually('five nodes follow one leader', async () => (await followers()) === 5, BACK_MS)
+  await eventually(
+    'five nodes follow one leader',
+    async (see) => see(await followers()) === 5,
+    BACK_MS,
+  )
   await eventually('pictures can be committed', () => http.isReady(), BACK_MS)
 }
 
@@ -75,14 +79,22 @@ async function without(
   songs.mark()
   pictures.mark()
   await away()
-  await eventually('three nodes follow one leader', async () => (await followers()) === 3, BACK_MS)
+  await eventually(
+    'three nodes follow one leader',
+    async (see) => see(await followers()) === 3,
+    BACK_MS,
+  )
   const { acknowledged } = songs
   const before = acknowledged.size
-  await eventually('songs are queued without it', () => acknowledged.size > before + 50, BACK_MS)
+  await eventually(
+    'songs are queued without it',
+    (see) => see(acknowledged.size) > before + 50,
+    BACK_MS,
+  )
   await back()
   await whole()
   const { committed } = pictures
-  await eventually('pictures are committed again', () => pictures.committed > committed + 3)
+  await eventually('pictures are committed again', (see) => see(pictures.committed) > committed + 3)
   const { ms, requests } = songs.pause()
   context.diagnostic(`songs: ${requests} requests answered, the longest pause was ${ms} ms`)
   context.diagnostic(`pictures: ${pictures.committed} committed, ${pictures.aborted} aborted`)
@@ -104,8 +116,8 @@ test('the clusters survive a machine being partitioned and reconnected', (contex
 
 test('a three-machine Swarm that went through machine failures has every acknowledged song once, and the same pictures on all participants', async () => {
   await songs.stop()
-  await eventually('all music nodes are equal', async () => {
-    const nodes = await fetchStatus(cluster.cluster, 2000)
+  await eventually('all music nodes are equal', async (see) => {
+    const nodes = see(await fetchStatus(cluster.cluster, 2000))
     const states = nodes.map(({ status }) => `${status?.lastApplied} ${status?.stateHash}`)
     return new Set(states).size === 1 && nodes.every(({ status }) => status !== null)
   })

@@ -92,8 +92,8 @@ async function findLines(
 ): Promise<void> {
   let lines: readonly string[] = []
   const missing = () => wanted.filter((line) => !lines.some((each) => patternOf(line).test(each)))
-  await eventually('the lines of the page', async () => {
-    const logs = [...(await reader.logs())]
+  await eventually('the lines of the page', async (see) => {
+    const logs = [...see(await reader.logs())]
     lines = logs.flatMap(([node, all]) => all.slice(before.get(node)?.length ?? 0))
     return missing().length === 0
   }).catch((error) => {

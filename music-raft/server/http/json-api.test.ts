@@ -246,14 +246,14 @@ test('JSON API: a call beyond the concurrency limit gets 429, and a request whos
     PlayNext: () => new Promise((resolve) => waiting.push(() => resolve({}))),
   })
   const under = Array.from({ length: 256 }, () => post('queue/PlayNext'))
-  await eventually('all wait', () => waiting.length === 256)
+  await eventually('all wait', (see) => see(waiting).length === 256)
   const { status, json, headers } = await post('queue/PlayNext')
   assert.deepEqual([status, json['code'], json['retryable']], [429, 'TOO_MANY_CALLS', true])
   assert.equal(headers.get('retry-after'), '1')
   for (const release of waiting.splice(0)) release()
   for (const call of under) assert.equal((await call).status, 200)
   const after = post('queue/PlayNext')
-  await eventually('there is room again', () => waiting.length === 1)
+  await eventually('there is room again', (see) => see(waiting).length === 1)
   waiting[0]?.()
   assert.equal((await after).status, 200)
   const head = 'POST /api/queue/PlayNext HTTP/1.1\r\nhost: h\r\ncontent-type: application/json'
@@ -278,10 +278,10 @@ test('JSON API: handlers are notified when their caller disconnects', async (t) 
     headers: { 'content-type': 'application/json' },
     signal: leaving.signal,
   }).catch(() => null)
-  await eventually('it is called', () => ends.includes('called'))
+  await eventually('it is called', (see) => see(ends).includes('called'))
   leaving.abort()
   await call
-  await eventually('it is noticed', () => ends.length === 2)
+  await eventually('it is noticed', (see) => see(ends).length === 2)
   assert.deepEqual(ends, ['called', 'ended'])
 })
 
@@ -294,7 +294,7 @@ test('JSON API: a stopping node ends the calls in flight and accepts no new ones
   const under = post('queue/PlayNext').finally(() => {
     called = true
   })
-  await eventually('it is under way', () => waiting.length === 1)
+  await eventually('it is under way', (see) => see(waiting).length === 1)
   const closed = calls.close(60_000)
   const late = await post('queue/PlayNext')
   assert.deepEqual([late.status, late.json['code']], [503, 'STOPPING'])

@@ -158,7 +158,7 @@ test('Peer: several Raft requests in flight to one peer each get their matching 
   peer.send(heartbeat(1))
   peer.send({ type: 'ReadIndex', from: 1, to: 2, term: 3, sequence: 2 })
   peer.send(heartbeat(3))
-  await eventually('three answers', () => heard.length === 3)
+  await eventually('three answers', (see) => see(heard).length === 3)
   assert.deepEqual(
     heard.map(({ type, sequence }) => [type, sequence]).sort((a, b) => Number(a[1]) - Number(b[1])),
     [
@@ -178,7 +178,7 @@ test('Peer: several Raft requests in flight to one peer each get their matching 
 test('a peer that belongs to another cluster is reported as unreachable, and its responses are not passed to Raft', async (t) => {
   const { peer, heard, unreachable } = await start(t, { core: granted, clusterId: 'c2' })
   peer.send(heartbeat(1))
-  await eventually('it is unreachable', () => unreachable() > 0)
+  await eventually('it is unreachable', (see) => see(unreachable()) > 0)
   assert.deepEqual(heard, [])
 })
 
@@ -215,7 +215,7 @@ test('Peer: simultaneous responses to forwarded writes all arrive, even if toget
   const write = { method: 'AddTrack', command: 'ADD', data: Buffer.from('a') }
   const answers = Promise.all(Array.from({ length: 100 }, () => peer.forward(write, 60_000)))
   answers.catch(() => undefined) // told of below
-  await eventually('all writes are under way', () => begun === 100)
+  await eventually('all writes are under way', (see) => see(begun) === 100)
   apply()
   const sizes = (await answers).map(({ response }) => response.length)
   assert.deepEqual(new Set(sizes), new Set([60_000]))
@@ -257,11 +257,13 @@ test('a follower’s forwarded writes are refused while the wrong node answers a
   const forward = () => peer.forward(write, 60_000)
   await assert.rejects(forward(), Refused)
   relay.redirect(leader.server.port)
-  await eventually('the leader answers', async () => {
-    const answer = await forward().catch((error: unknown) => {
-      if (error instanceof Refused) return null // the other node certainly did nothing
-      throw error
-    })
+  await eventually('the leader answers', async (see) => {
+    const answer = see(
+      await forward().catch((error: unknown) => {
+        if (error instanceof Refused) return null // the other node certainly did nothing
+        throw error
+      }),
+    )
     return answer?.response.toString() === 'a'
   })
 })
@@ -298,7 +300,7 @@ test('a leader that shuts down answers the forwarded writes in progress before i
 test('a node can shut down while another node still has a gRPC stream open to it', async (t) => {
   const { peer, heard, server, stop } = await start(t, { core: granted })
   peer.send(heartbeat(1))
-  await eventually('an answer', () => heard.length === 1)
+  await eventually('an answer', (see) => see(heard).length === 1)
   stop()
   const closed = server.close(60_000).then(() => true)
   assert.ok(await closed)
@@ -319,10 +321,10 @@ test('a node without a cluster id adopts that of a leader, not that of a candida
     leadershipTransfer: false,
   })
   peer.send({ type: 'ReadIndex', from: 1, to: 2, term: 3, sequence: 2 })
-  await eventually('an answer', () => heard.length > 0)
+  await eventually('an answer', (see) => see(heard).length > 0)
   assert.deepEqual(adopted, [])
   peer.send(heartbeat(3))
-  await eventually('it joins', () => adopted.length > 0)
+  await eventually('it joins', (see) => see(adopted).length > 0)
   assert.deepEqual(adopted, ['c1'])
 })
 

@@ -197,7 +197,7 @@ describe('when nodes stop', { concurrency }, () => {
     const others = cluster.nodes.filter((node) => node !== leader)
     await Promise.all(others.map((node) => node.close()))
     const unknown = assert.rejects(leader.write('append', 'maybe'), { code: 'OUTCOME_UNKNOWN' })
-    await eventually('the leader steps down', () => leader.status().role !== 'leader')
+    await eventually('the leader steps down', (see) => see(leader.status()).role !== 'leader')
     const read = assert.rejects(
       leader.read(() => 1),
       NO_EFFECT,

@@ -81,7 +81,7 @@ export class Cluster<State, C extends Commands<State>, Row> {
 
   /** Resolves when `log` has got such a line. */
   logs(pattern: RegExp): Promise<void> {
-    return eventually(`a line ${pattern}`, () => this.linesWith(pattern).length > 0)
+    return eventually(`a line ${pattern}`, (see) => see(this.linesWith(pattern)).length > 0)
   }
 
   async wipe(id: number): Promise<void> {

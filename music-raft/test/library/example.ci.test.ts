@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '../../../test/child.ts'
+import { eventually, type See } from '../../../test/child.ts'
 import { watchProcess } from '../../../test/leftovers.ts'
 import { freePorts } from '../../../test/ports.ts'
 import type { RaftStatus } from '../../library/index.ts'
@@ -40,8 +40,8 @@ test('examples/key-value survives kills and a wiped disk under writes', {
       () => null,
     )
   const allReady = () =>
-    eventually('all are ready', async () =>
-      (await Promise.all(IDS.map(statusOf))).every((status) => status?.ready),
+    eventually('all are ready', async (see) =>
+      see(await Promise.all(IDS.map(statusOf))).every((status) => status?.ready),
     )
   const leader = async (): Promise<number> => (await statusOf(1))?.leader ?? leader()
 
@@ -77,7 +77,7 @@ test('examples/key-value survives kills and a wiped disk under writes', {
   const failed = Promise.all(writing)
   const progress = (of = writers) => {
     const before = of.map(({ sum }) => sum)
-    const goOn = () => of.every(({ sum }, at) => sum > (before[at] ?? 0) + 5)
+    const goOn = (see: See) => of.every(({ sum }, at) => see(sum) > (before[at] ?? 0) + 5)
     return Promise.race([failed, eventually('the writers go on', goOn)])
   }
 

@@ -23,7 +23,7 @@ test('a leader whose inbound connections are blocked is replaced, and a node tha
     log: (level: string, line: string) => level === 'warn' && warnings.push(line),
   }))
   const warns = (text: string) =>
-    eventually(text, () => warnings.some((line) => line.includes(text)))
+    eventually(text, (see) => see(warnings).some((line) => line.includes(text)))
   const drop = (from: number, to: number) => {
     for (const direction of ['there', 'back'] as const)
       mesh.relay(`${from}`, `${to}`).cut(direction)

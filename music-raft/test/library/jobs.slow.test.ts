@@ -29,7 +29,7 @@ test('examples/jobs finishes each job once, although its workers are paused and 
   const child = (worker: number) => workers[worker - 1] ?? assert.fail()
   const all = (what: string) => events.filter((event) => event.what === what)
   const nth = async (what: string, count: number) => {
-    await eventually(`${what} ${count} times`, () => all(what).length >= count, 60_000)
+    await eventually(`${what} ${count} times`, (see) => see(all(what)).length >= count, 60_000)
     return all(what)[count - 1] ?? assert.fail()
   }
 

@@ -141,7 +141,9 @@ describe('running a cluster', { concurrency }, () => {
     const lines: string[] = []
     await cluster.open(1, { ...tlsOf(1), log: (_level: string, line: string) => lines.push(line) })
     const plain = await cluster.open(3)
-    await eventually('it is refused', () => lines.some((line) => /speaks without TLS/.test(line)))
+    await eventually('it is refused', (see) =>
+      see(lines).some((line) => /speaks without TLS/.test(line)),
+    )
     assert.deepEqual([plain.status().leader, plain.status().ready], [null, false])
     await plain.close()
     assert.deepEqual(await (await cluster.open(3, tlsOf(3))).read(all), { secret: 1 })

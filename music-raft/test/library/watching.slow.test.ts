@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '../../../test/child.ts'
+import { eventually, type See } from '../../../test/child.ts'
 import { freePort } from '../../../test/ports.ts'
 import { concurrency } from '../../../test/runner/budget.ts'
 import { type NodeOf, type RaftError, type RaftStatus, restoreBackup } from '../../library/index.ts'
@@ -30,7 +30,7 @@ describe('listeners, status, errors and backups in the library’s API', { concu
     })
     for (let round = 1; round <= 10; round += 1) {
       await Promise.all(cluster.nodes.map((node) => node.write('add', ONE)))
-      const hasAll = () => cluster.nodes.every((node) => seen.get(node) === 3 * round)
+      const hasAll = (see: See) => cluster.nodes.every((node) => see(seen.get(node)) === 3 * round)
       await eventually('all have seen the last write', hasAll)
     }
     await cluster.logs(/error A listener of onChange threw: at once/)
@@ -58,16 +58,18 @@ describe('listeners, status, errors and backups in the library’s API', { concu
 
     const { id } = leader.status()
     await leader.removeMember(id)
-    await eventually('another one leads', () => {
-      const status = last(follower)
+    await eventually('another one leads', (see) => {
+      const status = see(last(follower))
       return status?.ready === true && status.leader !== id && status.members.length === 2
     })
-    await eventually('it knows', () => /no member/.test(last(leader)?.notReadyBecause ?? ''))
+    await eventually('it knows', (see) =>
+      /no member/.test(see(last(leader)?.notReadyBecause ?? '')),
+    )
     const waiting = assert.rejects(leader.ready(), { final: true })
     await cluster.logs(new RegExp(`^${id} warn .*no member`))
     await leader.close()
     await waiting
-    await eventually('it has stopped', () => last(leader)?.role === 'stopped')
+    await eventually('it has stopped', (see) => see(last(leader)?.role) === 'stopped')
   })
 
   test('library: status() reports the new addresses of nodes that have moved', async (context) => {

@@ -1,6 +1,6 @@
 import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type Child, eventually } from '../../../test/child.ts'
+import { type Child, eventually, type See } from '../../../test/child.ts'
 import { mountDisk, type SmallDisk, whyNoDisks } from '../../../test/disk-mount.ts'
 import type { RelayMesh } from '../../../test/proof/relay-mesh.ts'
 import type { Tortured } from '../../../test/proof/torture/faults.ts'
@@ -79,7 +79,7 @@ export class TortureNodes implements AsyncDisposable, Tortured {
 
   async serving(child: Child): Promise<void> {
     const node = this.cluster.nodes.find((each) => each.child === child)
-    const answers = async () => !child.running || (await node?.statusOrNull()) !== null
+    const answers = async (see: See) => !child.running || see(await node?.statusOrNull()) !== null
     await eventually(`${child.name} answers`, answers)
   }
 

@@ -122,10 +122,13 @@ test('upload fan-out: a stalled receiver is reported as the bottleneck, and the 
   slow.stall()
   const fan = fanOut([fast.sink, slow.sink])
   const sending = fan.send(body(large))
-  await eventually('it is named', () => fan.bottlenecks.join() === 'slow')
+  await eventually('it is named', (see) => see(fan.bottlenecks.join()) === 'slow')
   slow.release()
   await sending
-  await eventually('it has waited only for a small part', () => fan.bottlenecks.length === 0)
+  await eventually(
+    'it has waited only for a small part',
+    (see) => see(fan.bottlenecks).length === 0,
+  )
 })
 
 test('the coordinator reads an upload from the client only as fast as the slowest participant accepts it', async () => {
@@ -149,7 +152,7 @@ test('upload fan-out: small chunks of the body are coalesced, and flushed when t
   const { sink, got, bytes } = receiver()
   const pausing = async function* () {
     for (let count = 0; count < 100; count += 1) yield Buffer.alloc(10)
-    await eventually('they have arrived', () => bytes().length === 1000)
+    await eventually('they have arrived', (see) => see(bytes()).length === 1000)
     yield Buffer.alloc(1)
   }
   await fanOut([sink]).send(pausing())

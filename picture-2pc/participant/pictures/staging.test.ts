@@ -20,7 +20,7 @@ async function* chunks(...parts: readonly string[]) {
 }
 
 const files = async () => (await readdir(join(folder, 'pictures'))).length
-const gone = () => eventually('the file is removed', async () => (await files()) === 0)
+const gone = () => eventually('the file is removed', async (see) => see(await files()) === 0)
 
 /** A body that stops in the middle until the test lets it go on. */
 function halted() {

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type Child, eventually } from '../../../test/child.ts'
+import { type Child, eventually, type See } from '../../../test/child.ts'
 import { mountDisk, type SmallDisk, whyNoDisks } from '../../../test/disk-mount.ts'
 import type { RelayMesh } from '../../../test/proof/relay-mesh.ts'
 import type { Tortured } from '../../../test/proof/torture/faults.ts'
@@ -73,7 +73,8 @@ export class TortureNodes implements AsyncDisposable, Tortured {
   }
 
   async serving(child: Child): Promise<void> {
-    const isThere = async () => !child.running || (await this.#answers(child).catch(() => false))
+    const isThere = async (see: See) =>
+      !child.running || see(await this.#answers(child).catch((error) => !see(error)))
     await eventually(`${child.name} answers`, isThere)
   }
 

@@ -73,9 +73,12 @@ async function check(
   for (const { name } of cluster.participants) {
     const { size } = await holdings(cluster, name)
     // A file is removed some time after the decision that makes it useless.
-    await eventually(`${name} has a file for each of ${size} pictures and no other`, async () => {
-      return (await readdir(join(nodes.dataOf(name), 'pictures'))).length === size
-    })
+    await eventually(
+      `${name} has a file for each of ${size} pictures and no other`,
+      async (see) => {
+        return see(await readdir(join(nodes.dataOf(name), 'pictures'))).length === size
+      },
+    )
   }
   for (const filename of PICTURES) {
     const { status, body } = await cluster.deleteEverywhere(filename)

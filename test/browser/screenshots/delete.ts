@@ -9,7 +9,7 @@ import type { Studio } from './scenario.ts'
 export async function deleteScenario({ folder }: Studio): Promise<void> {
   await using at = await Installation.create()
   await at.start('2pc')
-  await eventually('it is ready', async () => (await at.fetch('http-node1', '/readyz')).ok)
+  await eventually('it is ready', async (see) => see(await at.fetch('http-node1', '/readyz')).ok)
   const body = new FormData()
   body.set('file', new Blob([await readFile(join(folder, '../../samples/demo.png'))]), 'demo.png')
   assert.ok((await at.fetch('http-node1', '/upload', { method: 'POST', body })).ok)
