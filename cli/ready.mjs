@@ -17,7 +17,7 @@ const lacks = (packages) =>
 const [major, minor] = process.versions.node.split('.').map(Number)
 if (major < 20 || (major === 20 && minor < 19)) {
   end(
-    `Node.js ${process.versions.node} is too old: install 20.19 or later, from https://nodejs.org.`,
+    `Node.js ${process.versions.node} is too old: install 20.19 or later, from https://nodejs.org. We recommend 24.`,
   )
 }
 // These lack `process.getBuiltinModule`, which the bundles need. It was added to 20 later than they were released.

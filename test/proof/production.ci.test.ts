@@ -48,7 +48,7 @@ describe('the bugs injected for mutation testing cannot be enabled in a producti
     }
   })
 
-  test('in the production build, only an allowlist of startup files reads process.env, and no file uses eval or the like', () => {
+  test('in the production build, only an allowlist of startup files reads process.env, and only the exercise command uses eval or the like', () => {
     const reading = files.filter(
       ({ path, text }) => path.endsWith('.js') && /\bprocess\.env\b/.test(text),
     )
@@ -64,10 +64,14 @@ describe('the bugs injected for mutation testing cannot be enabled in a producti
       'picture-2pc/participant/main.js',
       'picture-2pc/participant/refill.js',
     ])
-    for (const { path, text } of files) {
-      if (path.endsWith('.js'))
-        assert.doesNotMatch(text, /\beval\(|new Function\(|node:vm|import\((?!')/, path)
-    }
+    const matching = (pattern: RegExp) =>
+      files
+        .filter(({ path, text }) => path.endsWith('.js') && pattern.test(text))
+        .map(({ path }) => path)
+    assert.deepEqual(matching(/\beval\(|new Function\(/), [])
+    // Its job is to run a learner's file. Nothing else leads there.
+    assert.deepEqual(matching(/node:vm/), ['exercises/solution/solution.js'])
+    assert.deepEqual(matching(/import\((?!')|\/exercises\/.*\.js'/), ['cli/commands/exercise.js'])
   })
 
   test('the Docker image contains only the production build, its protos and its dependencies', async () => {
