@@ -30,7 +30,7 @@ const NAMES = ['one', 'two', 'three']
 async function startUnmounted(
   at: Installation,
   settings: NodeJS.ProcessEnv = {},
-): Promise<() => Promise<void>> {
+): Promise<(options?: { isIdle: boolean }) => Promise<void>> {
   await at.start()
   for (const cluster of CLUSTERS) for (const name of NAMES) await write(at, cluster, name)
   await at.stop()
@@ -44,8 +44,8 @@ async function startUnmounted(
   Object.assign(at.settings, { ELECTION_TIMEOUT_MIN_MS: '5000', ELECTION_TIMEOUT_MAX_MS: '8000' })
   await at.start()
   await eventually('the empty clusters are healthy', async (see) => see(await at.doctor()).healthy)
-  return async () => {
-    await untilIdle(at)
+  return async (options) => {
+    if (!options?.isIdle) await untilIdle(at)
     await move(at.data, join(at.folder, 'hidden'))
     await move(join(at.folder, 'unmounted'), at.data)
   }
@@ -146,7 +146,7 @@ test('a repair aborts if a disk is mounted on the node’s data folder after the
     plans.push(await maintenance.planRepair(inventory, inventory.nodes[0], { from: null }))
   }
   for (const node of ALL) await mkdir(join(at.data, node))
-  await mount()
+  await mount({ isIdle: true })
   for (const plan of plans) {
     assert.deepEqual(plan.losses, [])
     await assert.rejects(plan.saveState(), /the disk has changed since the plan was shown/)
