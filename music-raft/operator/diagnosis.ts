@@ -395,9 +395,13 @@ function membershipOf(state: Assessment, node: NodeDescription, cluster: Cluster
   const code = isIncomplete ? 'incomplete-node' : 'not-ready'
   if (!takesPart(state, node)) {
     const stored = cluster.leader?.status?.followers.find((it) => it.id === id)?.address
-    if (stored !== undefined && stored !== node.peerAddress)
-      return [wrongAddress(cluster, node, stored)]
-    const text = `Let ${name} and the other nodes reach each other on their peer ports.`
+    const differs = stored !== undefined && stored !== node.peerAddress
+    if (differs && isUnheardLearner(cluster, id)) return [wrongAddress(node, stored)]
+    // An address at which a node has answered may be a proxy, or another name of its host.
+    const addresses = differs
+      ? ` They call it at ${stored}, and its own address is ${node.peerAddress}.`
+      : ''
+    const text = `Let ${name} and the other nodes reach each other on their peer ports.${addresses}`
     return [fault(code, [node], `${name} and its leader cannot reach each other.`, ifItLasts(text))]
   }
   if (isIncomplete) {
@@ -414,13 +418,10 @@ function membershipOf(state: Assessment, node: NodeDescription, cluster: Cluster
   return [note('learner', [node], `${name} is a learner, and does not vote.`, [promote])]
 }
 
-function wrongAddress(cluster: ClusterState, node: NodeDescription, stored: string): Finding {
+function wrongAddress(node: NodeDescription, stored: string): Finding {
   const { id, name, peerAddress } = node
   const text = `The cluster has stored the address ${stored} for ${name}, and gets no answer there. The node's own address is ${peerAddress}.`
-  const next = isUnheardLearner(cluster, id)
-    ? [removeStep(id), addStep(node)]
-    : ifItLasts(`Make ${name} reachable at ${stored}, or change its address (docs/DISKS.md).`)
-  return fault('wrong-address', [node], text, next)
+  return fault('wrong-address', [node], text, [removeStep(id), addStep(node)])
 }
 
 /** A learner that has never answered holds nothing, so its removal is safe. `heard` also covers earlier leaders. */
