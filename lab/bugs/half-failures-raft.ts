@@ -171,7 +171,11 @@ export const halfFailuresRaft: readonly Mutation[] = [
       edit(replication, 'state.options.minInflightBytes + inflight.recentBytes', 'Infinity'),
     ],
     // If the first copies get through in time, it is a read that waits behind the later ones.
-    killer: killedBy(TABLE, 'links of 128 kbit/s', /has caught up|a link to it, was too slow/),
+    killer: killedBy(
+      TABLE,
+      'links of 128 kbit/s',
+      /has caught up|a link to it, was too slow|is behind its leader/,
+    ),
     also: seenBySimulation(/has not caught up/),
   },
 ]

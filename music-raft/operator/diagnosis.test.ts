@@ -62,8 +62,8 @@ test('doctor names a wrong stored address, and advises a removal only for a lear
         },
       }))
       assert.deepEqual(
-        found.map(({ text }) => text.includes('wrong:1')),
-        [true],
+        found.map((finding) => [finding.code, JSON.stringify(finding).includes('wrong:1')]),
+        [[isLearner && answered === 'never' ? 'wrong-address' : 'not-ready', true]],
       )
       assert.equal(JSON.stringify(found).includes('"remove"'), isLearner && answered === 'never')
     }

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as grpc from '@grpc/grpc-js'
 import { service as healthService } from 'grpc-health-check'
@@ -108,10 +107,7 @@ export const FAULTS = {
   'new connections to it are dropped': {
     inject: ({ inbound }) => {
       for (const relay of inbound) relay.dropNewConnections()
-      // The nodes need no new connection, so this one shows that the fault is there.
-      connect(inbound[0]?.port ?? 0, '127.0.0.1')
-        .on('error', () => undefined)
-        .unref()
+      inbound[0]?.probe() // the nodes need no new connection
     },
     says: 'ready',
     isIdle: true,

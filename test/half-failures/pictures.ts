@@ -111,6 +111,9 @@ export async function checkCell(name: keyof typeof FAULTS, node: string, env = {
 
   fault.inject(parts)
   const stops = fault.stops.includes(node)
+  // A participant calls other nodes only when it is in doubt, so the dropped links that stop nothing are idle.
+  if (!stops && fault.stops.length > 0)
+    (node === COORDINATOR ? parts.inward : parts.outward)[0]?.probe()
   const picture = randomBytes(fault.bytes ?? 100_000)
   const lasted = sleep(LASTING_MS)
   const first = { headers: { 'idempotency-key': 'first' } }

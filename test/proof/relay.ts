@@ -130,6 +130,11 @@ export class Relay implements AsyncDisposable {
     this.#opening.cut()
   }
 
+  /** Opens a connection. Where the processes need none, this shows whether a fault would hold one up. */
+  probe(): void {
+    this.#watch(connect(this.port, '127.0.0.1'))
+  }
+
   /** Closes all connections. Both ends notice it. */
   reset(): void {
     for (const socket of this.#sockets) socket.destroy()
