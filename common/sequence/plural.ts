@@ -1,7 +1,7 @@
 // A note is written for one node. These are its words when several nodes share it.
 
 /** The first word of a clause, if it is a verb or a role. Text in quotation marks is matched so that it is skipped. */
-const CLAUSE_HEAD = /“.*?”|(?<=^|[,:] |, and |^only now )(?:[a-z]+s|follower|candidate)\b/g
+const CLAUSE_HEAD = /“.*?”|(^|[,:] |, and |^only now )([a-z]+s|follower|candidate)\b/g
 
 const IRREGULAR: Readonly<Record<string, string>> = {
   is: 'are',
@@ -17,14 +17,16 @@ const IRREGULAR: Readonly<Record<string, string>> = {
 /** `is cut off` becomes `are cut off`, and `aborts, unlocks` becomes `abort, unlock`. */
 export function plural(note: string): string {
   return note
-    .replace(
-      CLAUSE_HEAD,
-      (word) =>
-        IRREGULAR[word] ?? word.replace(/ies$/, 'y').replace(/(?<=ch|sh|ss)es$|(?<!s)s$/, ''),
+    .replace(CLAUSE_HEAD, (quoted, before: string, word: string | undefined) =>
+      word === undefined ? quoted : before + pluralWord(word),
     )
     .replace(/\bitself\b/, 'themselves')
     .replace(/\bits disk\b/, 'their disks')
-    .replace(/(?<=^have \d+ of \d+ votes)/, ' each')
+    .replace(/^have \d+ of \d+ votes/, '$& each')
+}
+
+function pluralWord(word: string): string {
+  return IRREGULAR[word] ?? word.replace(/ies$/, 'y').replace(/(ch|sh|ss)es$|([^s])s$/, '$1$2')
 }
 
 /** `Nodes 1, 2`, or `grpc-node1, 2`. */

@@ -11,7 +11,7 @@ const DASH = /\s(?:--?|[–—])\s/g
 /** What follows a title, and hardly ever an artist. */
 const VERSION =
   /[([](?:[^)\]]{0,80}\b)?(?:live|remix|mix|edit|version|remaster\w*|feat|acoustic)\b/i
-const WEB_ADDRESS = /\b(?:https?:\/\/|www\.)\S+|(?<=^|[\s([<])(?:[\w-]+\.)+[a-z]{2,}\/\S+/i
+const WEB_ADDRESS = /\b(?:https?:\/\/|www\.)\S+|(?:^|[\s([<])((?:[\w-]+\.)+[a-z]{2,}\/\S+)/i
 /** Fewer hints than these can be chance. */
 const ENOUGH_HINTS = 3
 
@@ -58,7 +58,10 @@ export function orderText(order: Order): string {
 /** Lists of videos often have a link where the artist would be, or after the title. It is read as it stands. */
 export function addressesInNames(songs: readonly Partial<Song>[]): Advice[] {
   const warning = (field: keyof Song, one: string, several: string): Advice[] => {
-    const [first, ...more] = songs.flatMap((song) => WEB_ADDRESS.exec(song[field] ?? '')?.[0] ?? [])
+    const [first, ...more] = songs.flatMap((song) => {
+      const found = WEB_ADDRESS.exec(song[field] ?? '')
+      return found?.[1] ?? found?.[0] ?? []
+    })
     if (first === undefined) return []
     const which = more.length === 0 ? one : several
     return [{ reason: `${which}, such as ${JSON.stringify(short(first))}`, fixes: [] }]

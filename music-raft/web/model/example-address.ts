@@ -5,7 +5,10 @@ export function exampleAddress(members: readonly Member[], id: number): string {
   const byPort = (member: Member) =>
     member.address.replace(/\d+$/, (port) => String(Number(port) - member.id + id))
   const byHost = (member: Member) =>
-    member.address.replace(new RegExp(`(?<=[a-z_-])${member.id}(?=[.:])`, 'i'), String(id))
+    member.address.replace(
+      new RegExp(`([a-z_-])${member.id}(?=[.:])`, 'i'),
+      (_, before) => `${before}${id}`,
+    )
   for (const rule of [byHost, byPort]) {
     const [guess, other] = new Set(members.map(rule))
     const isFree = !members.some(({ address }) => address === guess)
