@@ -57,7 +57,16 @@ function cluster() {
     voter?.sent?.(reply)
     asker?.received?.(reply)
   }
-  return { tell, campaign, preVote, draw }
+  /** Node 2 sends or gets a message about the vote in term 2. */
+  const vote = (direction: 'sent' | 'received', peer: number) => {
+    const head = { term: 2, sequence: peer, preVote: false }
+    const message =
+      direction === 'sent'
+        ? { ...head, type: 'RequestVote', from: 2, to: peer, lastLogIndex: 1, lastLogTerm: 1 }
+        : { ...head, type: 'RequestVoteResponse', from: peer, to: 2, voteGranted: true }
+    nodes[1]?.observers[0]?.[direction]?.(message as Message)
+  }
+  return { tell, campaign, preVote, vote, draw }
 }
 
 test('the terms of a split vote are one election, by whichever of them it is asked for', () => {
@@ -128,3 +137,33 @@ test('the old leader steps down in the figure, although that is an hour later', 
   })
   assert.equal(draw('').at(-1), 'Node 1: steps down as leader, follower in term 2')
 })
+
+const change = { kind: 'roleChanged', role: 'follower', term: 2, leaderId: null } as const
+const DEFEATS: Readonly<Record<string, RaftEvent>> = {
+  'election timeout': { kind: 'electionTimeout', term: 2 },
+  'follower in term 3': { ...change, term: 3, reason: 'higherTerm' },
+  'follows Node 3 in term 2': { ...change, leaderId: 3, reason: 'leaderFound' },
+  'follower again: the election was lost': { ...change, reason: 'lost' },
+  'candidate in term 3, votes for itself': {
+    ...change,
+    role: 'candidate',
+    term: 3,
+    reason: 'transfer',
+  },
+}
+for (const [words, defeat] of Object.entries(DEFEATS)) {
+  test(`a candidate's votes are counted when it loses with "${words}"`, () => {
+    const { tell, campaign, vote, draw } = cluster()
+    campaign(2, 5000, 2)
+    for (const peer of [1, 3, 4, 5]) vote('sent', peer)
+    vote('received', 1)
+    assert.doesNotMatch(draw('2').join(), /no majority/)
+    tell(2, 5100, defeat)
+    tell(2, 5200)
+    vote('received', 4) // too late
+    assert.match(
+      draw('2').join(),
+      RegExp(`has 2 of 5 votes in term 2: no majority,Node 2: ${words}`),
+    )
+  })
+}

@@ -44,11 +44,15 @@ export async function followPage(context: TestContext, reader: Reader): Promise<
     mkdirSync(folder, { recursive: true })
     for (const section of sections) {
       const title = `${section.slice(0, section.indexOf('\n'))}, the ${pass} time`
-      await context.test(title, { skip: hasFailed }, async () => {
-        hasFailed = true
-        await followSection(section, reader, folder)
-        hasFailed = false
-      })
+      await context.test(
+        title,
+        { skip: hasFailed && 'an earlier section has failed' },
+        async () => {
+          hasFailed = true
+          await followSection(section, reader, folder)
+          hasFailed = false
+        },
+      )
     }
   }
 }

@@ -47,7 +47,11 @@ export class Truth {
       event: (event) => {
         if (event.kind === 'becameLeader') note(`wins: leader of term ${event.term}`)
         if (event.kind === 'truncated') note(`drops log[${event.from}] and later: they conflict`)
-        if (event.kind === 'electionTimeout') note(`had ${voters.size + 1} votes in ${ownTerm}`)
+        if (
+          role === 'candidate' &&
+          (event.kind === 'electionTimeout' || event.kind === 'roleChanged')
+        )
+          note(`had ${voters.size + 1} votes in ${ownTerm}`)
         if (event.kind === 'committed' && role === 'leader') {
           const holders = [...acknowledged].flatMap(([id, index]) =>
             index >= event.index ? id : [],
