@@ -49,7 +49,8 @@ export async function tryLibrary(user: OrdinaryUser): Promise<void> {
 
   // The second run finds the data of the first.
   assert.equal(await runThree(user, plain), 3)
-  const stripsTypes = Boolean(Reflect.get(process.features, 'typescript'))
+  // The user has another Node.js than the tests if theirs is in root's home.
+  const stripsTypes = /strip/.test(await user.run('node', '-p', 'process.features.typescript'))
   assert.equal(await runThree(user, stripsTypes ? typed : `out/${plain}`), 6)
 
   const paths = ['package.json', 'protos/queue.proto', 'examples/key-value/server.mjs']
