@@ -10,6 +10,7 @@ import { NO_VOTE_TIMEOUT, PictureCluster } from '../picture-2pc/test/cluster.ts'
 import { ACCIDENTS } from './accidents.ts'
 import { type Child, eventually } from './child.ts'
 import { needsShell } from './needs.ts'
+import { concurrency } from './runner/budget.ts'
 
 const FOUND =
   /is lost, so this node is not ready · .*Do not stop it.*votelab doctor.*npm run doctor/
@@ -28,7 +29,10 @@ async function statusOf(node: Node, path: string): Promise<number> {
   return (await node.http(path)).status
 }
 
-describe('a running node whose data directory is displaced', { skip: needsShell }, () => {
+describe('a running node whose data directory is displaced', {
+  skip: needsShell,
+  concurrency,
+}, () => {
   for (const [name, accident] of Object.entries(ACCIDENTS)) {
     test(`${name}: music nodes refuse writes, serve reads and backups, and keep all that they acknowledged`, async () => {
       const env = { ...LONG_TIMEOUTS, SNAPSHOT_ENTRIES: '20' }

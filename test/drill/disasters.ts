@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { MUSIC_NODES, PICTURE_NODES } from '../situations.ts'
@@ -19,6 +20,8 @@ export interface Scene {
   readonly copies: string
   /** Only the backup will be left, so a repair must not accept the loss of everything. */
   readonly isAllGone: boolean
+  /** No other disaster came before. */
+  readonly isFirst: boolean
   /** A whole number from 0 to `below` - 1. */
   draw(below: number): number
 }
@@ -51,9 +54,11 @@ export const DISASTERS: Readonly<Record<string, Disaster>> = {
     const nodes = await harm(scene, chosen, damageLogs)
     for (const node of nodes) {
       const words = ['repair', node, scene.isAllGone ? '--yes' : '--i-understand']
-      await scene.at.run(words, {
+      const { code, text } = await scene.at.run(words, {
         env: killedAtStep(1 + scene.draw(node.startsWith('raft') ? 7 : 20)),
       })
+      // After another disaster it may refuse, or have fewer steps.
+      if (scene.isFirst) assert.equal(code, null, `it was not killed:\n${text}`)
     }
     return nodes
   },

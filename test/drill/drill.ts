@@ -94,7 +94,13 @@ async function playDisasters(at: Installation, names: readonly string[], draw: D
   const harmed = new Set<string>()
   for (const name of names) {
     at.transcript.push(`\n# ${name}\n`)
-    const nodes = await DISASTERS[name]?.({ at, draw, isAllGone, copies: past.copies })
+    const nodes = await DISASTERS[name]?.({
+      at,
+      draw,
+      isAllGone,
+      isFirst: harmed.size === 0,
+      copies: past.copies,
+    })
     for (const node of nodes ?? []) harmed.add(node)
   }
   // Docker starts nodes again by itself. If all disks are empty, that begins new clusters, and no program can know better.

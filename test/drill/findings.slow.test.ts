@@ -127,11 +127,13 @@ test('doctor reports an in-doubt transaction with its picture, and starting the 
   const yesVotes = () => at.transcript.join('').split(' sends RPC VoteCommit ').length - 1
   await at.start('2pc')
   await write(at, '2pc', 'one')
-  const before = yesVotes()
   // The coordinator waits for this vote, while the others have voted yes.
   await at.order('pause', ['grpc-node3'])
   const deleting = at.fetch('http-node1', '/delete-2pc/one', { method: 'DELETE' }).catch(() => null)
-  await eventually('two participants have voted', (see) => see(yesVotes()) === before + 2)
+  await eventually(
+    'all have voted on the upload, and two on the delete',
+    (see) => see(yesVotes()) === 3 + 2,
+  )
   await at.order('kill', ['http-node1', 'grpc-node3'])
   await deleting
   await reports(

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { UNKNOWN_DISK } from '../../music-raft/shell/integrity/stale-disk-detector.ts'
 import type { Identity } from '../../music-raft/shell/storage/identity.ts'
 import { eventually } from '../child.ts'
 import { MUSIC_NODES } from '../situations.ts'
@@ -24,23 +25,24 @@ export async function untilIdle(at: Installation, quietMs = QUIET_MS): Promise<v
       const identities = see(await Promise.all(MUSIC_NODES.map(read)))
       const saved = identities.join()
       if (saved !== last.saved) last = { saved, since: performance.now() }
-      else if (await isGossipComplete(at, identities)) return true
-      // With a node that is down or cut off, only silence tells.
-      return performance.now() - last.since > quietMs
+      const silentMs = performance.now() - last.since
+      // With a node that is down or cut off, only a long silence tells.
+      return (
+        silentMs > quietMs || (silentMs > GOSSIP_ROUNDS_MS && (await isAllSaved(at, identities)))
+      )
     },
     180_000,
   )
 }
 
-/** Whether each node has saved that it and all others are at the last committed entry. Then nothing is left to save. */
-async function isGossipComplete(at: Installation, identities: readonly string[]): Promise<boolean> {
+/** Whether each node has saved the last committed entry for itself and for each disk that it knows. Then no save is put off. */
+async function isAllSaved(at: Installation, identities: readonly string[]): Promise<boolean> {
   try {
     const positions = identities.flatMap((text) => {
       const { committed, logDigest, heard }: Identity = JSON.parse(text)
       return [committed, logDigest, ...Object.values(heard)].map((it) => `${it?.term} ${it?.index}`)
     })
-    const size = identities.length
-    if (positions.length < size * (size + 1) || new Set(positions).size > 1) return false
+    if (identities.join().includes(`"${UNKNOWN_DISK}"`) || new Set(positions).size > 1) return false
     for (const node of MUSIC_NODES) {
       const { term, commitIndex } = JSON.parse(
         await (await at.fetch(node, '/status', { signal: AbortSignal.timeout(1000) })).text(),

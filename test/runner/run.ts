@@ -58,7 +58,8 @@ async function runAll(files: readonly TestFile[]): Promise<Outcome[]> {
     for (;;) {
       const file = first.pop() ?? second.pop()
       if (file === undefined) return
-      const timeoutMs = TIMEOUT_MINUTES[file.tier] * 60_000
+      // A simulation gets only the CPU time that the other files leave.
+      const timeoutMs = TIMEOUT_MINUTES[file.tier] * 60_000 * (isSimulation(file) ? workers : 1)
       const outcome = await runFile(file, { concurrency, timeoutMs })
       outcomes.push(outcome)
       record(outcome, `${outcomes.length}/${files.length}`)
