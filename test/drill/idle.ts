@@ -8,7 +8,7 @@ import type { Installation } from './installation.ts'
 
 /**
  * More than two gossip rounds (stale-disk-detector.ts): a node sends its position in one, and its peers save it in the
- * next. A round takes up to 3 s, because it waits for a heartbeat.
+ * next. A round takes up to 3 s, because it waits for a heartbeat. Other late writes, such as `applied-times.json`, come sooner.
  */
 export const GOSSIP_ROUNDS_MS = 8000
 /** On a busy machine a save is slow, and the next one then comes much later (identity-file.ts). */
