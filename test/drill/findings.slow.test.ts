@@ -127,6 +127,7 @@ test('doctor reports an in-doubt transaction with its picture, and starting the 
   const yesVotes = () => at.transcript.join('').split(' sends RPC VoteCommit ').length - 1
   await at.start('2pc')
   await write(at, '2pc', 'one')
+  await eventually('the votes on the upload are logged', (see) => see(yesVotes()) === 3)
   // The coordinator waits for this vote, while the others have voted yes.
   await at.order('pause', ['grpc-node3'])
   const deleting = at.fetch('http-node1', '/delete-2pc/one', { method: 'DELETE' }).catch(() => null)
