@@ -1,13 +1,12 @@
 import { execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { clusters, gatewayPort } from '../cli/clusters/clusters.ts'
 import { eventually } from '../test/child.ts'
 import { removeFolder, temporaryFolder, watchProcess } from '../test/leftovers.ts'
-import { freePort } from '../test/ports.ts'
+import { writeFreePortMap } from '../test/port-map.ts'
 import { progress } from './compare.ts'
 import { commit } from './machine.ts'
 import type { Options } from './options.ts'
@@ -49,8 +48,7 @@ export async function benchStart({ before }: Options, reversed: boolean): Promis
 
 async function costOf(cwd: string): Promise<Cost> {
   const data = temporaryFolder('bench-start-')
-  const ports = await freePortMap()
-  writeFileSync(join(data, 'ports.json'), JSON.stringify(ports))
+  const ports = await writeFreePortMap(data)
   // Each process would spend some of its start on reading these certificates.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env
   const run = (command: string) =>
@@ -96,16 +94,6 @@ async function costOf(cwd: string): Promise<Cost> {
     await ended
     removeFolder(data)
   }
-}
-
-async function freePortMap(): Promise<Readonly<Record<number, number>>> {
-  const usual = Object.values(clusters('')).flatMap(({ members, control }) => [
-    control.port,
-    ...members.flatMap(({ ports }) => Object.values(ports)),
-  ])
-  const ports: Record<number, number> = {}
-  for (const port of [...usual, gatewayPort('')]) ports[port] = await freePort()
-  return ports
 }
 
 /** A process and all its descendants. */

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { createServer } from 'node:net'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { eventually } from '../../test/child.ts'
 import { Installation } from '../../test/drill/installation.ts'
-import { freePort } from '../../test/ports.ts'
 import { gatewayPort } from '../clusters/clusters.ts'
 import { readPortMap } from '../clusters/port-map.ts'
 
@@ -26,9 +24,7 @@ const isHealthy = (at: Installation) =>
 test('npm start: a sixth music node joins, and belongs to the cluster until its folder is deleted', async () => {
   await using at = await Installation.create()
   at.settings['LOG_LEVEL'] = 'info'
-  const file = join(at.data, 'ports.json')
-  const ports = JSON.parse(await readFile(file, 'utf8'))
-  await writeFile(file, JSON.stringify({ ...ports, [gatewayPort('')]: await freePort() }))
+  assert.notEqual(gatewayPort(at.data), gatewayPort(''), 'another test may have the usual port')
   const portFor = readPortMap(at.data)
   const gateway = `http://127.0.0.1:${gatewayPort(at.data)}`
   const atGateway = async () =>

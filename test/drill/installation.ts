@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { clusters, possibleMembers } from '../../cli/clusters/clusters.ts'
+import { clusters } from '../../cli/clusters/clusters.ts'
 import type { DoctorReport } from '../../cli/operator/doctor.ts'
 import { askControl } from '../../cli/processes/control.ts'
 import type { TlsSetup } from '../../cli/tls/tls-setup.ts'
@@ -13,7 +13,7 @@ import { createClient } from '../../common/rpc/client.ts'
 import { defaultFormatter } from '../../common/rpc/logging.ts'
 import { eventually } from '../child.ts'
 import { removeFolder, temporaryFolder, watchProcess } from '../leftovers.ts'
-import { freePort } from '../ports.ts'
+import { writeFreePortMap } from '../port-map.ts'
 import { protectTest } from '../protected.ts'
 
 const { PATH, NODE_COMPILE_CACHE } = process.env
@@ -48,15 +48,8 @@ export class Installation implements AsyncDisposable {
 
   static async create(): Promise<Installation> {
     const made = new Installation()
-    const ports: Record<number, number> = {}
-    for (const cluster of Object.values(clusters(''))) {
-      const ofNodes = possibleMembers(cluster).flatMap((each) => Object.values(each.ports))
-      for (const usual of [cluster.control.port, ...ofNodes]) {
-        ports[usual] = await freePort()
-      }
-    }
     await mkdir(made.data)
-    await writeFile(join(made.data, 'ports.json'), JSON.stringify(ports))
+    await writeFreePortMap(made.data)
     return made
   }
 
