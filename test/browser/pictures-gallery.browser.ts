@@ -233,6 +233,32 @@ test(
   },
 )
 
+test(
+  'gallery: the late close event of a viewer does not close the next one',
+  NEEDS_SHARP,
+  async () => {
+    await using pictures = await open('small', '#gallery/b%20tall.jpg')
+    const { page } = pictures
+    await viewed(page, 'b tall.jpg')
+    await page.getByText('2 of 3').waitFor()
+    // The observer runs in the task that removes the viewer, so before the event.
+    await page.evaluate(`new Promise((resolve) => {
+      const viewer = document.querySelector('[data-testid=viewer]')
+      viewer.addEventListener('close', () => resolve())
+      new MutationObserver((_, observer) => {
+        if (viewer.isConnected) return
+        observer.disconnect()
+        document.querySelector('[data-name="a wide.jpg"] .thumbnail').click()
+      }).observe(viewer.parentNode, { childList: true })
+      viewer.querySelector('[aria-label=Close]').click()
+    })`)
+    await viewed(page, 'a wide.jpg')
+    await page.keyboard.press('Escape')
+    await page.getByTestId('viewer').waitFor({ state: 'detached' })
+    await pictures.tab.assertSound()
+  },
+)
+
 test('gallery: drag-and-drop of twelve files shows upload progress, and reports the one upload that failed', async () => {
   await cluster.upload('dropped-3.png', plain(3))
   await using pictures = await open('small')

@@ -53,6 +53,10 @@ export function Viewer({ name }: { readonly name: string }) {
       if (!server.value.isGuest) toDelete.value = name
     },
   })
+  // Its removal causes a `close` event too, but later. By then another viewer may be open.
+  const closed = () => {
+    if (dialog.current !== null) closePicture()
+  }
   const isFound = typeof picture !== 'string'
   return (
     <dialog
@@ -60,7 +64,7 @@ export function Viewer({ name }: { readonly name: string }) {
       class="viewer always-dark"
       aria-label={name}
       data-testid="viewer"
-      onClose={closePicture}
+      onClose={closed}
     >
       <div class="viewer-bar">
         <Button kind="quiet" icon="cross" label="Close" onClick={closePicture} />
