@@ -33,7 +33,10 @@ async function assertSeen(target: Locator, what: string): Promise<void> {
 
 const clock = async (page: Page) => Number.parseFloat(await page.locator('.clock').innerText())
 
-for (const view of ['the usual view', 'the lecture view']) {
+/** The lecture view slows elections down, so a split vote can take more than half a minute there. */
+const ELECTION_SPEEDS = { 'the usual view': 1, 'the lecture view': 0.15 }
+
+for (const [view, speed] of Object.entries(ELECTION_SPEEDS)) {
   test(`lab: in ${view} on a low-resolution projector, a lesson’s controls stay visible and nothing scrolls sideways`, async () => {
     await using tab = await projector()
     const { page } = tab
@@ -41,7 +44,7 @@ for (const view of ['the usual view', 'the lecture view']) {
     for (const play of sampleOf(PLAYS, 3)) {
       await choose(page, play.lesson)
       await assertSeen(page.locator(byId('play')), play.lesson)
-      await playToGoal(page, play, 'mouse')
+      await playToGoal(page, play, 'mouse', speed)
       await assertSeen(page.locator(byId('play')), play.lesson)
       await assertSeen(page.locator(byId('next')), play.lesson)
       assert.equal(await page.evaluate(SIDEWAYS), 0, `${play.lesson} scrolls sideways`)

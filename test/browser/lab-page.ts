@@ -200,10 +200,11 @@ export async function openLesson(page: Page, lesson: string, hands: Hands): Prom
   await page.getByLabel('Speed').blur()
 }
 
-export async function playToGoal(page: Page, play: Play, hands: Hands): Promise<void> {
+/** After the last click, the goal may take 30 s of the lesson's time. `speed` is the lowest at which that time passes. */
+export async function playToGoal(page: Page, play: Play, hands: Hands, speed = 1): Promise<void> {
   await openLesson(page, play.lesson, hands)
   for (const click of play.clicks) await does(page, click, hands)
-  await page.locator(byId('learned')).waitFor()
+  await page.locator(byId('learned')).waitFor({ timeout: 30_000 / speed })
 }
 
 /** Plays a lesson to its goal, and then the same with its rule switched off. */
