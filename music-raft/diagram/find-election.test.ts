@@ -138,6 +138,39 @@ test('the old leader steps down in the figure, although that is an hour later', 
   assert.equal(draw('').at(-1), 'Node 1: steps down as leader, follower in term 2')
 })
 
+test('the title names every winner of a term, also one that only its follower knows of', () => {
+  const { tell, campaign, draw } = cluster()
+  campaign(3, 5000, 2)
+  tell(3, 5010, { kind: 'becameLeader', term: 2, index: 2 })
+  tell(1, 5020, { kind: 'leaderChanged', term: 2, leaderId: 5 })
+  assert.equal(draw('')[0], 'Election for term 2: Nodes 3 and 5 win')
+  tell(2, 5030, { kind: 'becameLeader', term: 2, index: 2 })
+  assert.equal(draw('')[0], 'Election for term 2: Nodes 2, 3 and 5 win')
+})
+
+test('each of two winners is a new leader with its own commit, which claims no majority', () => {
+  const records = [1, 3].map((id) => {
+    const bodies: RaftEvent[] = [
+      { kind: 'electionTimeout', term: 1 },
+      { kind: 'becameLeader', term: 2, index: 2 },
+      { kind: 'committed', term: 2, index: 2, storedOn: [id, id + 1] },
+    ]
+    const events = bodies.map((body, time) => ({ ...body, node: `${id}`, time, sequence: time }))
+    return { key: '2', events }
+  })
+  const found = findElection({ nodes: [], records, faults: [] }, '')
+  assert.ok(!('missing' in found))
+  const sequence = raftSequence(found)
+  assert.deepEqual(
+    sequence.lanes.map(({ role }) => role),
+    ['new leader', 'new leader'],
+  )
+  assert.deepEqual(
+    sequence.rows.slice(-2).map((row) => sentenceOf(row, sequence)),
+    ['Node 1: commits log[2]: stored on 1 and 2', 'Node 3: commits log[2]: stored on 3 and 4'],
+  )
+})
+
 const change = { kind: 'roleChanged', role: 'follower', term: 2, leaderId: null } as const
 const DEFEATS: Readonly<Record<string, RaftEvent>> = {
   'election timeout': { kind: 'electionTimeout', term: 2 },
