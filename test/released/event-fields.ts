@@ -158,10 +158,12 @@ export const PICTURE_EVENTS: FieldsByKind<PictureStreamEvent> = {
 export const TRACE: readonly Paths<Trace>[] = [
   'events.node',
   'events.time',
+  'laterNotKept',
   'nodes.absence',
   'nodes.aheadMs',
   'nodes.node',
   'nodes.startedAt',
+  'sampled',
   'subject',
   'which',
 ]
@@ -169,7 +171,7 @@ export const TRACE: readonly Paths<Trace>[] = [
 export const APPLIED_WRITE: readonly Paths<AppliedWrite>[] = ['command', 'index', 'text', 'time']
 
 export const COMMON_TRACE_EVENTS: FieldsByKind<CommonEvent> = {
-  fault: ['fault', 'forMs', 'from'],
+  fault: ['fault', 'forMs', 'from', 'toldBy'],
   gap: ['count'],
 }
 
@@ -203,6 +205,7 @@ export const RAFT_TRACE_EVENTS: FieldsByKind<RaftTraceEvent> = {
     'to',
     'type',
   ],
+  roleChanged: ['wasLeader'],
   stored: ['firstIndex', 'index', 'term'],
 }
 

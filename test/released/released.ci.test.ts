@@ -25,6 +25,7 @@ const RELEASED = [
   'c5c72d9b',
   '2521509a',
   '33c21bcb',
+  'aee655f2',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
