@@ -1,6 +1,7 @@
+// @ts-check
 // npm run build: compiles the sources, bundles the programs and builds the pages into dist. The new build replaces the old
 // one only when it is complete, because running clusters still read files of the old one. With --unless-fresh, it does
-// nothing if no source is newer than the build.
+// nothing if no source is newer than the build. It checks no types, so that an experiment with a rule runs.
 import { execFileSync } from 'node:child_process'
 import { existsSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -8,6 +9,7 @@ import { end, root, whyNotBuild } from '../cli/ready.mjs'
 import { compile } from './compile.mjs'
 import { fingerprintOf } from './fingerprint.mjs'
 import { isFresh } from './fresh.mjs'
+import { noticesOf } from './notices.mjs'
 
 if (process.argv.includes('--unless-fresh') && isFresh()) process.exit()
 const obstacle = whyNotBuild()
@@ -15,7 +17,7 @@ if (obstacle !== null) end(obstacle)
 await import('./generate-types.mjs') // these are sources, so they must be older than the build
 const began = new Date()
 const { buildPages } = await import('./web.mjs')
-const { bundle } = await import('./bundle.mjs')
+const { bundleOne, PROGRAMS } = await import('./bundle.mjs')
 
 const dist = join(root, 'dist')
 const fresh = `${dist}-${process.pid}`
@@ -23,21 +25,31 @@ const old = `${fresh}-old`
 process.on('exit', () => [fresh, old].forEach(remove))
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1))
 
-const [compiled, declared, ofPages] = await Promise.all([
-  compile('tsconfig.build.json', fresh),
-  compile('music-raft/library/tsconfig.declarations.json', fresh),
-  buildPages(join(fresh, 'web')),
-])
-const code = compiled || declared
-if (code === 0) {
-  await bundle(fresh, ofPages)
+process.exitCode = await build().catch(report)
+
+/** Resolves with the exit code. */
+async function build() {
+  const code =
+    (await compile('tsconfig.build.json', fresh, '--noCheck')) ||
+    (await compile('music-raft/library/tsconfig.declarations.json', fresh))
+  // Also after a syntax error: the compiler lists all that follows from it, and esbuild then names the first line.
+  const ofPrograms = await Promise.all(PROGRAMS.map((each) => bundleOne(each, fresh, 'silent')))
+  if (code !== 0) return code
+  const inputs = [...ofPrograms.flat(), ...(await buildPages(join(fresh, 'web')))]
+  writeFileSync(join(fresh, 'THIRD-PARTY-LICENSES.txt'), noticesOf(inputs))
   writeFileSync(join(fresh, 'commit'), commit())
   writeFileSync(join(fresh, 'fingerprint'), fingerprintOf(fresh))
   utimesSync(fresh, began, began)
   if (existsSync(dist)) renameSync(dist, old)
   renameSync(fresh, dist)
+  return 0
 }
-process.exitCode = code
+
+/** @param {Error} error The message of one from esbuild has the file and the line. Its stack says nothing about the sources. */
+function report(error) {
+  console.error('errors' in error ? error.message : error)
+  return 1
+}
 
 /** '' outside of a clone. */
 function commit() {
@@ -49,6 +61,7 @@ function commit() {
   }
 }
 
+/** @param {string} folder */
 function remove(folder) {
   try {
     rmSync(folder, { recursive: true, force: true })

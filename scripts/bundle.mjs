@@ -1,3 +1,4 @@
+// @ts-check
 // Replaces each program of a build with one file that holds its modules and packages, because loading hundreds of files is
 // most of a start. The compiled modules stay beside them: `votelab/raft` and the rarely used programs run from those.
 // A bundle is not split, so a process that runs never loads a part of a later build.
@@ -5,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { build } from 'esbuild'
 import { root } from '../cli/ready.mjs'
-import { IN_PACKAGE, noticesOf } from './notices.mjs'
+import { IN_PACKAGE } from './notices.mjs'
 
 export const PROGRAMS = [
   'cli/main',
@@ -21,23 +22,15 @@ const BANNER = `// The comment above each part names its source file. The licenc
 const require = process.getBuiltinModule, __resolve = import.meta.resolve;`
 
 /**
- * @param {string} folder a build
- * @param {readonly string[]} ofPages the files that went into its pages
- */
-export async function bundle(folder, ofPages) {
-  const inputs = await Promise.all(PROGRAMS.map((program) => bundleOne(program, folder)))
-  writeFileSync(join(folder, 'THIRD-PARTY-LICENSES.txt'), noticesOf([...inputs.flat(), ...ofPages]))
-}
-
-/**
  * Resolves with the files that went into it.
  * @param {string} program
  * @param {string} folder
+ * @param {import('esbuild').LogLevel} logLevel
  */
-export async function bundleOne(program, folder) {
+export async function bundleOne(program, folder, logLevel = 'warning') {
   const options = bundleOptions(program, folder)
   const { outfile } = options
-  const { metafile } = await build(options)
+  const { metafile } = await build({ ...options, logLevel })
   writeFileSync(outfile, withPlainComments(readFileSync(outfile, 'utf8')))
   return Object.keys(metafile.inputs)
 }
@@ -45,7 +38,7 @@ export async function bundleOne(program, folder) {
 /**
  * @param {string} program
  * @param {string} folder
- * @returns {import('esbuild').BuildOptions}
+ * @returns {import('esbuild').BuildOptions & { outfile: string, metafile: true }}
  */
 export function bundleOptions(program, folder) {
   return {

@@ -10,11 +10,11 @@ export const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc')
 export const testBuild = join(root, '.test-build')
 
 /** Runs the TypeScript compiler, which prints what it finds. Resolves with its exit code. */
-export async function compile(project, folder) {
+export async function compile(project, folder, ...flags) {
   const missing = missingPackages()
   if (missing !== null) end(missing)
   await import('./generate-types.mjs')
-  return runNode(compiler, '-p', join(root, project), '--outDir', folder)
+  return runNode(compiler, '-p', join(root, project), '--outDir', folder, ...flags)
 }
 
 /** Runs Node.js in this terminal, passes SIGTERM on to it, and resolves with its exit code. */

@@ -40,9 +40,11 @@ export function commitCourse(
         means: 'A computer that has decided never changes its decision.',
       },
     ],
+    hasBug: (bug) => bug in buggyCores.Coordinator,
     protocol: (lesson, bug) => {
-      const Coordinator = (bug === null ? null : buggyCores.Coordinator[bug]) ?? cores.Coordinator
-      const Participant = (bug === null ? null : buggyCores.Participant[bug]) ?? cores.Participant
+      if (bug === null) return commitCluster(cores, lesson)
+      const [Coordinator, Participant] = [buggyCores.Coordinator[bug], buggyCores.Participant[bug]]
+      if (!Coordinator || !Participant) throw new RangeError(`this page has no bug ${bug}`)
       return commitCluster({ Coordinator, Participant }, lesson)
     },
     layout: () => LAYOUT,

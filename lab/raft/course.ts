@@ -49,6 +49,7 @@ export function raftCourse(
           'Raft survives the loss of two disks of five. With three lost at a time nobody can be elected, and safe songs may be gone.',
       },
     ],
+    hasBug: (bug) => bug in buggyCores,
     protocol: (lesson, bug) => {
       const chosen = bug === null ? core : buggyCores[bug]
       if (chosen === undefined) throw new RangeError(`this page has no bug ${bug}`)

@@ -27,6 +27,7 @@ export function replicatedCourse(
   return {
     hello: 'Three coordinators share one log. The one with the crown is in charge.',
     lamps: single.lamps,
+    hasBug: (bug) => bug === HASTY,
     protocol: (lesson, bug) => replicatedCluster(cores, lesson, bug === HASTY),
     layout: (names) =>
       new Map(

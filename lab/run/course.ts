@@ -86,6 +86,8 @@ export interface Course<T extends Types, L extends Lesson<T>> {
   /** Shown until something has happened. */
   readonly hello: string
   readonly lamps: readonly InvariantLamp[]
+  /** Whether this bug can be switched on. A build leaves it out if the code that it patches was edited. */
+  hasBug(bug: string): boolean
   /** `bug` is the id of the known bug that the core has. Null for a correct core. */
   protocol(lesson: L, bug: string | null): Protocol<T>
   layout(names: readonly Name[]): ReadonlyMap<Name, Coordinates>

@@ -137,6 +137,7 @@ export class Player<T extends Types, L extends Lesson<T>> {
     const { without, rules = [] } = this.lesson
     const known = [null, without?.bug, ...rules.map(({ bug }) => bug)]
     if (link.build !== build || !known.includes(link.bug)) return false
+    if (link.bug !== null && !this.course.hasBug(link.bug)) return false
     this.#show(link.bug, link.actions, link.until)
     return true
   }
