@@ -9,9 +9,9 @@ import { mutations } from '../bugs/all.ts'
 import { patched } from '../bugs/mutation.ts'
 import { commitCourse } from '../commit/course.ts'
 import { freePlay } from '../lessons/all.ts'
-import { makeSwitches } from '../lessons/switches.ts'
 import { raftCourse } from '../raft/course.ts'
 import { HASTY, replicatedCourse } from '../replicated/course.ts'
+import { makeSwitches } from '../switches.ts'
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8')
 const { patches, warning } = makeSwitches(read)

@@ -1,7 +1,7 @@
 // A switch turns a rule off by patching the text of the compiled core. The build makes them with this.
-import { mutations } from '../bugs/all.ts'
-import { patched } from '../bugs/mutation.ts'
-import { commitLessons, freePlay, raftLessons } from './all.ts'
+import { mutations } from './bugs/all.ts'
+import { patched } from './bugs/mutation.ts'
+import { commitLessons, freePlay, raftLessons } from './lessons/all.ts'
 
 export interface Switches {
   /** By the id of a bug: the patched code of each module that it changes, by the path of the compiled module. */
