@@ -29,8 +29,7 @@ export function songOf({ command, data }: Pick<Entry, 'command' | 'data'>): stri
 
 /** One word for an entry of a real log that is no single song. */
 export function kindWord(command: string): string {
-  if (command.startsWith('PLAY')) return 'play'
-  return { ADDS: 'songs', REPEAT: 'retry' }[command] ?? command.toLowerCase()
+  return { ADDS: 'songs', PLAYTRACK: 'play', REPEAT: 'retry' }[command] ?? command.toLowerCase()
 }
 
 /** One entry of a log, as it is on the disk of the node. */

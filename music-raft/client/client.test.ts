@@ -149,7 +149,7 @@ test('QueueClient: once a response’s gRPC trailers name the leader, later requ
   const client = await open()
   const id = fresh()
   await client.addTrack(track, id)
-  await client.voteTrack('a', true, { ...id, requestId: 2 })
+  await client.change('VoteTrack', { id: 'a', up: true }, { ...id, requestId: 2 })
   await client.getQueue()
   assert.deepEqual(
     cluster.seen.map(({ node }) => node),

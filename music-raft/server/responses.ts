@@ -1,6 +1,7 @@
 import { CodedError } from '../../common/errors.ts'
 import { loadFastMessage } from '../../common/rpc/proto.ts'
 import type { QueueResponse } from '../../protos/types/queue/QueueResponse.ts'
+import { replyOf } from '../queue/command.ts'
 import { messageOf, type Outcome, type OutcomeCode } from '../queue/outcome.ts'
 import type { QueueMachine } from '../queue/queue.ts'
 import { EMPTY_TRACK, type Track } from '../queue/track.ts'
@@ -32,16 +33,27 @@ export class ResponseEncoder {
     const { code, track, codes, total } = outcome
     if (code === 'FORGOTTEN') throw new SessionExpired()
     const message = messageOf(outcome)
-    if (method === 'PlayNext') {
-      // A refusal must not look like an empty queue.
-      if (code !== 'OK' && code !== 'QUEUE_EMPTY') throw new CodedError('NOT_APPLIED', message)
-      return PlayNext.responseSerialize(track ?? EMPTY_TRACK)
+    const reply = replyOf(method)
+    switch (reply) {
+      case 'Track':
+        // A refusal must not look like an empty queue.
+        if (code !== 'OK' && code !== 'QUEUE_EMPTY') throw new CodedError('NOT_APPLIED', message)
+        return PlayNext.responseSerialize(track ?? EMPTY_TRACK)
+      case 'AddTracksResponse': {
+        const all = codes.map(codeForClients)
+        return AddTracks.responseSerialize({
+          message,
+          code: codeForClients(code),
+          codes: all,
+          total,
+        })
+      }
+      case 'QueueResponse':
+        return this.#changed(outcome, message, brief)
+      default:
+        reply satisfies undefined
+        throw new CodedError('INTERNAL', `${method} writes no command`)
     }
-    if (method === 'AddTracks') {
-      const all = codes.map(codeForClients)
-      return AddTracks.responseSerialize({ message, code: codeForClients(code), codes: all, total })
-    }
-    return this.#changed(outcome, message, brief)
   }
 
   /**

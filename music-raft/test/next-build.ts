@@ -9,7 +9,7 @@ import { unbundled } from '../../test/unbundled.ts'
 const BUILD = new URL('../../', import.meta.url).href
 
 const edits = [
-  edit('music-raft/server/replica.ts', 'PLAY: 1,', 'PLAY: 1, QUEUE: 99,'),
+  edit('music-raft/queue/command.ts', '[REPEAT]: 2,', '[REPEAT]: 2, QUEUE: 99,'),
   edit(
     'music-raft/shell/requests/proposer.ts',
     'async propose(write) {',

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import { QueueMachine } from '../queue.ts'
-import { NaiveQueue } from './model.ts'
-import { ADD, crowded, Replica } from './support.ts'
+import { crowded, NaiveQueue } from './model.ts'
+import { ADD, Replica } from './support.ts'
 
 const histories = fc.array(crowded, { maxLength: 250, size: 'max' })
 

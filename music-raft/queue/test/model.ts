@@ -1,6 +1,8 @@
-import type { Command, Operation } from '../command.ts'
+import fc from 'fast-check'
+import type { Command, CommandName, Operation } from '../command.ts'
 import type { OutcomeCode } from '../outcome.ts'
 import type { NewTrack } from '../validate.ts'
+import { ADD, ADDS, client, PLAY, PLAYTRACK, REMOVE, VOTE } from './support.ts'
 
 interface Item {
   id: string
@@ -66,21 +68,32 @@ export class NaiveQueue {
         this.history = [...this.history, head].slice(-operation.maxHistory)
         return this.expected('OK', head.id, head)
       }
-      default: {
-        const found = this.queue.find((item) => item.id === operation.id)
-        if (!found) return this.expected('NOT_QUEUED', operation.id, undefined)
-        if (operation.kind === 'VOTE') {
-          found.votes += operation.up ? 1 : -1
-          this.sort()
-        } else {
-          this.queue = this.queue.filter((item) => item !== found)
-        }
-        if (operation.kind === 'PLAYTRACK') {
-          this.history = [...this.history, found].slice(-operation.maxHistory)
-        }
-        return this.expected('OK', operation.id, found)
-      }
+      case 'REMOVE':
+        return this.change(operation.id, (item) => this.remove(item))
+      case 'VOTE':
+        return this.change(operation.id, (item) => {
+          item.votes += operation.up ? 1 : -1
+        })
+      case 'PLAYTRACK':
+        return this.change(operation.id, (item) => {
+          this.remove(item)
+          this.history = [...this.history, item].slice(-operation.maxHistory)
+        })
+      default:
+        return operation satisfies never
     }
+  }
+
+  change(id: string, effect: (item: Item) => void): Expected {
+    const found = this.queue.find((item) => item.id === id)
+    if (!found) return this.expected('NOT_QUEUED', id, undefined)
+    effect(found)
+    this.sort()
+    return this.expected('OK', id, found)
+  }
+
+  remove(item: Item): void {
+    this.queue = this.queue.filter((other) => other !== item)
   }
 
   add({ id, title }: NewTrack, maxTracks: number): Expected {
@@ -106,3 +119,50 @@ export class NaiveQueue {
     return { code, codes: [], id, title, votes, position, total, replayed: false }
   }
 }
+
+const ids = fc.nat(40).map(String)
+const historyLimits = fc.integer({ min: 1, max: 8 })
+
+/** The random operations with which the queue and this model are compared. */
+const OPERATIONS: Record<CommandName, fc.WeightedArbitrary<Operation>> = {
+  ADD: {
+    weight: 5,
+    arbitrary: fc.oneof(
+      { weight: 4, arbitrary: ids.map((id) => ADD(id)) },
+      fc
+        .tuple(ids, fc.integer({ min: 1, max: 20 }))
+        .map(([id, most]) => ADD(id, { maxTracks: most, title: 'other', duration: most })),
+    ),
+  },
+  ADDS: {
+    weight: 1,
+    arbitrary: fc
+      .tuple(fc.array(ids, { maxLength: 5 }), fc.integer({ min: 5, max: 40 }))
+      .map(([list, most]) => ADDS(list, most)),
+  },
+  REMOVE: { weight: 1, arbitrary: ids.map(REMOVE) },
+  VOTE: { weight: 6, arbitrary: fc.tuple(ids, fc.boolean()).map(([id, up]) => VOTE(id, up)) },
+  PLAY: { weight: 2, arbitrary: historyLimits.map(PLAY) },
+  PLAYTRACK: {
+    weight: 2,
+    arbitrary: fc.tuple(ids, historyLimits).map(([id, keep]) => PLAYTRACK(id, keep)),
+  },
+}
+
+/** Commands with few ids, clients and request ids, and with small limits, so that every rule is used often. */
+export const crowded: fc.Arbitrary<Command> = fc.record(
+  {
+    identity: fc.option(
+      fc.record(
+        {
+          clientId: fc.nat(5).map(client),
+          requestId: fc.nat(12),
+          maxSessions: fc.integer({ min: 1, max: 5 }),
+        },
+        { noNullPrototype: true },
+      ),
+    ),
+    operation: fc.oneof(...Object.values(OPERATIONS)),
+  },
+  { noNullPrototype: true },
+)

@@ -1,4 +1,3 @@
-import fc from 'fast-check'
 import type { SessionRequest } from '../../raft/sessions.ts'
 import type { Command, Operation } from '../command.ts'
 import type { Outcome } from '../outcome.ts'
@@ -66,50 +65,3 @@ export class Replica {
     return this.machine.historyPage({ offset: 0, limit: 1e9 }).tracks.map(({ id }) => id)
   }
 }
-
-/** Commands with few ids, clients and request ids, and with small limits, so that every rule is used often. */
-export const crowded: fc.Arbitrary<Command> = fc.record(
-  {
-    identity: fc.option(
-      fc.record(
-        {
-          clientId: fc.nat(5).map(client),
-          requestId: fc.nat(12),
-          maxSessions: fc.integer({ min: 1, max: 5 }),
-        },
-        { noNullPrototype: true },
-      ),
-    ),
-    operation: fc.oneof(
-      { weight: 4, arbitrary: fc.nat(40).map((id) => ADD(`${id}`)) },
-      {
-        weight: 1,
-        arbitrary: fc
-          .tuple(fc.nat(40), fc.integer({ min: 1, max: 20 }))
-          .map(([id, most]) => ADD(`${id}`, { maxTracks: most, title: 'other', duration: most })),
-      },
-      {
-        weight: 1,
-        arbitrary: fc
-          .tuple(
-            fc.array(fc.nat(40).map(String), { maxLength: 5 }),
-            fc.integer({ min: 5, max: 40 }),
-          )
-          .map(([ids, most]) => ADDS(ids, most)),
-      },
-      { weight: 1, arbitrary: fc.nat(40).map((id) => REMOVE(`${id}`)) },
-      {
-        weight: 6,
-        arbitrary: fc.tuple(fc.nat(40), fc.boolean()).map(([id, up]) => VOTE(`${id}`, up)),
-      },
-      { weight: 2, arbitrary: fc.integer({ min: 1, max: 8 }).map((keep) => PLAY(keep)) },
-      {
-        weight: 2,
-        arbitrary: fc
-          .tuple(fc.nat(40), fc.integer({ min: 1, max: 8 }))
-          .map(([id, keep]) => PLAYTRACK(`${id}`, keep)),
-      },
-    ),
-  },
-  { noNullPrototype: true },
-)

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { ADD, client, commandOf, crowded, PLAY } from '../../queue/test/support.ts'
+import { crowded } from '../../queue/test/model.ts'
+import { ADD, client, commandOf, PLAY } from '../../queue/test/support.ts'
 import { newTrack } from '../../queue/test/tracks.ts'
 import {
   MAX_DURATION,

@@ -3,7 +3,8 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { CorruptLog } from '../../../common/disk/storage-errors.ts'
 import { QueueMachine } from '../../queue/queue.ts'
-import { ADD, ADDS, client, crowded, PLAY, Replica, VOTE } from '../../queue/test/support.ts'
+import { crowded } from '../../queue/test/model.ts'
+import { ADD, ADDS, client, PLAY, Replica, VOTE } from '../../queue/test/support.ts'
 import { encodeSnapshot, SnapshotReader } from './queue-snapshot.ts'
 
 function read(bytes: Uint8Array, sizes: readonly number[]) {

@@ -7,7 +7,10 @@ import type {
 import type { QueueSnapshot, Session } from '../../queue/queue.ts'
 import type { KeptTrack } from '../../queue/track.ts'
 
-const codec = loadMessage<SnapshotPart, SnapshotPart__Output>(
+/** The generated types ask for mutable lists, but the encoder only reads them. */
+type DeepReadonly<T> = { readonly [Key in keyof T]: DeepReadonly<T[Key]> }
+
+const codec = loadMessage<DeepReadonly<SnapshotPart>, SnapshotPart__Output>(
   'queue-state.proto',
   'queue.SnapshotPart',
 )
@@ -28,13 +31,12 @@ export function* encodeSnapshot(snapshot: QueueSnapshot): Generator<Buffer, void
     yield encodePart({ history: history.slice(at, at + ITEMS_PER_PART) })
   }
   for (let at = 0; at < sessions.length; at += ITEMS_PER_PART) {
-    yield encodePart({
-      sessions: sessions.slice(at, at + ITEMS_PER_PART) as SnapshotPart['sessions'] & {},
-    })
+    // A type error here means that `Answer.Word` or `Answer.Code` in queue-state.proto lacks a value.
+    yield encodePart({ sessions: sessions.slice(at, at + ITEMS_PER_PART) })
   }
 }
 
-function encodePart(part: SnapshotPart): Buffer {
+function encodePart(part: DeepReadonly<SnapshotPart>): Buffer {
   const body = codec.serialize(part)
   const prefix = Buffer.alloc(PREFIX_BYTES)
   prefix.writeUInt32BE(body.length)
@@ -105,8 +107,10 @@ export class SnapshotReader {
     this.#lastOrder ||= part.lastOrder
     this.#queue.push(...part.queue)
     this.#history.push(...part.history)
-    // Every session was written with its cached response (`answer`).
-    this.#sessions.push(...(part.sessions as readonly Session[]))
+    for (const { clientId, requestId, asked, answer } of part.sessions) {
+      if (answer === null) throw corrupt('a client session has no cached response')
+      this.#sessions.push({ clientId, requestId, asked, answer })
+    }
   }
 }
 

@@ -9,7 +9,7 @@ import { plain } from '../../queue/track.ts'
 import { DEFAULT_LIMITS } from '../../queue/validate.ts'
 import { Replica } from '../../server/replica.ts'
 import { encodeCommand } from '../../server/wire/queue-command.ts'
-import { queueService, type WriteMethod } from '../../server/wire/queue-wire.ts'
+import { queueService } from '../../server/wire/queue-wire.ts'
 import type { ReplicatedNode } from '../../shell/assembly.ts'
 import { Refused } from '../../shell/requests/pending-requests.ts'
 import type { Write } from '../../shell/requests/router.ts'
@@ -27,6 +27,8 @@ const WRITES = [
   'PlayNext',
   'PlayTrack',
 ] as const
+
+type WriteMethod = (typeof WRITES)[number]
 
 /** The music queue and its clients. */
 export const queueWorkload: Workload<Replica, QueueInput, QueueOutput> = {
@@ -97,8 +99,10 @@ function inputOf(random: Random, { reads, tracks }: ClientModel, client: string)
     case 'RemoveTrack':
     case 'PlayTrack':
       return { rpc, id }
-    default:
+    case 'PlayNext':
       return { rpc }
+    default:
+      return rpc satisfies never
   }
 }
 
@@ -132,8 +136,12 @@ function operationOf(input: QueueInput): Operation | null {
       return { kind: 'PLAY', maxHistory }
     case 'PlayTrack':
       return { kind: 'PLAYTRACK', maxHistory, id: input.id }
-    default:
+    case 'GetQueue':
+    case 'GetHistory':
+    case 'GetMetadata':
       return null
+    default:
+      return input satisfies never
   }
 }
 

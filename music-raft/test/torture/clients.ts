@@ -152,13 +152,13 @@ async function send(
       return { ...rest, answer: { codes: answer.codes, total: answer.total } }
     }
     case 'RemoveTrack':
-      return changed(await client.removeTrack(input.id, identity))
+      return changed(await client.change(input.rpc, { id: input.id }, identity))
     case 'VoteTrack':
-      return changed(await client.voteTrack(input.id, input.up, identity))
+      return changed(await client.change(input.rpc, { id: input.id, up: input.up }, identity))
     case 'PlayNext':
       return track(await client.playNext(identity))
     case 'PlayTrack':
-      return changed(await client.playTrack(input.id, identity))
+      return changed(await client.change(input.rpc, { id: input.id }, identity))
     case 'GetMetadata':
       return track(await client.getMetadata(input.id))
     case 'GetQueue':
