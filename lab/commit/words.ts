@@ -1,4 +1,4 @@
-import type { Refusal } from '../../picture-2pc/protocol/messages.ts'
+import type { Operation, Refusal } from '../../picture-2pc/protocol/messages.ts'
 import { actionWords as commonWords } from '../run/action-words.ts'
 import { lastEvent } from '../run/details.ts'
 import type { Pill, Rule, Words } from '../run/line.ts'
@@ -44,11 +44,11 @@ export function pictureWords(filename: string): string {
 }
 
 /** What a transaction asks for, and what a node does after each decision. Recordings also have uploads and likes. */
-const OPERATIONS = {
+const OPERATIONS: Record<Operation['kind'], Record<'asks' | 'commit' | 'abort', string>> = {
   delete: { asks: 'delete', commit: 'deletes', abort: 'keeps' },
   upload: { asks: 'store', commit: 'stores', abort: 'does not store' },
   like: { asks: 'like', commit: 'likes', abort: 'does not like' },
-} as const
+}
 
 /** For example `T2: delete boat.png`. */
 export function transactionWords({ label, operation, filename }: Transaction): string {

@@ -4,8 +4,9 @@ import { ownCertificates } from '../../common/tls/own.ts'
 import { version } from '../../common/version.ts'
 import type { StatusResponse } from '../../protos/types/StatusResponse.ts'
 import type { Space } from '../protocol/messages.ts'
+import { OPERATIONS } from '../protocol/messages.ts'
 import type { Participant } from '../protocol/participant.ts'
-import { PROTOCOL_VERSION, WIRE_OPERATION } from '../shell/wire.ts'
+import { PROTOCOL_VERSION } from '../shell/wire.ts'
 
 const MAX_LISTED = 1000
 /** With less than this, most pictures have no room. */
@@ -28,7 +29,7 @@ export function readStatus(
       coordinatorId,
       filename,
       preparedAt,
-      operation: WIRE_OPERATION[operation.kind],
+      operation: OPERATIONS[operation.kind].onWire,
     }))
   const { user, system } = process.cpuUsage()
   return {

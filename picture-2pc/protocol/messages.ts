@@ -34,7 +34,8 @@ export interface Conditional {
 /** What a transaction does to its picture. Until it is decided, it locks the name of that picture, and no other name. */
 export type Operation = Action & Conditional
 
-type Action =
+/** An operation without its condition. Its rules are in pictures.ts. */
+export type Action =
   | { readonly kind: 'delete' }
   | { readonly kind: 'like' }
   | {
@@ -49,6 +50,22 @@ type Action =
       readonly onlyNew?: true
     }
 
+interface Definition {
+  /** Its value of `Operation` in picture.proto. That enum also needs the same name with `_IF_MATCH` at the end. */
+  readonly onWire: string
+  /** A participant votes no if it has no picture of that name. */
+  readonly needsPicture: boolean
+  /** It may use the reserve of a full disk. */
+  readonly freesSpace: boolean
+}
+
+/** Every operation on pictures. */
+export const OPERATIONS = {
+  delete: { onWire: 'DELETE', needsPicture: true, freesSpace: true },
+  like: { onWire: 'LIKE', needsPicture: true, freesSpace: false },
+  upload: { onWire: 'UPLOAD', needsPicture: false, freesSpace: false },
+} as const satisfies Record<Operation['kind'], Definition>
+
 /**
  * An operation as the logs hold it. The condition is checked once, at the vote. From then on the lock keeps it true,
  * also after a restart.
@@ -60,7 +77,21 @@ export function withoutCondition(operation: Operation): Operation {
 }
 
 export function isSameOperation(a: Operation, b: Operation): boolean {
-  return a.kind === 'upload' && b.kind === 'upload' ? a.sha256 === b.sha256 : a.kind === b.kind
+  if (a.kind === 'upload' && b.kind === 'upload' && a.sha256 !== b.sha256) return false
+  return a.kind === b.kind && parametersOf(a) === parametersOf(b)
+}
+
+const UPLOAD_FIELDS: readonly string[] = ['size', 'sha256', 'uploadTime', 'onlyNew']
+
+/**
+ * The fields of an operation as text, besides its kind, its conditions and the uploaded file. '': it has no others.
+ * Whatever compares two requests uses this, so that a new field counts without being listed anywhere.
+ */
+export function parametersOf({ kind, ifMatch: _, ...fields }: Operation): string {
+  const parameters = Object.entries(fields)
+    .filter(([name]) => kind !== 'upload' || !UPLOAD_FIELDS.includes(name))
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+  return parameters.length === 0 ? '' : JSON.stringify(parameters)
 }
 
 /** Which transaction a message is about. */
@@ -198,7 +229,7 @@ export interface DecisionReply {
 export type Space = 'plenty' | 'deletesOnly' | 'none'
 
 export function hasSpaceFor({ kind }: Pick<Operation, 'kind'>, space: Space): boolean {
-  return space === 'plenty' || (kind === 'delete' && space === 'deletesOnly')
+  return space === 'plenty' || (OPERATIONS[kind].freesSpace && space === 'deletesOnly')
 }
 
 /** At most this many transactions are open while the disk is full. The reserve has space for their decisions. */

@@ -1,5 +1,11 @@
 import { strict as assert } from 'node:assert'
-import type { Conditional, Operation, Refusal, VoteReport } from './messages.ts'
+import {
+  type Conditional,
+  OPERATIONS,
+  type Operation,
+  type Refusal,
+  type VoteReport,
+} from './messages.ts'
 import type { Change, Promised, Resource, Staged } from './resource.ts'
 
 /** A picture as a participant knows it. Its bytes are in a file of their own. */
@@ -12,7 +18,7 @@ export interface Picture {
   readonly uploadTime: number
 }
 
-/** A change as it is carried out. One that needs no transaction is also its own record in the log. */
+/** The log record of a change on one node alone. An operation that only runs in transactions needs none. */
 export type PictureRecord =
   | { readonly type: 'upload'; readonly filename: string; readonly picture: Picture }
   | { readonly type: 'delete'; readonly filename: string }
@@ -45,18 +51,26 @@ export class Pictures implements Resource {
   ): Refusal | Pick<Promised, 'blob'> {
     const refusal = this.refusal(filename, operation)
     if (refusal !== null) return refusal
-    if (operation.kind !== 'upload') return { blob: null }
-    if (typeof staged === 'string') return staged
-    const hasArrived = staged.size === operation.size && staged.sha256 === operation.sha256
-    return hasArrived ? { blob: staged.blob } : 'NOT_STAGED'
+    switch (operation.kind) {
+      case 'delete':
+      case 'like':
+        return { blob: null }
+      case 'upload': {
+        if (typeof staged === 'string') return staged
+        const hasArrived = staged.size === operation.size && staged.sha256 === operation.sha256
+        return hasArrived ? { blob: staged.blob } : 'NOT_STAGED'
+      }
+      default:
+        return unreachable(operation)
+    }
   }
 
   /** Why the picture is not as the change expects. Null: it is. */
   refusal(filename: string, { kind, ifMatch, onlyNew }: Expectation): Refusal | null {
     const picture = this.byName.get(filename)
     if (picture === undefined) {
-      // A delete or a like fails anyway, and gets the same answer as without a condition (RFC 9110, §13.2.1).
-      if (kind !== 'upload') return 'PICTURE_NOT_FOUND'
+      // The operation fails anyway, and gets the same answer as without a condition (RFC 9110, §13.2.1).
+      if (OPERATIONS[kind].needsPicture) return 'PICTURE_NOT_FOUND'
       return ifMatch === undefined ? null : 'PRECONDITION_FAILED'
     }
     const isUnmet = ifMatch !== undefined && ifMatch !== '*' && !ifMatch.includes(picture.sha256)
@@ -64,19 +78,41 @@ export class Pictures implements Resource {
     return kind === 'upload' && onlyNew ? 'PICTURE_EXISTS' : null
   }
 
-  report({ filename, operation }: { filename: string; operation: Expectation }): VoteReport {
+  report({
+    filename,
+    operation,
+  }: {
+    filename: string
+    operation: Operation | { kind: PictureRecord['type'] }
+  }): VoteReport {
     const picture = this.byName.get(filename)
     if (picture === undefined) return { likes: 0 }
-    if (operation.kind === 'upload') return { likes: 0, replaces: true }
-    return { likes: operation.kind === 'like' ? nextLikes(picture) : picture.likes }
+    switch (operation.kind) {
+      case 'delete':
+        return { likes: picture.likes }
+      case 'like':
+        return { likes: nextLikes(picture) }
+      case 'upload':
+        return { likes: 0, replaces: true }
+      default:
+        return unreachable(operation)
+    }
   }
 
   commit({ filename, operation, blob }: Promised): readonly string[] {
-    if (operation.kind !== 'upload') return this.apply({ type: operation.kind, filename })
-    assert(blob !== null, `${filename} is uploaded without bytes`)
-    const { size, sha256, uploadTime } = operation
-    const picture = { size, sha256, blob, likes: 0, uploadTime }
-    return this.apply({ type: 'upload', filename, picture })
+    switch (operation.kind) {
+      case 'delete':
+        return this.#delete(filename)
+      case 'like':
+        return this.#like(filename)
+      case 'upload': {
+        assert(blob !== null, `${filename} is uploaded without bytes`)
+        const { size, sha256, uploadTime } = operation
+        return this.#upload(filename, { size, sha256, blob, likes: 0, uploadTime })
+      }
+      default:
+        return unreachable(operation)
+    }
   }
 
   abort({ blob }: Promised): readonly string[] {
@@ -85,21 +121,42 @@ export class Pictures implements Resource {
 
   /** Returns the files that nothing needs any more. */
   apply(record: PictureRecord): readonly string[] {
-    const { filename } = record
-    const picture = this.byName.get(filename)
-    if (record.type === 'upload') {
-      this.byName.set(filename, record.picture)
-      if (picture === undefined) this.#noteName(filename)
-      return picture === undefined ? [] : [picture.blob]
+    switch (record.type) {
+      case 'delete':
+        return this.#delete(record.filename)
+      case 'like':
+        return this.#like(record.filename)
+      case 'upload':
+        return this.#upload(record.filename, record.picture)
+      default:
+        return unreachable(record)
     }
-    assert(picture !== undefined, `a ${record.type} of ${filename}, but there is no such picture`)
-    if (record.type === 'like') {
-      this.byName.set(filename, { ...picture, likes: nextLikes(picture) })
-      return []
-    }
+  }
+
+  #delete(filename: string): readonly string[] {
+    const { blob } = this.#existing(filename)
     this.byName.delete(filename)
     this.#noteName(filename)
-    return [picture.blob]
+    return [blob]
+  }
+
+  #like(filename: string): readonly string[] {
+    const picture = this.#existing(filename)
+    this.byName.set(filename, { ...picture, likes: nextLikes(picture) })
+    return []
+  }
+
+  #upload(filename: string, picture: Picture): readonly string[] {
+    const replaced = this.byName.get(filename)
+    this.byName.set(filename, picture)
+    if (replaced === undefined) this.#noteName(filename)
+    return replaced === undefined ? [] : [replaced.blob]
+  }
+
+  #existing(filename: string): Picture {
+    const picture = this.byName.get(filename)
+    assert(picture !== undefined, `a change of ${filename}, but there is no such picture`)
+    return picture
   }
 
   /** How often a name was added or removed. A sorted list of names is up to date while this is unchanged. */
@@ -125,4 +182,8 @@ export class Pictures implements Resource {
 /** One like more, but never more than the int32 in the messages can hold. */
 function nextLikes(picture: Picture): number {
   return Math.min(picture.likes + 1, 2 ** 31 - 1)
+}
+
+function unreachable(change: never): never {
+  throw new Error(`no rule for ${JSON.stringify(change)}`)
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import type { Headers } from 'tar-stream'
 import * as z from 'zod'
 import type { CoordinatorRecord } from '../protocol/coordinator-io.ts'
+import type { Picture } from '../protocol/pictures.ts'
 import { stringifyStored } from './stored-names.ts'
 
 /**
@@ -12,11 +13,12 @@ export interface BackupEntry extends Headers {
   readonly pax: Readonly<Record<string, string>>
 }
 
+/** A field that a picture gains must be optional here, because older backups lack it. */
 const about = z.object({
   likes: z.int().min(0),
   uploadTime: z.int().min(0),
   sha256: z.string().regex(/^[0-9a-f]{64}$/),
-})
+} satisfies Record<Exclude<keyof Picture, 'size' | 'blob'>, z.ZodType>)
 
 export type AboutPicture = z.infer<typeof about>
 

@@ -8,6 +8,7 @@ import {
   type RpcInfo,
   type RpcLine,
 } from '../../common/rpc/logging.ts'
+import { OPERATIONS } from '../protocol/messages.ts'
 import { describeMessage } from './message-words.ts'
 
 type Formatter = Required<Omit<LogFormatter, 'tap'>>
@@ -147,9 +148,14 @@ function requestFields({ rpc, request }: RpcInfo): Record<string, unknown> {
   return { transactionId, filename, operation, details }
 }
 
-/** `delete`, `like` or `upload`. A VoteRequest without an operation is a delete. */
+const KIND_OF = new Map<unknown, string>([['UPLOAD_NEW', 'upload']])
+for (const [kind, { onWire }] of Object.entries(OPERATIONS)) {
+  KIND_OF.set(onWire, kind).set(`${onWire}_IF_MATCH`, kind)
+}
+
+/** The kind of an operation, such as `like`. A VoteRequest without an operation is a delete. */
 export function operationName(onWire: unknown = 'DELETE'): string {
-  return String(onWire).toLowerCase().split('_')[0] ?? ''
+  return KIND_OF.get(onWire) ?? String(onWire)
 }
 
 function transactionOf(request: unknown): Record<string, unknown> {

@@ -73,7 +73,7 @@ const operations: { [K in Operation['kind']]: fc.Arbitrary<Operation & { kind: K
 }
 const ifMatch = fc.oneof(fc.constant('*' as const), fc.array(upload.sha256, { maxLength: 64 }))
 const conditional = fc
-  .tuple(fc.oneof(operations.delete, operations.like, record(upload)), ifMatch)
+  .tuple(fc.oneof(...Object.values({ ...operations, upload: record(upload) })), ifMatch)
   .map(([change, ifMatch]) => ({ ...change, ifMatch }))
 const operation: fc.Arbitrary<Operation> = fc.oneof(...Object.values(operations), conditional)
 

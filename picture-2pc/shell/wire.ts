@@ -37,7 +37,7 @@ import type {
   Origin,
   VoteRequest,
 } from '../protocol/messages.ts'
-import { MAX_IF_MATCH_HASHES } from '../protocol/messages.ts'
+import { MAX_IF_MATCH_HASHES, OPERATIONS } from '../protocol/messages.ts'
 import { pictureName } from './picture-name.ts'
 
 export const pictureService = loadService<PictureServiceDefinition>(
@@ -65,14 +65,22 @@ export function encodeVoteRequest(message: VoteRequest): VoteArgs {
     origin: encodeNames(message.origin),
     to: message.to,
     participants: message.participants.map((each) => encodeNames(each)),
-    staged:
-      operation.kind === 'upload'
-        ? {
-            size: operation.size,
-            sha256: Buffer.from(operation.sha256, 'hex'),
-            uploadTime: operation.uploadTime,
-          }
-        : null,
+    ...encodeFields(operation),
+  }
+}
+
+/** The fields of VoteArgs that only this kind of operation has. `decodeChange` reads them. */
+function encodeFields(operation: Operation): VoteArgs {
+  switch (operation.kind) {
+    case 'delete':
+    case 'like':
+      return {}
+    case 'upload': {
+      const { size, sha256, uploadTime } = operation
+      return { staged: { size, sha256: Buffer.from(sha256, 'hex'), uploadTime } }
+    }
+    default:
+      return operation satisfies never
   }
 }
 
@@ -107,15 +115,15 @@ export function decodeVoteRequest(args: VoteArgs__Output, all: readonly NodeName
  */
 export const PROTOCOL_VERSION = 3
 
-export const WIRE_OPERATION = { delete: 'DELETE', upload: 'UPLOAD', like: 'LIKE' } as const
-
 function encodeOperation(operation: Operation): Pick<VoteArgs, 'operation' | 'ifMatch'> {
   const { kind, ifMatch } = operation
+  // A type error below means that `Operation` in picture.proto lacks a value.
+  const { onWire } = OPERATIONS[kind]
   const onlyNew = kind === 'upload' && operation.onlyNew
-  if (ifMatch === undefined) return { operation: onlyNew ? 'UPLOAD_NEW' : WIRE_OPERATION[kind] }
+  if (ifMatch === undefined) return { operation: onlyNew ? 'UPLOAD_NEW' : onWire }
   // A picture cannot be both there and missing, so nothing meets both conditions.
   return {
-    operation: `${WIRE_OPERATION[kind]}_IF_MATCH`,
+    operation: `${onWire}_IF_MATCH`,
     ifMatch: encodeIfMatch(onlyNew ? [] : ifMatch),
   }
 }

@@ -212,7 +212,7 @@ test('a participant rejects gRPC requests with unsafe integers, unknown operatio
       { operation: 'UPLOAD' as const, staged: { size: value, sha256, uploadTime: 1 } },
       { operation: 'UPLOAD' as const, staged: { size: 1, sha256, uploadTime: value } },
     ]),
-    { operation: 7 as never },
+    { operation: 99 as never },
     { operation: -1 as never },
     { operation: 'UPLOAD' as const },
     { operation: 'UPLOAD' as const, staged: { size: 1, sha256: Buffer.alloc(31), uploadTime: 1 } },

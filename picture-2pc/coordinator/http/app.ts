@@ -53,7 +53,7 @@ function routes(deps: HttpDependencies): readonly (readonly [Method, string, Req
   const participants: RequestHandler = (request, ...rest) =>
     (request.query['only'] === 'coordinator' ? own : all)(request, ...rest)
   return [
-    ['delete', '/delete-2pc/:file', runTransaction(deps, 'delete', () => ({}))],
+    ['delete', '/delete-2pc/:file', runTransaction(deps, () => ({ kind: 'delete' }))],
     ['post', '/like/:file', likePicture(deps)],
     ['post', '/upload', upload(deps)],
     ['get', '/list', large(listPictures(deps))],

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { CodedError } from '../../../common/errors.ts'
 import { type IfMatch, MAX_IF_MATCH_HASHES } from '../../protocol/messages.ts'
 import { toCodedError } from '../../shell/reason.ts'
@@ -24,13 +23,6 @@ export function parseIfMatch(header: string | undefined): IfMatch | undefined {
   }
   if (hashes.size <= MAX_IF_MATCH_HASHES) return [...hashes].sort()
   throw new CodedError('INVALID_ARGUMENT', `If-Match has at most ${MAX_IF_MATCH_HASHES} tags`)
-}
-
-/** What a condition adds to the fingerprint of a request with an Idempotency-Key. It is short, because it is stored. */
-export function fingerprintOf(ifMatch: IfMatch | undefined): string {
-  if (ifMatch === undefined) return ''
-  // No picture name contains a slash.
-  return `/if ${createHash('sha256').update(String(ifMatch)).digest('base64url')}`
 }
 
 /**

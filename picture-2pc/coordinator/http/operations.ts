@@ -3,6 +3,7 @@ import { DISPLACED } from '../../../common/disk/directory-guard.ts'
 import { CodedError } from '../../../common/errors.ts'
 import { version } from '../../../common/version.ts'
 import type { CoordinatorState } from '../../protocol/coordinator-io.ts'
+import { operationName } from '../../shell/log-formatter.ts'
 import { withStoredNames } from '../../shell/stored-names.ts'
 import { type PictureClient, PROTOCOL_VERSION } from '../../shell/wire.ts'
 import { listLimit, MAX_LISTED, viewBody } from './answers.ts'
@@ -157,7 +158,7 @@ export function listParticipants({ driver, participants }: HttpDependencies) {
             transaction_id: doubt.transactionId,
             coordinator: doubt.coordinatorId,
             filename: doubt.filename,
-            operation: doubt.operation.toLowerCase(),
+            operation: operationName(doubt.operation),
             prepared_at: new Date(doubt.preparedAt).toISOString(),
           })),
           forced_writes: status.forcedWrites,

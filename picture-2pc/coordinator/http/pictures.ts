@@ -129,9 +129,13 @@ export function searchPicture({ participants }: HttpDependencies) {
  * that participant alone, without a transaction.
  */
 export function deletePicture(deps: HttpDependencies) {
-  const deleteFromAll = runTransaction(deps, 'delete', ({ decision }) => ({
-    success: decision === 'commit',
-  }))
+  const deleteFromAll = runTransaction(
+    deps,
+    () => ({ kind: 'delete' }),
+    ({ decision }) => ({
+      success: decision === 'commit',
+    }),
+  )
   return async (request: Request, response: Response) => {
     const node = single('node', request.query['node'])
     if (node === null) return deleteFromAll(request, response)

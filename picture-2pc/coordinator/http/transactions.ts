@@ -7,14 +7,15 @@ import type { StageChunk } from '../../../protos/types/StageChunk.ts'
 import type { UploadChunk } from '../../../protos/types/UploadChunk.ts'
 import type { UploadResponse__Output } from '../../../protos/types/UploadResponse.ts'
 import type { IdempotencyKey, Outcome } from '../../protocol/coordinator-io.ts'
-import type { Operation } from '../../protocol/messages.ts'
+import type { Action, Operation } from '../../protocol/messages.ts'
 import { TRANSFER_MS } from '../../shell/limits.ts'
 import { pictureName } from '../../shell/picture-name.ts'
 import { encodeTarget } from '../../shell/wire.ts'
 import { answerOutcome, lateVotes, several } from './answers.ts'
 import type { HttpDependencies } from './context.ts'
 import { answeringSink, FanOut } from './fan-out.ts'
-import { fingerprintOf, parseIfMatch, refusalOf } from './if-match.ts'
+import { fingerprintOf } from './fingerprint.ts'
+import { parseIfMatch, refusalOf } from './if-match.ts'
 import { type FileRequest, receiveFile, tooSlowToStore } from './receive-file.ts'
 
 /** Each upload has a few chunks in memory and a file at every participant. */
@@ -22,24 +23,31 @@ const MAX_UPLOADS = 128
 
 /** `POST /like/:file`: adds a like on all participants, as a transaction. */
 export function likePicture(deps: HttpDependencies) {
-  return runTransaction(deps, 'like', (outcome) => ({
-    success: outcome.decision === 'commit',
-    likes: outcome.likes,
-  }))
+  return runTransaction(
+    deps,
+    () => ({ kind: 'like' }),
+    (outcome) => ({
+      success: outcome.decision === 'commit',
+      likes: outcome.likes,
+    }),
+  )
 }
 
-/** Runs a transaction on all participants, as for `DELETE /delete-2pc/NAME`. `added` returns what else the answer contains. */
+/**
+ * Runs a transaction on all participants, as for `DELETE /delete-2pc/NAME`. `actionOf` reads the operation from the
+ * request, and may throw CodedError INVALID_ARGUMENT. `added` returns what else the answer contains.
+ */
 export function runTransaction(
   deps: HttpDependencies,
-  kind: 'delete' | 'like',
-  added: (outcome: Outcome) => Readonly<Record<string, unknown>>,
+  actionOf: (request: Request) => Action,
+  added: (outcome: Outcome) => Readonly<Record<string, unknown>> = () => ({}),
 ) {
   return async (request: Request, response: Response) => {
     refuseNode(Object.keys(request.query))
     const filename = pictureName(request.params['file'])
     const ifMatch = parseIfMatch(request.get('if-match'))
-    const operation: Operation = { kind, ...(ifMatch && { ifMatch }) }
-    const fingerprint = `${kind} ${filename}${fingerprintOf(ifMatch)}`
+    const operation: Operation = { ...actionOf(request), ...(ifMatch && { ifMatch }) }
+    const fingerprint = fingerprintOf(filename, operation)
     const outcome = await transactOnce(deps, idempotencyKey(request), fingerprint, (requestKey) =>
       transact(deps, deps.driver.newTransactionId(), filename, operation, requestKey),
     )
@@ -142,7 +150,7 @@ async function uploadToAll(deps: HttpDependencies, file: FileRequest): Promise<v
       ...(onlyNew && { onlyNew }),
       ...(ifMatch && { ifMatch }),
     }
-    const fingerprint = `upload ${filename} ${sha256}${onlyNew ? ' new' : ''}${fingerprintOf(ifMatch)}`
+    const fingerprint = fingerprintOf(filename, operation)
     const outcome = await transactOnce(deps, key, fingerprint, (requestKey) =>
       transact(deps, id, filename, operation, requestKey),
     )

@@ -66,8 +66,8 @@ test('openDisk: a disk that has lost its log is not taken for a new one', async 
 test('openDisk fails if the log has an operation that only a newer build knows', async () => {
   const disk = new MemoryDisk()
   const { wal } = await open(disk)
-  await wal.append([{ type: 'note', transaction: { operation: { kind: 'rename' } } } as Note])
-  await assert.rejects(open(disk), { name: 'ConfigError', message: /newer build.*the kind rename/ })
+  await wal.append([{ type: 'note', transaction: { operation: { kind: 'future' } } } as Note])
+  await assert.rejects(open(disk), { name: 'ConfigError', message: /newer build.*the kind future/ })
 })
 
 test('openDisk: a Raft node’s data directory is refused, not mistaken for an empty one', async () => {

@@ -12,7 +12,7 @@ import {
 } from '../../../common/disk/storage-errors.ts'
 import { ConfigError } from '../../../common/process/config-error.ts'
 import type { Incarnation } from '../../protocol/lineage.ts'
-import { WIRE_OPERATION } from '../wire.ts'
+import { OPERATIONS } from '../../protocol/messages.ts'
 import type { OpenedWal, WalContent } from './write-ahead-log.ts'
 
 const own = { name: z.string() }
@@ -83,13 +83,13 @@ interface Holder {
   readonly core?: { readonly unfinished: readonly Holder[] }
 }
 
-/** Throws ConfigError if only a newer build knows an operation. This one would take its commit and change nothing. */
+/** Throws ConfigError if only a newer build knows an operation. This one could not carry out its commit. */
 function checkOperations(snapshot: unknown, records: readonly object[]): void {
   const { prepared = [], core }: Holder = snapshot ?? {}
   const holders: readonly Holder[] = [...prepared, ...(core?.unfinished ?? []), ...records]
   for (const holder of holders) {
     const { operation } = holder.transaction ?? holder
-    if (operation === undefined || Object.hasOwn(WIRE_OPERATION, operation.kind)) continue
+    if (operation === undefined || Object.hasOwn(OPERATIONS, operation.kind)) continue
     throw newerBuildError(`an operation of the kind ${operation.kind}`)
   }
 }

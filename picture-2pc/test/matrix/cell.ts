@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert'
-import type { Decision, NodeName, Operation } from '../../protocol/messages.ts'
+import type { Decision, NodeName } from '../../protocol/messages.ts'
 import { checkInvariants } from '../simulation/checkers/all.ts'
 import { mixed } from '../simulation/client.ts'
 import type { Plan } from '../simulation/plan.ts'
-import { checkPictures, quietCluster } from '../simulation/single.ts'
+import { checkPictures, quietCluster, type Scenario } from '../simulation/single.ts'
 import { Blocked } from './blocked.ts'
 import { AtMoment, type Fault } from './faults.ts'
 import { coordinator, type Moment } from './moments.ts'
@@ -26,7 +26,7 @@ export interface Cell {
 }
 
 export interface Variant {
-  readonly operation: Operation['kind']
+  readonly operation: Scenario['operation']
   /** Whether a record that is being written at a crash reached the disk. */
   readonly keeps: Exclude<Plan['keeps'], 'some'>
 }

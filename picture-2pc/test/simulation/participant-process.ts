@@ -255,7 +255,9 @@ export class ParticipantProcess extends Process {
   }
 
   #local(callId: CallId, filename: string, operation: Operation): ParticipantInput {
-    if (operation.kind !== 'upload') return { kind: operation.kind, callId, filename }
+    const { kind } = operation
+    if (kind === 'delete' || kind === 'like') return { kind, callId, filename }
+    if (kind !== 'upload') throw new Error(`${kind} only runs in a transaction`)
     const { size, sha256, uploadTime } = operation
     const blob = this.world.nextId('blob')
     this.blobs.set(blob, sha256)

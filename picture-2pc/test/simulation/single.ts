@@ -9,7 +9,7 @@ import { World } from './world.ts'
 
 /** One transaction on a quiet cluster of three. */
 export interface Scenario {
-  readonly operation: Operation['kind']
+  readonly operation: 'delete' | 'like' | 'upload'
   /** Whether all can commit, or the third participant must vote no. */
   readonly votes: 'all yes' | 'one no'
 }

@@ -74,13 +74,13 @@ export function assertAnswersTrue(committed: Committed, attempts: readonly Attem
   for (const [filename, list] of committed) {
     let likes = 0
     let latestBegin = 0
-    const unclaimed = { delete: 0, upload: 0, like: 0 }
+    const unclaimed: string[] = []
     for (const { transactionId, operation } of list) {
       done.add(transactionId)
       likes = operation.kind === 'like' ? likes + 1 : 0
       const attempt = byId.get(transactionId)
       if (attempt === undefined) {
-        unclaimed[operation.kind] += 1
+        unclaimed.push(operation.kind)
         continue
       }
       const told = `${transactionId} (${attempt.kind} ${filename}), told ${attempt.outcome}`
@@ -91,15 +91,13 @@ export function assertAnswersTrue(committed: Committed, attempts: readonly Attem
       assert.ok(attempt.ended >= latestBegin, `${told}, ended before what it stands behind began`)
       latestBegin = Math.max(latestBegin, attempt.began)
     }
-    for (const kind of ['delete', 'upload', 'like'] as const) {
+    for (const kind of new Set(unclaimed)) {
+      const count = unclaimed.filter((each) => each === kind).length
       const unknown = attempts.filter(
         (each) => each.filename === filename && each.kind === kind && each.outcome === 'unknown',
       )
       const most = unknown.length
-      assert.ok(
-        unclaimed[kind] <= most,
-        `${filename}: ${unclaimed[kind]} ${kind}s, ${most} unknown`,
-      )
+      assert.ok(count <= most, `${filename}: ${count} ${kind}s, ${most} unknown`)
     }
   }
   for (const { outcome, transactionId, kind, filename } of attempts) {
@@ -116,7 +114,10 @@ export function stateOf(committed: Committed): ReadonlyMap<string, Held> {
       const held = state.get(filename)
       if (operation.kind === 'upload') state.set(filename, { likes: 0, sha256: operation.sha256 })
       else if (operation.kind === 'delete') state.delete(filename)
-      else if (held !== undefined) state.set(filename, { ...held, likes: held.likes + 1 })
+      else {
+        assert.equal(operation.kind, 'like', 'the model lacks this operation')
+        if (held !== undefined) state.set(filename, { ...held, likes: held.likes + 1 })
+      }
     }
   }
   return state

@@ -123,6 +123,7 @@ function ask(cluster: PictureCluster, { kind, filename, bytes, key }: Sent): Pro
   const path = encodeURIComponent(filename)
   if (kind === 'delete') return cluster.request('DELETE', `/delete-2pc/${path}`, init)
   if (kind === 'like') return cluster.request('POST', `/like/${path}`, init)
+  kind satisfies 'upload'
   const form = new FormData()
   form.set('file', new Blob([bytes]), filename)
   return cluster.request('POST', '/upload', { ...init, body: form })
