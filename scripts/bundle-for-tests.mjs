@@ -1,12 +1,18 @@
 // Replaces the programs of the test build with their bundles. Those are what ships, and they start with half the CPU time.
 // What the compiler wrote stays beside each, for test/unbundled.ts.
-import { copyFileSync, existsSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../cli/ready.mjs'
 import { bundleOne, PROGRAMS } from './bundle.mjs'
-import { changed } from './fresh.mjs'
 
-const BESIDES_SOURCES = ['scripts/bundle.mjs', 'package-lock.json']
+const BESIDES_SOURCES = ['scripts/bundle.mjs', 'package-lock.json', 'tsconfig.json']
+
+/**
+ * Each input is read once, and if it is known, before it is bundled. So an edit during the build is noticed next time.
+ * @type {Map<string, string>}
+ */
+const hashes = new Map()
 
 /** @param {string} folder the test build, which has just been compiled */
 export async function bundleForTests(folder) {
@@ -19,26 +25,37 @@ export async function bundleForTests(folder) {
  * @param {string} folder
  */
 async function update(program, folder) {
-  const [main, unbundled, list] = ['js', 'unbundled.mjs', 'inputs.json'].map((ending) =>
+  const [main, unbundled, list] = ['js', 'unbundled.mjs', 'inputs.txt'].map((ending) =>
     join(folder, `${program}.${ending}`),
   )
   const isBundle = readFileSync(main, 'latin1').includes('THIRD-PARTY-LICENSES.txt')
+  const [hash, ...known] = existsSync(list) ? readFileSync(list, 'utf8').split('\n') : []
+  if (hash === hashOf(known) && isBundle) return
   if (!isBundle) copyFileSync(main, unbundled)
-  else if (isUpToDate(list)) return
-  const began = new Date()
+  rmSync(list, { force: true })
   try {
-    writeFileSync(list, JSON.stringify([...(await bundleOne(program, folder)), ...BESIDES_SOURCES]))
-    utimesSync(list, began, began)
+    const inputs = [...(await bundleOne(program, folder)), ...BESIDES_SOURCES]
+    writeFileSync(list, [hashOf(inputs), ...inputs].join('\n'))
   } catch {
     // esbuild has printed the error. The tests of other files can run, but none may run the old code.
     copyFileSync(unbundled, main)
   }
 }
 
-/** @param {string} list names the files that went into a bundle, and is as old as that bundle */
-function isUpToDate(list) {
-  const bundled = changed(list)
-  /** @type {(input: string) => boolean} */
-  const isOlder = (input) => (changed(join(root, input)) || bundled) < bundled
-  return bundled > 0 && JSON.parse(readFileSync(list, 'utf8')).every(isOlder)
+/**
+ * One hash of the content of these files. Their times would not do: `mv` and `cp -p` give new content an old time.
+ * @param {readonly string[]} inputs
+ */
+function hashOf(inputs) {
+  for (const input of inputs) {
+    if (hashes.has(input)) continue
+    const path = join(root, input)
+    hashes.set(input, existsSync(path) ? sha256(readFileSync(path)) : '')
+  }
+  return sha256(inputs.map((input) => hashes.get(input)).join())
+}
+
+/** @param {string | Buffer} content */
+function sha256(content) {
+  return createHash('sha256').update(content).digest('hex')
 }

@@ -33,6 +33,6 @@ function allOlder(folder, built) {
 }
 
 /** The time of the last change. 0: there is no such file. */
-export function changed(path) {
+function changed(path) {
   return existsSync(path) ? statSync(path).mtimeMs : 0
 }

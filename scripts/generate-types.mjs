@@ -1,18 +1,22 @@
 // Makes protos/types, the types of all messages in protos/*.proto, unless they are up to date. Every build does this,
 // and so does `npm ci`, for the editor.
 import { execFileSync } from 'node:child_process'
-import { readdirSync, renameSync, rmSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { end, root } from '../cli/ready.mjs'
-import { changed } from './fresh.mjs'
 
 const protos = join(root, 'protos')
 const types = join(protos, 'types')
 const sources = readdirSync(protos).filter((name) => name.endsWith('.proto'))
 const generator = join(root, 'node_modules/@grpc/proto-loader/build/bin/proto-loader-gen-types.js')
 
-const newest = Math.max(...[generator, ...sources.map((name) => join(protos, name))].map(changed))
-if (changed(types) <= newest) {
+// The content counts, because a file that is moved back has an old time.
+const inputs = [generator, ...sources.map((name) => join(protos, name))]
+const hash = createHash('sha256')
+  .update(inputs.map((path) => readFileSync(path)).join())
+  .digest('hex')
+if (!existsSync(join(types, `${hash}.stamp`))) {
   // Another name at first: an interrupted run leaves nothing that looks complete.
   const fresh = `${types}-${process.pid}`
   const options = [
@@ -25,6 +29,7 @@ if (changed(types) <= newest) {
     cwd: protos,
     stdio: ['ignore', 'ignore', 'inherit'],
   })
+  writeFileSync(join(fresh, `${hash}.stamp`), '')
   try {
     rmSync(types, { recursive: true, force: true })
   } catch {
