@@ -16,11 +16,17 @@ import { allFiles, commandOf, ROOT, type TestFile } from './files.ts'
 import type { Report } from './reporter.ts'
 import { isFailure, OUTPUT, type Outcome } from './run-file.ts'
 
-/** Holds the settings of the failed run, until the file passes with them. */
+/** Holds the settings and the failed tests of a run, until those tests pass with those settings. */
 const PENDING = 'pending.json'
 const LAST_LINES = 40
 /** The times of files are coarser than those of reports. */
 const SLACK_MS = 50
+
+interface FailedTest {
+  readonly name: string
+  /** How many other tests of this name the failed run skipped. */
+  readonly namesakes: number
+}
 
 export function folderOf({ path }: TestFile): string {
   return `test-failures/${path.replaceAll('/', '_').replace(/\.ts$/, '')}`
@@ -30,13 +36,36 @@ export function folderOf({ path }: TestFile): string {
 export function failedFiles(): TestFile[] {
   return allFiles()
     .filter((file) => existsSync(pendingOf(file)))
-    .map((file) => ({ ...file, settings: settingsOfFailure(file) }))
+    .map((file) => ({ ...file, settings: readPending(file).settings }))
 }
 
-export function notePass(file: TestFile): void {
+/** Forgets the failure of a file that has passed, unless this run had other settings or skipped what had failed. */
+export function notePass({ file, reports }: Outcome): void {
   if (!existsSync(pendingOf(file))) return
-  const settings = Object.entries(settingsOfFailure(file))
-  if (settings.every(([name, value]) => file.settings[name] === value)) rmSync(pendingOf(file))
+  const settings = Object.entries(readPending(file).settings)
+  if (settings.some(([name, value]) => file.settings[name] !== value)) return
+  const hasRun = reports.some(({ kind }) => kind === 'passed')
+  if (hasRun && skippedFailures(file, reports).length === 0) rmSync(pendingOf(file))
+}
+
+/** The tests of the file's last failure that this run has skipped. */
+function skippedFailures(file: TestFile, reports: readonly Report[]): FailedTest[] {
+  if (!existsSync(pendingOf(file))) return []
+  return readPending(file).tests.filter(
+    ({ name, namesakes }) => countSkipped(name, reports) > namesakes,
+  )
+}
+
+/** The tests and suites that have failed or have not ended. */
+function failedTests(reports: readonly Report[]): FailedTest[] {
+  const ended = new Set(reports.filter(({ kind }) => kind !== 'began').map(({ name }) => name))
+  return reports
+    .filter(({ kind, name }) => kind === 'failed' || kind === 'failedSuite' || !ended.has(name))
+    .map(({ name }) => ({ name, namesakes: countSkipped(name, reports) }))
+}
+
+function countSkipped(name: string, reports: readonly Report[]): number {
+  return reports.filter((report) => report.kind === 'skipped' && report.name === name).length
 }
 
 export function keepFailure(outcome: Outcome): void {
@@ -49,10 +78,11 @@ export function keepFailure(outcome: Outcome): void {
     describeFailure(outcome),
     ...reports.filter(isFailure).map((failure) => evidenceOf(failure, outcome)),
   ]
+  const tests = [...skippedFailures(file, reports), ...failedTests(reports)]
   rmSync(folder, { recursive: true, force: true })
   cpSync(evidence, folder, { recursive: true })
   writeFileSync(join(folder, 'FAILURE.txt'), `${paragraphs.join('\n\n')}\n`)
-  writeFileSync(pendingOf(file), JSON.stringify(file.settings))
+  writeFileSync(pendingOf(file), JSON.stringify({ ...file.settings, tests }))
 }
 
 /** The errors, and the end of what the file has printed. */
@@ -83,8 +113,9 @@ function pendingOf(file: TestFile): string {
   return join(ROOT, folderOf(file), PENDING)
 }
 
-function settingsOfFailure(file: TestFile): TestFile['settings'] {
-  return JSON.parse(readFileSync(pendingOf(file), 'utf8'))
+function readPending(file: TestFile): { settings: TestFile['settings']; tests: FailedTest[] } {
+  const { tests = [], ...settings } = JSON.parse(readFileSync(pendingOf(file), 'utf8'))
+  return { settings, tests }
 }
 
 function indented(text: string): string {

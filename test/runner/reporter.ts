@@ -7,7 +7,15 @@ import { evidencePath, wallTime } from '../evidence.ts'
 export const REPORTS = 'tests.jsonl'
 
 export interface Report {
-  readonly kind: 'began' | 'passed' | 'failed' | 'skipped' | 'suite' | 'note' | 'finished'
+  readonly kind:
+    | 'began'
+    | 'passed'
+    | 'failed'
+    | 'skipped'
+    | 'suite'
+    | 'failedSuite'
+    | 'note'
+    | 'finished'
   readonly name: string
   /** The error, the reason to skip, or the note. */
   readonly text: string
@@ -30,16 +38,23 @@ export default async function* report(events: AsyncIterable<TestEvent>): AsyncGe
 function reportOf({ type, data }: TestEvent): Omit<Report, 'time'> | null {
   if (type === 'test:dequeue') return { kind: 'began', name: data.name, text: '' }
   if (type === 'test:plan' && data.nesting === 0) return { kind: 'finished', name: '', text: '' }
+  if (type === 'test:diagnostic' && data.message.includes('--test-only'))
+    return {
+      kind: 'failed',
+      name: 'only',
+      text: 'A test or suite is marked with `only`. Remove that mark.',
+    }
   if (type === 'test:diagnostic' && !FIGURE.test(data.message))
     return { kind: 'note', name: '', text: data.message }
   if (type !== 'test:pass' && type !== 'test:fail') return null
-  const { name, skip, details } = data
+  const { name, skip, todo, details } = data
   if (type === 'test:fail') {
     const error: Error & { failureType?: string } = data.details.error
-    if (error.failureType === 'subtestsFailed') return { kind: 'suite', name, text: '' }
+    if (error.failureType === 'subtestsFailed') return { kind: 'failedSuite', name, text: '' }
     const text = inspect(error.cause ?? error, { depth: 4 })
     return { kind: 'failed', name, text }
   }
   if (skip !== undefined) return { kind: 'skipped', name, text: String(skip) }
+  if (todo !== undefined) return { kind: 'skipped', name, text: 'todo' }
   return { kind: details.type === 'suite' ? 'suite' : 'passed', name, text: '' }
 }

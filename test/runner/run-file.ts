@@ -63,7 +63,12 @@ async function runProcess(
     ...(file.tier === 'browser' ? ['--test-force-exit'] : []),
     join(ROOT, compiledOf(file)),
   ]
-  const own = { TEST_EVIDENCE: evidence, TESTS_IN_FILE: `${concurrency}` }
+  const own = {
+    TEST_EVIDENCE: evidence,
+    TESTS_IN_FILE: `${concurrency}`,
+    // Tells node:test that a runner has started it. Otherwise Node.js 24 obeys `only`, and leaves out the other tests in silence.
+    NODE_TEST_CONTEXT: 'votelab',
+  }
   const output = openSync(join(evidence, OUTPUT), 'a')
   const child = spawn(process.execPath, words, {
     cwd: ROOT,

@@ -37,6 +37,11 @@ export async function runTests(
   const outcomes = await runAll(files)
   printSummary(outcomes)
   if (outcomes.some(hasFailed)) return 1
+  const left = isRepeat ? failedFiles().map(folderOf) : []
+  if (left.length > 0)
+    return refuse(
+      `A test that had failed was skipped, so it still counts as failed. To forget it, delete ${left.join(' and ')}`,
+    )
   const isEmpty = tier === 'browser' && count(outcomes, 'passed') === 0
   return isEmpty ? refuse('no browser test was executed') : 0
 }
@@ -80,7 +85,7 @@ function record(outcome: Outcome, progress: string): void {
   const mark = hasFailed(outcome) ? '✖' : '✔'
   console.log(`${progress.padStart(8)} ${seconds.toFixed(1).padStart(6)} s  ${mark} ${file.path}`)
   if (hasFailed(outcome)) return keepFailure(outcome)
-  notePass(file)
+  notePass(outcome)
   removeFolder(evidence)
 }
 
