@@ -5,6 +5,7 @@ import { sentenceOf } from '../../common/sequence/words.ts'
 import { gather } from '../../common/traces/gather.ts'
 import { KEPT_AT_ONCE } from '../../common/traces/sampler.ts'
 import { CONFIG, type Entry, type Message } from '../raft/messages.ts'
+import type { Save } from '../raft/ready.ts'
 import { Tracers } from '../server/traces/tracers.ts'
 import type { Observer } from '../shell/observer.ts'
 import { findWrite } from './find-write.ts'
@@ -103,6 +104,47 @@ test('after the clock is set back the next write is the latest, and so is a refu
   assert.match(await draw(), /^Write without a known entry.*Answer · NO_LEADER/s)
   write(entryAt(3))
   assert.match(await draw(), /^Write of log\[3\]/)
+})
+
+test('a write that only a follower has kept is not the latest if its leader has kept one, or a later one was applied', async () => {
+  const storeOnFollower = ({ clock, at }: ReturnType<typeof cluster>, entry: Entry) => {
+    clock.now += 10
+    const message = { type: 'AppendEntries', from: 1, to: 3, term: 1, entries: [entry] }
+    at(3, (each) => each.received?.(message as unknown as Message))
+    at(3, (each) => each.saved?.([{ entries: [entry] } as unknown as Save]))
+  }
+  for (const [whole, fragment, latest] of [
+    [entryAt(1), entryAt(2), 1],
+    [entryAt(2, 'PLAY', 2), entryAt(1), 2],
+    [entryAt(1), entryAt(2, 'PLAY', 2), 2], // its leader may have crashed
+  ] as const) {
+    const nodes = cluster()
+    nodes.write(whole, [2])
+    storeOnFollower(nodes, fragment)
+    assert.match(await nodes.draw(), new RegExp(`^Write of log.${latest}`))
+  }
+})
+
+test('a trace remembers only the latest 64 requests that a peer has not answered', async () => {
+  for (const [requests, isKept] of [
+    [64, true],
+    [65, false],
+  ] as const) {
+    const { clock, at, offer, write, draw } = cluster()
+    write(entryAt(1), [])
+    clock.now += 60_000
+    for (let sent = 0; sent < requests; sent += 1) offer(entryAt(1), 3, false)
+    const first = { type: 'AppendEntriesResponse', from: 3, to: 1, term: 1, sequence: 1 } as const
+    const refusal = {
+      success: false,
+      matchIndex: 0,
+      conflictIndex: 1,
+      conflictTerm: 0,
+      recovering: 0,
+    }
+    at(1, (each) => each.received?.({ ...first, ...refusal }))
+    assert.equal((await draw()).includes('Node 1 to Node 3'), isKept)
+  }
 })
 
 test('the foot says that later writes were not kept exactly while that is so', async () => {
