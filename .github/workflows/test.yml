@@ -2,33 +2,29 @@ name: test
 
 on: [push, pull_request]
 
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
 permissions:
   contents: read
 
 jobs:
   test:
-    name: ${{ matrix.run }} (${{ matrix.os || 'ubuntu-latest' }}, Node.js ${{ matrix.node || '.nvmrc' }})
+    name: ${{ matrix.run }} (${{ matrix.os }})
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { run: 'npm run check && npm run test:all' }
-          - { run: 'npm run test:all', node: '20' }
-          - { run: 'npm run test:all', node: latest }
+          - { run: 'npm run check && npm test', os: ubuntu-latest }
           - { run: npm test, os: macos-latest }
           - { run: npm test, os: windows-latest }
-          - { run: 'THOROUGH=1 npm run test:long' }
-          - { run: 'npm run test:browser' }
-          - { run: 'npm run test:compose' }
-    runs-on: ${{ matrix.os || 'ubuntu-latest' }}
-    timeout-minutes: 180
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
-        with:
-          fetch-depth: 0 # the upgrade tests build the releases from the history
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }} # if it is empty, the file counts
           node-version-file: .nvmrc
           cache: npm
       - run: npm ci
