@@ -7,7 +7,7 @@ import {
   isMarkedByOther,
   RestoreMarkers,
 } from '../../common/disk/restore-marker.ts'
-import { DiskFull } from '../../common/disk/storage-errors.ts'
+import { isOutOfSpace } from '../../common/disk/storage-errors.ts'
 import { CodedError, messageOf } from '../../common/errors.ts'
 import { type Backup, openBackup, wrongHalf } from '../../common/operator/backup-file.ts'
 import { Refusal } from '../../common/operator/maintenance.ts'
@@ -143,12 +143,11 @@ async function fill(
 
 /** The size of a backup that comes through a pipe is not known before. */
 async function whyFailed(error: unknown, directories: readonly string[]): Promise<string> {
-  const isFull =
-    error instanceof DiskFull || (error instanceof CodedError && error.code === 'DISK_FULL')
+  const isFull = isOutOfSpace(error) || (error instanceof CodedError && error.code === 'DISK_FULL')
   if (!isFull) return messageOf(error).replace(/\.?$/, '.')
   const free = await Promise.all(directories.map(async (each) => (await freeSpace(each)).bytes))
   const least = Math.min(...free)
-  return `The backup needs more than the ${megabytes(least)} that are free in ${directories[free.indexOf(least)]}; with --dry-run, restore says how much.`
+  return `The backup needs more than the ${megabytes(least)} that are free in ${directories[free.indexOf(least)]}, or than a quota allows; with --dry-run, restore says how much.`
 }
 
 async function sayNext(

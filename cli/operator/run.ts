@@ -1,5 +1,5 @@
 import { becomeOwner } from '../../common/disk/become-owner.ts'
-import { messageOf } from '../../common/errors.ts'
+import { systemMessageOf } from '../../common/disk/storage-errors.ts'
 import { containerCommands } from '../../common/operator/container-commands.ts'
 import { ConfigError } from '../../common/process/config-error.ts'
 import { limitNameLookups } from '../../common/process/name-lookups.ts'
@@ -33,7 +33,7 @@ export async function run(
   } catch (error) {
     const lines = error instanceof AdvisedError ? linesOf(error.advice, error.alternatives) : []
     // Anywhere else, a line break comes from a name.
-    const said = error instanceof ConfigError ? error.message.split('\n') : [messageOf(error)]
+    const said = error instanceof ConfigError ? error.message.split('\n') : [systemMessageOf(error)]
     terminal.warn(...said, ...lines)
   }
   // Attempts to reach nodes that are down would keep the process alive.

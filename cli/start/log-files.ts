@@ -2,8 +2,7 @@ import { constants } from 'node:fs'
 import { chmod, lstat, mkdir, open, rename, rm, rmdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { errnoOf } from '../../common/disk/storage-errors.ts'
-import { messageOf } from '../../common/errors.ts'
+import { errnoOf, systemMessageOf } from '../../common/disk/storage-errors.ts'
 
 /** Of each of a node's two files. */
 export const MAX_LOG_BYTES = 2_000_000
@@ -117,7 +116,7 @@ export class LogFiles {
       log.retryAt = performance.now() + RETRY_MS
       if (errnoOf(error) === 'ENOENT' || this.#hasWarned) return
       this.#hasWarned = true
-      this.#say(`Lines are missing in ${logsIn(this.#data)}: ${messageOf(error)}`)
+      this.#say(`Lines are missing in ${logsIn(this.#data)}: ${systemMessageOf(error)}`)
     }
   }
 

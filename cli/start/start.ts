@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { access, constants, mkdir } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { basename, join } from 'node:path'
-import { messageOf } from '../../common/errors.ts'
+import { systemMessageOf } from '../../common/disk/storage-errors.ts'
 import {
   clusters,
   endpointsOf,
@@ -47,7 +47,7 @@ export async function start(
     await access(data, constants.W_OK)
   } catch (error) {
     throw new Error(
-      `The data cannot be kept in ${data} (${messageOf(error)}): make it a folder of your own, or choose another one with --data DIR.`,
+      `The data cannot be kept in ${data} (${systemMessageOf(error)}): make it a folder of your own, or choose another one with --data DIR.`,
     )
   }
   console.log(`Data is in ${data}.`)

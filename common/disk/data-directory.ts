@@ -1,6 +1,5 @@
 import { constants, existsSync } from 'node:fs'
 import { type FileHandle, mkdir, open, readdir, readFile } from 'node:fs/promises'
-import { constants as system } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { messageOf } from '../errors.ts'
 import { ConfigError } from '../process/config-error.ts'
@@ -155,7 +154,6 @@ function adviceFor(errno: string): string | null {
     case 'EOPNOTSUPP':
     case 'ENOSYS':
     case 'ENOLCK':
-    case `Unknown system error -${system.errno.ENOLCK}`: // libuv has no name for ENOLCK
       return 'this file system cannot be used, because it cannot lock a file or force a directory to the disk. Shared folders and NFS often cannot. Use a disk of this machine, or a Docker volume'
     default:
       return null

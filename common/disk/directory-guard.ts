@@ -141,6 +141,7 @@ export class DirectoryGuard implements DirectoryState {
           return fd
         })
       },
+      isHiddenByRename: fs.isHiddenByRename,
       list: fs.list.bind(fs),
       read: fs.read.bind(fs),
       readAt: fs.readAt.bind(fs),

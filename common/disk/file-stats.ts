@@ -1,6 +1,6 @@
-import type { BigIntStats } from 'node:fs'
+import { type BigIntStats, fstat } from 'node:fs'
 import { stat } from 'node:fs/promises'
-import { errnoOf } from './storage-errors.ts'
+import { errnoOf, isMissing } from './storage-errors.ts'
 
 /** An equal inode number proves it. Another number proves nothing, because some file systems change them. */
 export function isSameFile(found: BigIntStats | null, known: BigIntStats): boolean {
@@ -10,7 +10,15 @@ export function isSameFile(found: BigIntStats | null, known: BigIntStats): boole
 /** Null: the path leads nowhere. Rejects if that cannot be told. */
 export function statOf(path: string): Promise<BigIntStats | null> {
   return stat(path, { bigint: true }).catch((error: unknown) => {
-    if (['ENOENT', 'ENOTDIR', 'ELOOP'].includes(errnoOf(error))) return null
+    if (isMissing(error)) return null
     throw error
   })
+}
+
+/**
+ * On a Windows drive under WSL 2, a file that was renamed while open answers ENOENT until it is closed, even to `fstat`.
+ * On an ordinary disk `fstat` also finds a deleted file.
+ */
+export function isHiddenByRename(fd: number): Promise<boolean> {
+  return new Promise((resolve) => fstat(fd, (error) => resolve(errnoOf(error) === 'ENOENT')))
 }

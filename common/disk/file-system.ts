@@ -2,6 +2,7 @@ import * as fs from 'node:fs'
 import * as promises from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { isHiddenByRename } from './file-stats.ts'
 import { freeSpace } from './free-space.ts'
 import { isOutOfFiles, StorageFailure } from './storage-errors.ts'
 import { openCopy, retryWhileOpen } from './windows-files.ts'
@@ -36,6 +37,8 @@ export interface FileSystem {
   sync(fd: number): Promise<void>
   close(fd: number): Promise<void>
   rename(from: string, to: string): Promise<void>
+  /** Whether an open file that was renamed must be closed before it can be found again. */
+  readonly isHiddenByRename?: ((fd: number) => Promise<boolean>) | undefined
   remove(path: string): Promise<void>
   /** The free space for files in this directory, in bytes, as far as the operating system knows. */
   freeBytes(directory: string): Promise<number>
@@ -145,6 +148,7 @@ export const nodeFileSystem: FileSystem = {
   },
   rename: (from, to) =>
     isWindows ? retryWhileOpen(() => promises.rename(from, to)) : promises.rename(from, to),
+  isHiddenByRename,
   remove: (path) => promises.unlink(path),
   freeBytes: async (directory) => (await freeSpace(directory)).bytes,
 }

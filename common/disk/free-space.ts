@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { promisify } from 'node:util'
+import { isMissing } from './storage-errors.ts'
 
 /** With less free space, `doctor` notes that a disk is nearly full. */
 export const LOW_FREE_RATIO = 0.05
@@ -30,6 +31,14 @@ export async function freeSpace(
     bytes: bavail * (await blockBytes(directory, counts)),
     ratio: bavail / Math.max(blocks, 1),
   }
+}
+
+/** Null: the directory is gone. */
+export function freeSpaceIfExists(directory: string): Promise<FreeSpace | null> {
+  return freeSpace(directory).catch((error: unknown) => {
+    if (isMissing(error)) return null
+    throw error
+  })
 }
 
 /** By the kind of file system. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { type BigIntStats, copyFileSync, linkSync, renameSync, rmSync, statSync } from 'node:fs'
+import fs, { type BigIntStats, copyFileSync, linkSync, renameSync, rmSync, statSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { replaceByCopy } from '../../test/accidents.ts'
@@ -94,6 +95,24 @@ describe('the open segment of a log', { skip: needsShell }, () => {
       await looking
     }
     assert.deepEqual([alarms, log.firstSequence], [[], 32])
+  })
+
+  test('a missing name raises no alarm while `fstat` misses the file too, as under WSL 2, but does after any other error', async (context) => {
+    const { guard, active } = await watchedLog(context)
+    rmSync(active)
+    for (const code of ['ENOENT', 'ESTALE']) {
+      const { mock } = context.mock.method(
+        fs,
+        'fstat',
+        (_fd: number, done: (error: Error) => void) =>
+          done(Object.assign(new Error(code), { code })),
+      )
+      syncBuiltinESMExports()
+      const isDisplaced = await guard.look()
+      mock.restore()
+      syncBuiltinESMExports()
+      assert.equal(isDisplaced, code !== 'ENOENT')
+    }
   })
 
   test('a file system that counts no links, or changes inode numbers, raises no alarm', () => {

@@ -1,6 +1,6 @@
 import { type BigIntStats, fstat } from 'node:fs'
 import { promisify } from 'node:util'
-import { isSameFile, statOf } from './file-stats.ts'
+import { isHiddenByRename, isSameFile, statOf } from './file-stats.ts'
 
 interface OpenSegment {
   readonly fd: number
@@ -49,7 +49,9 @@ export class OpenSegments {
     try {
       const named = await statOf(segment.path)
       segment.isLost =
-        named === null || isReplaced(await promisify(fstat)(segment.fd, { bigint: true }), named)
+        named === null
+          ? !(await isHiddenByRename(segment.fd))
+          : isReplaced(await promisify(fstat)(segment.fd, { bigint: true }), named)
     } catch {
       // A failed system call proves nothing.
     }

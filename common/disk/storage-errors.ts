@@ -1,3 +1,4 @@
+import { constants } from 'node:os'
 import { messageOf } from '../errors.ts'
 import { ConfigError } from '../process/config-error.ts'
 
@@ -87,9 +88,27 @@ export class TooManyOpenFiles extends Error {
   override readonly name = 'TooManyOpenFiles'
 }
 
-/** The errno name of an error, for example ENOENT; '': it has none. */
+/**
+ * The errno name of an error, for example ENOENT; '': it has none. libuv has no name for some numbers, such as those of
+ * EDQUOT and ENOLCK. Depending on the call, their `code` is "Unknown system error -122" or "UNKNOWN".
+ */
 export function errnoOf(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : ''
+  if (!(error instanceof Error && 'code' in error)) return ''
+  const code = String(error.code)
+  if (!/^unknown/i.test(code)) return code
+  const number = -Number('errno' in error ? error.errno : code.split(' ').at(-1))
+  return Object.entries(constants.errno).find(([, each]) => each === number)?.[0] ?? code
+}
+
+/** Like `messageOf`, but it names a used-up quota, which Node.js calls an unknown error. */
+export function systemMessageOf(error: unknown): string {
+  if (errnoOf(error) !== 'EDQUOT') return messageOf(error)
+  return messageOf(error).replace(/^unknown[^,]*/i, 'EDQUOT: disk quota exceeded')
+}
+
+/** Whether the reason is that a path leads nowhere. */
+export function isMissing(error: unknown): boolean {
+  return ['ENOENT', 'ENOTDIR', 'ELOOP'].includes(errnoOf(error))
 }
 
 /** Whether the reason is that there is no space, or that a quota is used up. */
@@ -118,7 +137,7 @@ export function toStorageError(error: unknown, operation: string): Error {
   if ([...own, TooManyOpenFiles, ConfigError].some((kind) => error instanceof kind)) {
     return error as Error
   }
-  const what = `${operation} failed: ${messageOf(error)}`
+  const what = `${operation} failed: ${systemMessageOf(error)}`
   if (['EACCES', 'EPERM'].includes(errnoOf(error))) {
     return new ConfigError([
       `DATA_DIR holds what this process may not use: ${ownershipAdvice()} (${what}).`,

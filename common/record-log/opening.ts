@@ -72,11 +72,24 @@ async function createFirst(
   assert(fd !== null)
   const header = { key: randomKey(), number: 1, firstSequence, capacity }
   await installSegment(fs, directory, fd, header)
-  const active = activeSegment(directory.path, fd, header, SEGMENT_HEADER_BYTES)
+  const active = await activateSegment(fs, directory.path, fd, header)
   return { directory, sealed: [], active, nextSequence: firstSequence, isClosed: false }
 }
 
-export function activeSegment(
+/** For a spare that has just been installed. Takes over `fd`, and opens the file again if nobody could read it otherwise. */
+export async function activateSegment(
+  fs: FileSystem,
+  directory: string,
+  fd: number,
+  header: SegmentHeader,
+): Promise<ActiveSegment> {
+  const active = activeSegment(directory, fd, header, SEGMENT_HEADER_BYTES)
+  if (!(await fs.isHiddenByRename?.(fd))) return active
+  await fs.close(fd)
+  return { ...active, fd: await fs.open(active.path, 'forced') }
+}
+
+function activeSegment(
   directory: string,
   fd: number,
   header: SegmentHeader,

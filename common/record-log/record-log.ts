@@ -11,7 +11,7 @@ import {
 import { batchBytes, encodeFrame, FRAME_OVERHEAD_BYTES, type FrameKind } from './frame.ts'
 import {
   type ActiveSegment,
-  activeSegment,
+  activateSegment,
   type OpenedLog,
   openSegments,
   type Segment,
@@ -328,7 +328,11 @@ export class RecordLog implements AsyncDisposable {
     }
     // Not earlier: while the file still has the name of the spare, a new spare would overwrite it.
     this.#spare = null
-    return activeSegment(this.#directory.path, spare.fd, header, SEGMENT_HEADER_BYTES)
+    return activateSegment(this.#fs, this.#directory.path, spare.fd, header).catch(
+      (error: unknown) => {
+        throw this.#fail(error, 'opening a log segment')
+      },
+    )
   }
 
   #reserveInBackground(): void {

@@ -68,8 +68,11 @@ export function bindAdminService(deps: AdminServiceDependencies): BoundService {
           stateOfDisk(),
         ])
         deps.describe(call.trailer)
-        const diskUsedPercent = Math.floor(100 - 100 * ratio)
-        return { ...wireStatus(deps.status()), diskUsedPercent, diskState }
+        const status = deps.status()
+        // A used-up quota does not show in the free space of the file system.
+        const isFull = status.diskTrouble && !status.diskStalled
+        const diskUsedPercent = isFull ? 100 : Math.floor(100 - 100 * ratio)
+        return { ...wireStatus(status), diskUsedPercent, diskState }
       },
       SaveState: async ({ diskWasRead }, call) => {
         checkToken(deps.token, call)

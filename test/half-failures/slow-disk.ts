@@ -4,8 +4,6 @@ import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '../leftovers.ts'
 
-const SOURCE = join(import.meta.dirname, '../../../test/half-failures/slow-disk.c')
-
 /** For the option `skip` of a test. */
 export const needsSlowDisk =
   (process.platform !== 'linux' || spawnSync('cc', ['--version']).status !== 0) &&
@@ -13,11 +11,12 @@ export const needsSlowDisk =
 
 let library: string | null = null
 
-function compiled(): string {
-  if (library !== null) return library
-  library = join(temporaryFolder('slow-disk-'), 'slow-disk.so')
-  execFileSync('cc', ['-shared', '-fPIC', '-o', library, SOURCE, '-ldl', '-lpthread'])
-  return library
+/** Compiles a C file of the folder `test` into a library for LD_PRELOAD, and returns its path. */
+export function compileLibrary(source: string): string {
+  const path = join(temporaryFolder('preload-'), 'library.so')
+  const file = join(import.meta.dirname, '../../../test', source)
+  execFileSync('cc', ['-shared', '-fPIC', '-o', path, file, '-ldl', '-lpthread'])
+  return path
 }
 
 /**
@@ -30,8 +29,9 @@ export class SlowDisk {
   readonly #witness = `${this.#control}.witness`
 
   constructor(dataDirectory: string) {
+    library ??= compileLibrary('half-failures/slow-disk.c')
     this.environment = {
-      LD_PRELOAD: compiled(),
+      LD_PRELOAD: library,
       SLOW_DISK_FOLDER: dataDirectory,
       SLOW_DISK_CONTROL: this.#control,
       SLOW_DISK_WITNESS: this.#witness,
