@@ -94,6 +94,15 @@ describe('a running node whose data directory is displaced', {
     })
   }
 
+  test('before the periodic check has noticed it, a participant’s status says that the folder is lost, and the metrics answer', async () => {
+    await using cluster = await PictureCluster.start({ participants: 1, env: NO_VOTE_TIMEOUT })
+    ACCIDENTS.renamed(directoryOf(cluster.participant('grpc-node1')))
+    const { body } = await cluster.get('/readyz')
+    assert.match(JSON.stringify(body), /"grpc-node1":"data directory lost"/)
+    ACCIDENTS.renamed(directoryOf(cluster.coordinator))
+    assert.equal((await cluster.get('/metrics')).status, 200)
+  })
+
   test('a leader hands over to a node that has its directory, counts in no majority and in no election, and takes part again when the directory is back', async () => {
     await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
     const displaced = await cluster.leader()

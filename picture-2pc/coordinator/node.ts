@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
-import { freeSpace } from '../../common/disk/free-space.ts'
+import { freeSpaceIfExists } from '../../common/disk/free-space.ts'
 import { FaultInjector } from '../../common/faults/fault-injector.ts'
 import { NodeCommands } from '../../common/faults/node-commands.ts'
 import { tokenAuthenticator } from '../../common/http/api-token.ts'
@@ -117,7 +117,7 @@ export async function openCoordinator(
     freeRatio: async () => {
       // Each call to a stalled disk would take another thread of the pool.
       if (driver.disk.isStalled || guard.isDisplaced) return null
-      return (await driver.disk.watch('read', freeSpace(data.path))).ratio
+      return (await driver.disk.watch('read', freeSpaceIfExists(data.path)))?.ratio ?? null
     },
     participants: async () => {
       const { answers } = await participants.askAll((client) =>

@@ -190,11 +190,13 @@ function reads(deps: ServiceDependencies) {
     Status: async ({ checkDisk, verifyLog, checkWrite }) => {
       if (checkWrite) await stopOnFailure(deps, blobs.tryWrite())
       const disk = checkDisk ? await deps.checkDisk(verifyLog) : null
-      const dataDirLost = driver.isDisplaced
+      // The guard looks only once a second, so the folder can be gone before it knows.
+      const measured = driver.isDisplaced ? null : await blobs.freeSpace()
+      const dataDirLost = measured === null
       const free =
         disk?.condition === 'deleted' || dataDirLost
           ? { bytes: disk?.freeBytes ?? Number.POSITIVE_INFINITY, ratio: 0 }
-          : await blobs.freeSpace()
+          : measured
       const status = await driver.read((core) =>
         readStatus(core, node, driver.space, free, forcedWrites()),
       )

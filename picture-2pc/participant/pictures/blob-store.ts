@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { AdmissionQueue } from '../../../common/admission-queue.ts'
 import type { DirectoryGuard } from '../../../common/disk/directory-guard.ts'
 import { syncDirectory } from '../../../common/disk/durable-file.ts'
-import { type FreeSpace, freeSpace } from '../../../common/disk/free-space.ts'
+import { type FreeSpace, freeSpaceIfExists } from '../../../common/disk/free-space.ts'
 import type { StallDetector } from '../../../common/disk/stall-detector.ts'
 import {
   DirectoryNotLocked,
@@ -165,9 +165,9 @@ export class BlobStore {
     await this.#removed.catch(() => undefined) // whoever removes a file hears of the error
   }
 
-  /** How much of the disk is free. */
-  freeSpace(): Promise<FreeSpace> {
-    return this.disk.watch('read', freeSpace(this.#folder))
+  /** How much of the disk is free. Null: the folder is gone. */
+  freeSpace(): Promise<FreeSpace | null> {
+    return this.disk.watch('read', freeSpaceIfExists(this.#folder))
   }
 
   async isEmpty(): Promise<boolean> {
