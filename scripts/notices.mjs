@@ -1,5 +1,5 @@
 // The licences of bundled packages want their notice in every copy.
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { root } from '../cli/ready.mjs'
 
@@ -13,7 +13,11 @@ export const IN_PACKAGE = /^(.*node_modules\/((?:@[^/]+\/)?[^/]+))(.*)$/
 export function noticesOf(files) {
   const folders = files.flatMap((path) => IN_PACKAGE.exec(path)?.[1] ?? [])
   const absolute = folders.map((folder) => resolve(root, folder))
-  return [...new Set(absolute)].sort().map(noticeOf).join('\n\n')
+  // As root, pnpm puts TMPDIR into node_modules, and the build compiles some of our own files there.
+  const packages = [...new Set(absolute)].filter((folder) =>
+    existsSync(join(folder, 'package.json')),
+  )
+  return packages.sort().map(noticeOf).join('\n\n')
 }
 
 /** @param {string} folder of a package */

@@ -80,9 +80,19 @@ export function loadMessage<Q extends object, R extends object>(
   return { serialize, deserialize: withReader(deserialize) }
 }
 
+let isReaderChecked = false
+
 /** proto-loader passes its argument on to protobufjs, which takes a reader as well as bytes. */
 function withReader<R>(deserialize: (bytes: Buffer) => R): (bytes: Buffer) => R {
-  return (bytes) => deserialize(new MessageReader(bytes) as unknown as Buffer)
+  const read = (bytes: Buffer) => deserialize(new MessageReader(bytes) as unknown as Buffer)
+  try {
+    // Another copy of protobufjs would refuse every message, and no node would say why.
+    if (!isReaderChecked) read(Buffer.alloc(0))
+  } catch (cause) {
+    throw new Error('gRPC has another protobufjs than this program: run "npm ci".', { cause })
+  }
+  isReaderChecked = true
+  return read
 }
 
 /** It reads each file only once. */
