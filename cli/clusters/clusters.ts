@@ -168,6 +168,17 @@ export function possibleMembers({ members, joiner }: Cluster): readonly Member[]
     : [...members, joiner]
 }
 
+/** Every port that a cluster may listen on, except that of the gateway. */
+export function portsOf(cluster: Cluster): readonly number[] {
+  const ofNodes = possibleMembers(cluster).flatMap(({ ports }) => Object.values(ports))
+  return [cluster.control.port, ...ofNodes]
+}
+
+/** Every port that `ports.json` can move. */
+export function usualPorts(): readonly number[] {
+  return [...Object.values(clusters('')).flatMap(portsOf), gatewayPort('')]
+}
+
 /** The members of a cluster, also one that `start` runs although its folder is lost. `supervised`: what `start` lists. */
 export function presentMembers(
   cluster: Cluster,

@@ -10,15 +10,8 @@ export interface Listener {
   readonly ports: Readonly<Record<string, number>>
 }
 
-/** The system forbids these ports, although no process uses them. */
-export class ReservedPorts extends Error {
-  readonly ports: readonly number[]
-
-  constructor(message: string, ports: readonly number[]) {
-    super(message)
-    this.ports = ports
-  }
-}
+/** The system forbids a port, although no process uses it. */
+export class ReservedPort extends Error {}
 
 const IS_RESERVED = 'is reserved by the system (EACCES)'
 
@@ -31,28 +24,31 @@ export async function portsFree(
   const wanted = listeners.flatMap(({ name, ports }) =>
     Object.entries(ports).map(([what, port]) => ({ port, is: `port ${port} (${name} ${what})` })),
   )
-  const problems = await Promise.all(wanted.map(({ port, is }) => problemOf(port, is, host, say)))
+  const refused = new AbortController()
+  const problems = await Promise.all(
+    wanted.map(async ({ port, is }) => {
+      const problem = await problemOf(port, is, host, say, refused.signal)
+      if (problem !== null) refused.abort()
+      return problem
+    }),
+  )
   const found = problems.filter((problem) => problem !== null)
   if (found.length === 0) return
   const others = found.length === 1 ? '' : `, and ${found.length - 1} others cannot be used either`
   const message = `${found[0]}${others}`
-  if (!found[0]?.endsWith(IS_RESERVED)) throw new Error(message)
-  const reserved = wanted.filter((_, at) => problems[at]?.endsWith(IS_RESERVED))
-  throw new ReservedPorts(
-    message,
-    reserved.map(({ port }) => port),
-  )
+  throw found[0]?.endsWith(IS_RESERVED) ? new ReservedPort(message) : new Error(message)
 }
 
 /**
  * Systems also give ports above 50,000 to outgoing connections. Such a connection keeps its port for up to a minute
- * after its end. This waits for that, and says so.
+ * after its end. This waits for that, and says so, unless another port has been `refused`.
  */
 async function problemOf(
   port: number,
   is: string,
   host: string,
   say: (line: string) => void,
+  refused: AbortSignal,
 ): Promise<string | null> {
   const began = Date.now()
   for (let attempt = 0; ; attempt += 1) {
@@ -62,6 +58,7 @@ async function problemOf(
     if (error.code !== 'EADDRINUSE') return `${is} cannot be used: ${error.message}`
     if (await answers(port, host)) return `${is} is in use by another process`
     if (Date.now() - began > WAIT_MS) return `${is} is held by a connection of another process`
+    if (refused.aborted) return null
     if (attempt === 0) say(`${is} is held by a connection: waiting for its end, a minute at most`)
     await sleep(250)
   }

@@ -7,7 +7,9 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { temporaryFolder } from '../../test/leftovers.ts'
 import { needsShell } from '../../test/needs.ts'
+import { writeFreePortMap } from '../../test/port-map.ts'
 import { freePort } from '../../test/ports.ts'
+import { usualPorts } from './clusters.ts'
 import { readPortMap } from './port-map.ts'
 import { preflight } from './preflight.ts'
 
@@ -16,6 +18,7 @@ const ROOT = join(import.meta.dirname, '../../..')
 test('npm start: if the operating system has reserved a needed port, the error suggests a ports.json that avoids it', async ({
   mock,
 }) => {
+  const controls = { 15161: await freePort(), 15162: await freePort() }
   mock.method(
     Server.prototype,
     'listen',
@@ -26,12 +29,33 @@ test('npm start: if the operating system has reserved a needed port, the error s
   )
   const data = temporaryFolder('reserved-')
   const file = join(data, 'ports.json')
-  await writeFile(file, '{"50062": 50100}')
+  await writeFile(file, JSON.stringify({ ...controls, 50062: 50100 }))
   const said = await preflight([], {}, data).catch(String)
   assert.match(said, /port 50061 .* is reserved .*Hyper-V/s)
   assert.ok(said.includes(file), said)
   await writeFile(file, said.slice(said.lastIndexOf('{')))
   assert.equal(await preflight([], {}, data), '127.0.0.1')
+})
+
+test('npm start: if another program has a port, even the control port, the suggested ports.json moves only that one', async (context) => {
+  const data = temporaryFolder('taken-')
+  const ports = await writeFreePortMap(data)
+  await writeFile(join(data, 'control-raft'), 'the secret of an earlier start')
+  const server = createServer((socket) => {
+    socket
+      .on('error', () => undefined)
+      .resume()
+      .end('HTTP/1.0 200 OK\r\n\r\nhello')
+  })
+  context.after(() => server.close())
+  await once(server.listen(ports[15161], '127.0.0.1'), 'listening')
+  const said = await preflight([], {}, data).catch(String)
+  assert.doesNotMatch(said, /Ctrl-C/)
+  const suggested = JSON.parse(said.slice(said.lastIndexOf('{')))
+  assert.deepEqual(
+    usualPorts().filter((usual) => suggested[usual] !== ports[usual]),
+    [15161],
+  )
 })
 
 test('npm start: ports.json may have the encodings that PowerShell writes', async () => {
@@ -52,7 +76,7 @@ test('npm start: the check for ports in use applies the overrides in ports.json 
   await symlink(join(ROOT, 'node_modules'), join(clone, 'node_modules'))
   await writeFile(join(clone, 'scripts/build.mjs'), 'process.exit(3)')
   const ports: Record<number, number> = {}
-  for (const usual of [5001, 15160, 15162, 50061, 50062, 50063]) ports[usual] = await freePort()
+  for (const usual of usualPorts()) ports[usual] = await freePort()
   const server = createServer((socket) => socket.destroy()).listen(ports[5001], '127.0.0.1')
   context.after(() => server.close())
   await once(server, 'listening')

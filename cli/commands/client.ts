@@ -3,7 +3,7 @@ import { main } from '../../music-raft/client/main.ts'
 import { clusters, endpointsOf, peerAddressOf, presentMembers } from '../clusters/clusters.ts'
 import type { Directories } from '../clusters/directories.ts'
 import { hasPortMap } from '../clusters/port-map.ts'
-import { askControl } from '../processes/control.ts'
+import { findStart, whereItRuns } from '../processes/control.ts'
 import { readTlsSetup } from '../tls/tls-setup.ts'
 
 /**
@@ -22,7 +22,13 @@ export async function client(
   const { raft } = clusters(data)
   assert(raft?.joiner !== undefined)
   const { control, joiner } = raft
-  const running = await askControl(control, 'GET', '/nodes')
+  const found = await findStart(control)
+  const running = found?.nodes ?? null
+  const namesNodes =
+    environment['QUEUE_ENDPOINTS'] || words.some((word) => /^--endpoints(=|$)/.test(word))
+  if (found !== null && running === null && !namesNodes) {
+    console.error(`raft runs, but not with these data. ${whereItRuns(control, found)}`.trim())
+  }
   const members = presentMembers(raft, running)
   const host = running?.[0]?.host ?? '127.0.0.1'
   const hasSixth = members.some((member) => member.name === joiner.name)

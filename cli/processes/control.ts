@@ -41,7 +41,7 @@ export interface NodeStatus {
 /** A command can wait for a port (75 s) or for a node that stops (10 s). */
 const RESPONSE_TIMEOUT_MS = 90_000
 /** Any program may listen on the port. */
-const PROBE_TIMEOUT_MS = 2000
+export const PROBE_TIMEOUT_MS = 2000
 
 /**
  * Accepts commands for the nodes that `start` runs, over HTTP on 127.0.0.1:
@@ -164,11 +164,14 @@ export interface FoundStart {
 const earlierReleases = new Map<string, Promise<boolean>>()
 
 /** Null: nobody answers there. */
-export async function findStart(address: ControlAddress): Promise<FoundStart | null> {
+export async function findStart(
+  address: ControlAddress,
+  timeoutMs = RESPONSE_TIMEOUT_MS,
+): Promise<FoundStart | null> {
   const secret = await readSecret(address)
   const response = await (secret === null
     ? probe(address)
-    : send(address, 'GET', '/nodes', secret, RESPONSE_TIMEOUT_MS))
+    : send(address, 'GET', '/nodes', secret, timeoutMs))
   if (response === null) return null
   const location = locationIn(response.headers)
   const elsewhere = { nodes: null, isMoved: false, folder: location?.folder ?? null }

@@ -6,6 +6,9 @@ import { messageOf } from '../errors.ts'
 const ADDRESS_UNAVAILABLE =
   /EADDRNOTAVAIL|ENOTFOUND|EAI_|EAFNOSUPPORT|EINVAL|Name resolution failed/
 
+/** The supervisor looks for these words in the log of a node that could not start. */
+export const PORT_IN_USE = 'another process has the port in use; stop it, or choose another port'
+
 /** Resolves when the server listens. Rejects with the error of `cannotListen`. */
 export async function listen(server: Server, host: string, port: number): Promise<void> {
   server.listen(port, host)
@@ -29,7 +32,7 @@ export function cannotListen(host: string, port: number, error: unknown): Error 
   const why = ADDRESS_UNAVAILABLE.test(reason)
     ? addressUnavailableText(host, reason)
     : reason.includes('EADDRINUSE')
-      ? 'another process has the port in use; stop it, or choose another port'
+      ? PORT_IN_USE
       : reason
   return new Error(`cannot listen on ${host}:${port}: ${why}.`, { cause: error })
 }
