@@ -3,6 +3,7 @@ import { open, readdir, rm, rmdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { tryLock } from '../../common/disk/file-lock.ts'
+import { composeErase } from '../../common/operator/container-commands.ts'
 import { RESTORE_MARKER } from '../../common/operator/maintenance.ts'
 import { type Cluster, clusters, possibleMembers } from '../clusters/clusters.ts'
 import { listens } from '../clusters/ports.ts'
@@ -52,7 +53,7 @@ export async function reset(data: string, { names, dryRun }: ResetOptions): Prom
     if (found?.nodes || !(await listens(members))) continue
     const where =
       whereItRuns(control, found) ||
-      `If it runs in containers, this deletes them: docker compose -f docker-compose.${control.cluster}.yml down --volumes`
+      `If it runs in containers, this deletes them: ${composeErase(control.cluster)}`
     console.log(`${control.cluster} still runs, with other data. ${where}`)
   }
 }

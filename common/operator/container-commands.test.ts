@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { containerCommands } from './container-commands.ts'
 
@@ -20,4 +22,19 @@ test('Docker Swarm is also detected from the environment variables that earlier 
   assert.equal(engineOf({ STARTED_BY: 'compose', TLS_CERT: '/run/secrets/node.pem' }), 'swarm')
   assert.equal(engineOf({ STARTED_BY: 'compose', TLS_CERT: '/certificates/node.pem' }), 'compose')
   assert.equal(engineOf({ TLS_CERT: '/run/secrets/node.pem' }), undefined)
+})
+
+test('every Compose command in the manual and in advice that erases, stops or reads all music nodes includes the sixth', () => {
+  const root = join(import.meta.dirname, '../../..')
+  const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'))
+  const text = ['README.md', 'cli/clusters/port-advice.ts', ...pages.map((name) => `docs/${name}`)]
+    .map((file) => readFileSync(join(root, file), 'utf8'))
+    .concat(containerCommands({ STARTED_BY: 'compose' })?.erase(['raft-node1']) ?? assert.fail())
+    .join('\n')
+  const commands =
+    text.match(/docker[ -]compose( -\S+ \S+)* (down -|stop|logs)[^`|\n]*/g) ?? assert.fail()
+  assert.deepEqual(
+    commands.filter((each) => !/--profile sixth|-node|2pc\.yml|--rmi/.test(each)),
+    [],
+  )
 })

@@ -19,6 +19,12 @@ export interface ContainerCommands {
 
 const isMusic = (node = '') => node.startsWith('raft-')
 
+/** Compose leaves out the sixth music node without its profile. That node would bring the deleted songs back. */
+export function composeErase(cluster: string): string {
+  const profile = cluster === 'raft' ? ' --profile sixth' : ''
+  return `docker compose -f docker-compose.${cluster}.yml${profile} down --volumes`
+}
+
 const compose: ContainerCommands = {
   engine: 'compose',
   start: (nodes) => `docker compose up -d ${nodes.join(' ')}`,
@@ -26,8 +32,7 @@ const compose: ContainerCommands = {
   run: (node, words) => [`docker compose run --rm ${node} votelab ${words}`],
   repair: (node, words) => whileStopped(compose, node, words),
   restore: (node) => `docker compose run --rm -T ${node} votelab restore < FILE`,
-  erase: ([node]) =>
-    `docker compose -f docker-compose.${isMusic(node) ? 'raft' : '2pc'}.yml down --volumes`,
+  erase: ([node]) => composeErase(isMusic(node) ? 'raft' : '2pc'),
 }
 
 /** The name of a node's service in the stacks of docs/MACHINES.md. */

@@ -96,7 +96,7 @@ export class Compose {
   ) {
     const program = await composeProgram()
     const compose = new Compose(program, file, project, containers, folder)
-    await compose.run(['down', '--volumes'])
+    await compose.run(['--profile', 'sixth', 'down', '--volumes'])
     const names = (await docker('ps', '-a', '--format', '{{.Names}}')).split('\n')
     const taken = containers.filter((name) => names.includes(name))
     if (taken.length > 0) {
@@ -122,7 +122,7 @@ export class Compose {
 
   async down(): Promise<void> {
     await this.keepLogs()
-    await this.run(['down', '--volumes'])
+    await this.run(['--profile', 'sixth', 'down', '--volumes'])
   }
 
   /** The log of a container, without the first `from` lines. Each message comes without its time and level. */

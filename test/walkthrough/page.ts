@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { kindOf, readLine } from '../../cli/terminal/node-line.ts'
 import { eventually } from '../child.ts'
 import { checkFigure } from './figures.ts'
 
@@ -29,7 +30,9 @@ export interface Reader {
 /** Follows the README, and then the page twice. Each section is a test of its own. After a failure the later ones are left out. */
 export async function followPage(context: TestContext, reader: Reader): Promise<void> {
   const page = readFileSync(join(ROOT, 'docs/WALKTHROUGH.md'), 'utf8')
-  const sections = page.split(/^## /m).filter((section) => section.includes('```'))
+  const [aboutLogs = '', ...sections] = page
+    .split(/^## /m)
+    .filter((section) => section.includes('```'))
   assert.equal(
     sections.length,
     10,
@@ -50,6 +53,7 @@ export async function followPage(context: TestContext, reader: Reader): Promise<
         async () => {
           hasFailed = true
           await followSection(section, reader, folder)
+          await checkCaseLog(aboutLogs, section, reader, join(folder, 'case.log'))
           hasFailed = false
         },
       )
@@ -87,6 +91,36 @@ async function followSection(section: string, reader: Reader, folder: string): P
     }
   }
   assert.ok(figures.length > 0 || section.startsWith('Back'), 'a case ends with its figure')
+}
+
+/** The page's command for the lines of a case keeps all that the section quotes, and nothing that the terminal hides. */
+async function checkCaseLog(
+  aboutLogs: string,
+  section: string,
+  reader: Reader,
+  file: string,
+): Promise<void> {
+  const [command] =
+    new RegExp(`${reader.way}\n.*? > (?=case.log)`, 's').exec(aboutLogs) ?? assert.fail()
+  await reader.run(`${command}'${file}'`)
+  const lines = readFileSync(file, 'utf8').split('\n')
+  const quoted =
+    section
+      .match(/(?<=^```text\n).*?(?=\n```$)/gms)
+      ?.join('\n')
+      .split('\n') ?? []
+  for (const line of quoted.filter((each) => !each.endsWith('heartbeat'))) {
+    const pattern = patternOf(line)
+    assert.ok(
+      lines.some((each) => pattern.test(each)),
+      `case.log lacks: ${line}`,
+    )
+  }
+  const logged = lines.flatMap((line) => readLine(line) ?? [])
+  assert.equal(
+    logged.find((line) => !['story', 'read'].includes(kindOf(line))),
+    undefined,
+  )
 }
 
 async function findLines(

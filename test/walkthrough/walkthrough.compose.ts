@@ -1,6 +1,9 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { test } from 'node:test'
-import { Compose } from '../compose/engine.ts'
-import { followPage } from './page.ts'
+import { Compose, docker } from '../compose/engine.ts'
+import { followPage, ROOT } from './page.ts'
 
 const PICTURES = ['http-node1', 'grpc-node1', 'grpc-node2', 'grpc-node3']
 const MUSIC = [1, 2, 3, 4, 5].map((id) => `raft-node${id}`)
@@ -8,7 +11,6 @@ const FIRST = [...PICTURES, ...MUSIC, 'nginx-grpc']
 const SIXTH = ['raft-node6', 'raft-node6-joins']
 
 test('the commands of the walkthrough give its log lines under Compose', async (context) => {
-  process.env['COMPOSE_PROFILES'] = 'sixth' // for `down`, because `up` names the services that it starts
   process.env['no_proxy'] = 'localhost'
   const compose = await Compose.prepare('', 'walkthrough-test', [...FIRST, ...SIXTH])
   context.after(() => compose.down())
@@ -28,4 +30,18 @@ test('the commands of the walkthrough give its log lines under Compose', async (
       return new Map(await Promise.all(logs))
     },
   })
+  await context.test(
+    'the README’s command that deletes all data also removes the sixth node',
+    async () => {
+      await compose.run(['up', '-d', ...SIXTH])
+      await compose.keepLogs()
+      const readme = readFileSync(join(ROOT, 'README.md'), 'utf8')
+      await compose.shell(/docker compose[^`\n]* down --volumes/.exec(readme)?.[0] ?? assert.fail())
+      const own = ['--quiet', '--filter', `label=com.docker.compose.project=${compose.project}`]
+      assert.deepEqual(
+        [await docker('ps', '--all', ...own), await docker('volume', 'ls', ...own)],
+        ['', ''],
+      )
+    },
+  )
 })
