@@ -12,7 +12,7 @@ COPY . .
 # The bundles keep their source maps.
 RUN npm run build && rm -rf dist/protos && find dist -name '*.map' ! -name main.js.map ! -name cli.js.map -delete
 # COPY keeps the modes of files. Those of a clone may let only its owner read them.
-RUN chmod -R a+rX dist protos package.json && chmod a+x dist/music-raft/client/cli.js dist/cli/main.js
+RUN chmod -R a+rX dist protos exercises/starters package.json && chmod a+x dist/music-raft/client/cli.js dist/cli/main.js
 
 FROM docker.io/library/node:24-bookworm-slim
 # With a malloc arena for each of its threads, an idle process would take a tenth more.
@@ -26,6 +26,7 @@ RUN mkdir /data compiled && chown node:node /data compiled \
 ENV STARTED_BY=compose
 COPY --from=build /app/package.json ./
 COPY --from=build /app/protos/*.proto protos/
+COPY --from=build /app/exercises/starters exercises/starters
 COPY --from=dependencies /app/node_modules node_modules
 COPY --from=build /app/dist dist
 USER node

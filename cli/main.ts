@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
-import { messageOf } from '../common/errors.ts'
+import { systemMessageOf } from '../common/disk/storage-errors.ts'
 import { containerCommands } from '../common/operator/container-commands.ts'
 import { version } from '../common/version.ts'
 import { refuseOptionsTakenByNpm } from '../music-raft/client/under-npm.ts'
@@ -111,14 +111,16 @@ for (const command of [program, ...program.commands]) {
 }
 
 // A container holds one node. Its engine starts and stops it.
-program.hook('preAction', (_, command) => {
-  const forHost = ['start', 'nodes', 'reset', 'lab', 'exercise', 'certificates']
-  if (forHost.includes(command.name()) && containerCommands(environment) !== null) {
-    program.error(
-      'error: a container has the commands doctor, backup, restore, repair, diagram and client',
-    )
-  }
-})
+const FOR_HOST = ['start', 'nodes', 'reset', 'lab', 'certificates']
+if (containerCommands(environment) !== null) {
+  const usable = program.commands.filter((command) => !FOR_HOST.includes(command.name()))
+  program.configureHelp({ visibleCommands: () => usable })
+  program.hook('preAction', (_, command) => {
+    if (usable.includes(command)) return
+    const names = usable.map((each) => each.name()).join(', ')
+    program.error(`error: a container has the commands ${names}`)
+  })
+}
 
 function useData(folder: string): void {
   if (folder === '' || folder.startsWith('~')) {
@@ -129,11 +131,12 @@ function useData(folder: string): void {
   called = withData(called, data)
 }
 
+const words = process.argv.slice(2)
 try {
-  const words = process.argv.slice(2)
   refuseOptionsTakenByNpm(program, words, withoutHarmlessOptions(environment, words), called)
   await program.parseAsync()
 } catch (error) {
-  console.error(messageOf(error))
-  process.exit(1) // a start that fails may have opened a port
+  console.error(systemMessageOf(error))
+  // A start that fails may have opened a port. For `exercise`, 1 means a counter-example.
+  process.exit(words[0] === 'exercise' ? 2 : 1)
 }
