@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { quoted } from '../common/quoted.ts'
 
 /** Makes a whole command of a subcommand and its arguments, as people write it here. */
 export type CommandFormatter = (words: string) => string
@@ -46,10 +47,4 @@ function packageOfNpx(root: string): string {
   const source: string = dependencies?.votelab ?? ''
   if (source.startsWith('file:')) return `file:${resolve(cache, source.slice('file:'.length))}`
   return source.includes(':') ? source : 'votelab'
-}
-
-/** The text as one word of a shell. */
-export function quoted(text: string): string {
-  if (/^[\w@+:./-]+$/.test(text)) return text
-  return process.platform === 'win32' ? `"${text}"` : `'${text.replaceAll("'", "'\\''")}'`
 }

@@ -1,8 +1,9 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
+import { quoted } from '../../common/quoted.ts'
 import type { ExerciseCommand, ExerciseOptions } from '../../exercises/cli.ts'
-import { type CommandFormatter, quoted } from '../command-formatter.ts'
+import type { CommandFormatter } from '../command-formatter.ts'
 
 /** A computed address keeps the exercises out of this program's bundle. */
 const EXERCISES = pathToFileURL(join(import.meta.dirname, '../../exercises/cli.js')).href

@@ -2,7 +2,7 @@
 import { lchown, lstat, readdir, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Finding, InventoryNode } from '../../common/operator/maintenance.ts'
-import { quoted } from '../command-formatter.ts'
+import { quoted } from '../../common/quoted.ts'
 import { dataDirectories } from './deployment.ts'
 
 interface Owner {

@@ -182,6 +182,10 @@ test('npm start fails if another process listens on a needed port, but waits if 
   context.after(() => connection.destroy())
   await new Promise((resolve) => connection.once('connect', resolve))
   const held = connection.localPort ?? 0
+  await assert.rejects(
+    portsFree([...listener(held), ...listener(port)], '127.0.0.1', () => undefined),
+    new Error(`port ${port} (node HTTP) is in use by another process`),
+  )
   await portsFree(listener(held), '127.0.0.1', (line) => {
     say(line)
     connection.resetAndDestroy()
@@ -241,7 +245,18 @@ test('the web UI URLs that npm start logs are linked in the README, and the gate
 test('if npm consumes --data because the "--" separator is missing, npm run reset fails and shows the correct command', async () => {
   const { code, text } = await program(['reset', '/elsewhere'], { npm_config_data: 'true' })
   assert.equal(code, 1)
-  assert.match(text, /npm has taken --data .* Write -- first: npm(\.cmd)? run reset -- --data …$/m)
+  assert.match(
+    text,
+    /npm has taken --data .* Write -- first: npm(\.cmd)? run reset -- --data \/elsewhere$/m,
+  )
+})
+
+test('if npm consumes an option of exercise, the advice keeps all words, and the exit code is not that of a counter-example', async () => {
+  const { code, text } = await program(['exercise', 'raft', 'my raft.ts'], {
+    npm_config_new: 'true',
+  })
+  assert.equal(code, 2)
+  assert.match(text, /run exercise -- raft ['"]my raft\.ts['"] --new$/m)
 })
 
 test('npm run reset deletes the nodes’ data directories, but not a similarly named folder with a user’s files', async (context) => {

@@ -2,11 +2,13 @@ import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { join } from 'node:path'
 import { after, afterEach, before, test } from 'node:test'
 import { status } from '@grpc/grpc-js'
+import { temporaryFolder } from '../../test/leftovers.ts'
 import { needsLinux, needsShell } from '../../test/needs.ts'
 import { listedTrack } from '../queue/test/tracks.ts'
 import { run } from './program.ts'
@@ -275,15 +277,18 @@ test('member add --voter sends the admin token, and retries until the leader acc
 
 test('music-queue: if npm run swallows a flag because "--" was left out, nothing is sent and the error shows the correct command line', async () => {
   for (const [words, taken, advice] of [
-    ['add 5', { npm_config_id: 'true' }, 'add --id …'],
-    ['transfer', { npm_config_token_description: '3' }, 'transfer --to …'],
-    ['member add 6 a:1', { npm_config_voter: 'true' }, 'member add --voter'],
+    ['add 5', { npm_config_id: 'true' }, 'add --id 5'],
+    ['add play', { npm_config_id: '5', npm_config_title: 'true' }, 'add --id 5 --title play'],
+    ['add a b', { npm_config_id: 'true' }, 'add a b --id …'],
+    ['load 7 a.csv', { npm_config_from: 'true' }, 'load a.csv --from 7'],
+    ['transfer', { npm_config_token_description: '3' }, 'transfer --to 3'],
+    ['member add 6 a:1', { npm_config_voter: 'true' }, 'member add 6 a:1 --voter'],
   ] as const) {
     const terminal = new FakeTerminal(cluster)
     const environment = { ...terminal.environment, ...taken }
     const name = 'npm run --silent client --'
     assert.equal(await run(words.split(' '), environment, terminal, name), 2)
-    assert.match(terminal.stderr, /npm has taken --\w+ for itself, and nothing was done/)
+    assert.match(terminal.stderr, /npm has taken (--\w+ )+for itself, and nothing was done/)
     assert.ok(terminal.stderr.endsWith(`${name} ${advice}\n`), terminal.stderr)
   }
   assert.equal(cluster.seen.length, 0)
@@ -301,9 +306,9 @@ test('music-queue does not mistake npm’s own settings, such as a timeout in .n
 
 test('music-queue: under npm run, a relative file path is looked up in the project root first, then where the user ran npm', () => {
   const under = { INIT_CWD: import.meta.dirname }
-  assert.equal(fileOfUser('songs.csv', under), join(import.meta.dirname, 'songs.csv'))
-  assert.equal(fileOfUser('package.json', under), 'package.json')
-  assert.equal(fileOfUser('-', under), '-')
+  assert.equal(fileOfUser('songs.csv', under, assert.fail), join(import.meta.dirname, 'songs.csv'))
+  assert.equal(fileOfUser('package.json', under, assert.fail), 'package.json')
+  assert.equal(fileOfUser('-', under, assert.fail), '-')
 })
 
 test('music-queue: watch --help shows the default interval as "1s"', async () => {
@@ -444,3 +449,20 @@ test('music-queue: if standard output cannot be written, the command exits with 
 })
 
 const TRACK_FIELDS = listedTrack({ id: 'x', title: '', artist: '', votes: 0, duration: 0 })
+
+test('music-queue load: if the project root and the user’s folder have different files of that name, both are named', async () => {
+  const folder = temporaryFolder('subfolder-')
+  await writeFile(join(folder, 'package.json'), '')
+  const stderrIn = async (INIT_CWD: string) => {
+    const terminal = new FakeTerminal(cluster)
+    await run(
+      ['load', './package.json', '--dry-run'],
+      { ...terminal.environment, INIT_CWD },
+      terminal,
+    )
+    return terminal.stderr
+  }
+  const both = `reading ${join(process.cwd(), 'package.json')}, not ${join(folder, 'package.json')};`
+  assert.ok((await stderrIn(folder)).includes(both))
+  assert.doesNotMatch(await stderrIn(process.cwd()), /reading .*, not/)
+})

@@ -1,6 +1,9 @@
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Command, Option } from 'commander'
+import { isSameFile } from '../../common/disk/file-stats.ts'
+import { quoted } from '../../common/quoted.ts'
+import { visible } from './table.ts'
 import { type Environment, UsageError } from './terminal.ts'
 
 // What npm changes when it runs a program: the options, and the folder.
@@ -21,27 +24,71 @@ export function refuseOptionsTakenByNpm(
   if (project !== 'votelab' && command !== 'exec') return
   const taken = optionsOf(program).filter(
     ({ long = '' }) =>
-      npmHas(long, environment) && !words.some((word) => word.split('=')[0] === long),
+      keptByNpm(long, environment) !== '' && !words.some((word) => word.split('=')[0] === long),
   )
   if (taken.length === 0) return
-  const path = words.filter((word) => commandNames(program).includes(word))
-  const names = [...new Set(taken.map(({ long }) => long))]
-  const options = names.map((name) => {
-    return taken.some((each) => each.long === name && !each.required) ? name : `${name} …`
-  })
+  const names = [...new Set(taken.map(({ long }) => long))].join(' ')
+  const meant = restoreOptions(program, words, taken, environment)
+  const gaps = meant.includes('…') ? ', and move each value to its …' : ''
   throw new UsageError(
-    `npm has taken ${names.join(' ')} for itself, and nothing was done. Write -- first: ${called([...path, ...options].join(' '))}`,
+    `npm has taken ${names} for itself, and nothing was done. Write -- first${gaps}: ${called(meant.join(' '))}`,
   )
 }
 
-function npmHas(option: string, environment: Environment): boolean {
-  const value = environment[`npm_config_${option.slice(2).replaceAll('-', '_')}`]
-  if (option === '--no-heading') return environment['npm_config_heading'] === 'false'
+/**
+ * The words that were meant, quoted for a shell. Of `--id=5` npm keeps the value. Of `--id 5` it keeps "true", and leaves the
+ * 5 among the other words. If several of them could be the value, it is not guessed, and … stands for it.
+ */
+function restoreOptions(
+  program: Command,
+  words: readonly string[],
+  taken: readonly Option[],
+  environment: Environment,
+): readonly string[] {
+  const path: string[] = []
+  const others: string[] = []
+  let command = program
+  for (const word of words) {
+    const below = command.commands.find((each) => each.name() === word)
+    if (below === undefined) others.push(word)
+    else path.push(word)
+    command = below ?? command
+  }
+  const valueFor = (option: Option): string => {
+    const kept = keptByNpm(option.long ?? '', environment)
+    if (kept !== 'true') return quoted(kept)
+    const [only, ...more] = others.filter((word) => accepts(option, word))
+    if (only === undefined || more.length > 0) return '…'
+    others.splice(others.indexOf(only), 1)
+    return quoted(only)
+  }
+  const before: string[] = []
+  const after: string[] = []
+  for (const [name = '', option] of new Map(taken.map((each) => [each.long, each]))) {
+    // `client` passes on all that follows its first argument, so the options of the whole program come before that.
+    const place = program.options.some(({ long }) => long === name) ? before : after
+    place.push(name, ...(option.required ? [valueFor(option)] : []))
+  }
+  return [...path, ...before, ...others.map(quoted), ...after]
+}
+
+function accepts({ parseArg }: Option, word: string): boolean {
+  try {
+    parseArg?.(word, undefined)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** What npm has put into the environment for this option. '': it has not taken it. */
+function keptByNpm(option: string, environment: Environment): string {
+  const value = environment[`npm_config_${option.slice(2).replaceAll('-', '_')}`] ?? ''
+  if (option === '--no-heading') return environment['npm_config_heading'] === 'false' ? 'true' : ''
   // npm 11 takes `--to` for the beginning of an option of its own.
-  if (option === '--to') return Boolean(value || environment['npm_config_token_description'])
+  if (option === '--to') return value || (environment['npm_config_token_description'] ?? '')
   // The lines of an .npmrc are in the environment too, and many have one like `timeout=60000`.
-  if (option === '--timeout' && Number(value) >= 1000) return false
-  return Boolean(value)
+  return option === '--timeout' && Number(value) >= 1000 ? '' : value
 }
 
 const optionsOf = (command: Command): readonly Option[] => [
@@ -57,11 +104,21 @@ export function commandNames(command: Command): readonly string[] {
 
 /**
  * npm runs a program in the folder of its project. People mean a file in the folder where they are, and npm puts that
- * into INIT_CWD. A file that is in the project's folder comes first.
+ * into INIT_CWD. A file that is in the project's folder comes first, and `warn` gets a line if it hides another.
  */
 export function fileOfUser(
   path: string,
   { INIT_CWD: from }: Pick<Environment, 'INIT_CWD'>,
+  warn: (line: string) => void,
 ): string {
-  return path === '-' || from === undefined || existsSync(path) ? path : resolve(from, path)
+  if (path === '-' || from === undefined) return path
+  const [ofProject, ofUser] = [resolve(path), resolve(from, path)]
+  if (!existsSync(path)) return ofUser
+  const statsOf = (file: string) => statSync(file, { bigint: true })
+  if (existsSync(ofUser) && !isSameFile(statsOf(ofUser), statsOf(path))) {
+    warn(
+      `music-queue: reading ${visible(ofProject)}, not ${visible(ofUser)}; to read that one, give its whole path\n`,
+    )
+  }
+  return path
 }

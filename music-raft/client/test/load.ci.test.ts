@@ -266,5 +266,5 @@ test('music-queue load exits with 2 and shows the correct command if npm consume
   const terminal = new FakeTerminal(cluster)
   const environment = { ...terminal.environment, npm_config_heading: 'false' }
   assert.equal(await run(['load', file], environment, terminal), 2)
-  assert.match(terminal.stderr, /npm has taken --no-heading .* load --no-heading$/m)
+  assert.match(terminal.stderr, /npm has taken --no-heading .* load \S+\.csv\S? --no-heading$/m)
 })
