@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, readdirSync, symlinkSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, type See } from './child.ts'
 import { temporaryFolder, watchProcess } from './leftovers.ts'
@@ -10,8 +10,7 @@ const ROOT = join(import.meta.dirname, '../..')
 export const ENVIRONMENT = { PATH: process.env['PATH'] }
 
 /** A copy of the sources, which a test may edit. */
-export function copyOfSources(): string {
-  const copy = temporaryFolder('edit-')
+export function copyOfSources(copy = temporaryFolder('edit-')): string {
   for (const name of readdirSync(ROOT)) {
     if (/^(\.|dist|data$|docs$|node_modules$|certificates$|test-failures$)/.test(name)) continue
     cpSync(join(ROOT, name), join(copy, name), { recursive: true })
@@ -41,4 +40,17 @@ export function run(copy: string, ...words: string[]) {
       await closed
     },
   }
+}
+
+/** Replaces a text in a file of the copy. */
+export function edit(copy: string, path: string, before: string, after: string): void {
+  const parts = readFileSync(join(copy, path), 'utf8').split(before)
+  assert.equal(parts.length, 2, `${path} has this once: ${before}`)
+  writeFileSync(join(copy, path), parts.join(after))
+}
+
+/** `npm run build` in the copy. */
+export function build(copy: string) {
+  const options = { cwd: copy, env: ENVIRONMENT, encoding: 'utf8', timeout: 300_000 } as const
+  return spawnSync(process.execPath, ['scripts/build.mjs'], options)
 }
