@@ -1,6 +1,11 @@
-import { status } from '@grpc/grpc-js'
+import type { status as Status } from '@grpc/grpc-js'
 import type { Logger } from './process/logger.ts'
 import { RUN_DOCTOR } from './run-doctor.ts'
+
+/** The pages import this file, so it must not load gRPC. The compiler checks each number. */
+const status = {
+  CANCELLED: 1, INVALID_ARGUMENT: 3, DEADLINE_EXCEEDED: 4, NOT_FOUND: 5, ALREADY_EXISTS: 6, PERMISSION_DENIED: 7, RESOURCE_EXHAUSTED: 8, FAILED_PRECONDITION: 9, ABORTED: 10, OUT_OF_RANGE: 11, UNIMPLEMENTED: 12, INTERNAL: 13, UNAVAILABLE: 14, DATA_LOSS: 15, UNAUTHENTICATED: 16,
+} as const satisfies Partial<typeof Status>
 
 /**
  * All errors that a client can get: the code, the gRPC status and HTTP status that go with it, and a sentence that says
@@ -240,12 +245,12 @@ export const catalogue = {
 export type ErrorCode = keyof typeof catalogue
 
 interface CatalogueRow {
-  readonly grpc: status
+  readonly grpc: Status
   readonly http: number
   readonly message: string
 }
 
-function row(grpc: status, http: number, message: string): CatalogueRow {
+function row(grpc: Status, http: number, message: string): CatalogueRow {
   return { grpc, http, message }
 }
 
@@ -262,7 +267,7 @@ export class CodedError extends Error {
     this.detail = detail
   }
 
-  get grpcStatus(): status {
+  get grpcStatus(): Status {
     return catalogue[this.code].grpc
   }
 

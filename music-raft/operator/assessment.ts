@@ -240,7 +240,7 @@ function refusalOf(node: Holder, holders: readonly Holder[]): Defect | null {
 }
 
 function lostWrites({ name, facts }: Holder): Defect {
-  const text = `Acknowledged writes are lost: ${name} saw entry ${facts.lostWriteIndex} committed, and a later leader did not have it, because a node had voted with an older copy of its disk`
+  const text = `Acknowledged writes are lost: ${name} saw entry ${facts.lostWriteIndex} committed, and a later leader did not have it. The usual cause is a node that has voted with an older copy of its disk`
   return { code: 'lost-writes', text }
 }
 

@@ -1,4 +1,5 @@
-// This file is also part of the page, so it may import only types.
+// This file is also part of the page, so it may import nothing that needs Node.js.
+import { catalogue } from '../../common/errors.ts'
 
 const REASONS: Readonly<Record<string, string>> = {
   PICTURE_NOT_FOUND: 'the picture is not there',
@@ -26,12 +27,16 @@ const REASONS: Readonly<Record<string, string>> = {
   STOPPING: 'the node is stopping',
 }
 
-/** The words of the coordinator's core. All its other texts come from the network, and may name addresses and sockets. */
+/** The words of the coordinator itself. Its other texts are refusals, or come from the network, and may name addresses and sockets. */
 const OWN_WORDS =
-  /^(it has restarted|it was not heard|not heard|not configured|not asked: .*|no answer within .*)$/
+  /^(it has restarted|it was not heard|not heard|not configured|not asked: .*|no answer within .*|the Ack says no success|the answer is empty)$/
+
+/** A refusal arrives as the sentence of its code. A detail may follow, and an event may have cut it short. */
+const BEGINNINGS = Object.entries(catalogue).map(([code, { message }]) => ({ code, beginning: message.slice(0, 80) }))
 
 /** Why a participant voted no, did not vote or did not answer, in plain words. */
-export function reasonWords(reason: string): string {
+export function reasonWords(text: string): string {
+  const reason = BEGINNINGS.find(({ beginning }) => text.startsWith(beginning))?.code ?? text
   if (Object.hasOwn(REASONS, reason)) return REASONS[reason] ?? ''
   if (reason === '' || OWN_WORDS.test(reason)) return reason
   const isCode = /^[A-Z]+(_[A-Z]+)+$/.test(reason) && !/^(ERR|EAI)_/.test(reason)
