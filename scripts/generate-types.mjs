@@ -1,6 +1,6 @@
 // Makes protos/types, the types of all messages in protos/*.proto, unless they are up to date. Every build does this,
 // and so does `npm ci`, for the editor.
-import { execFileSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -25,10 +25,14 @@ if (!existsSync(join(types, `${hash}.stamp`))) {
     // A relative path, because it is written into the generated files.
     ...['--includeDirs=.', `--outDir=${fresh}`],
   ]
-  execFileSync(process.execPath, [generator, ...options, ...sources], {
+  const { status, stderr } = spawnSync(process.execPath, [generator, ...options, ...sources], {
     cwd: protos,
-    stdio: ['ignore', 'ignore', 'inherit'],
+    encoding: 'utf8',
   })
+  if (status !== 0) {
+    rmSync(fresh, { recursive: true, force: true })
+    end(/^\w*Error.*$/m.exec(stderr)?.[0] ?? stderr)
+  }
   writeFileSync(join(fresh, `${hash}.stamp`), '')
   try {
     rmSync(types, { recursive: true, force: true })
