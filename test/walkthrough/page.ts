@@ -72,6 +72,17 @@ async function followReadme({ way, isReady, run }: Reader): Promise<void> {
     way === '# with Docker' ? `${commands}\n${inContainer}` : `${local}\n${withNpm}`,
   )
   assert.match(printed, /COMMITTED.*Queued.*delete demo.png, committed/s)
+
+  const [, show = '', quoted = ''] =
+    /^(docker logs .*?)\n```\n```text\n(.*?)\n```/ms.exec(readme) ?? assert.fail('no log lines')
+  const inFiles = show.replace(/docker logs ([\w$-]+)/g, 'cat data/logs/$1.log')
+  // Chance picks the first leader.
+  for (const line of quoted.replace(/Node \d/g, 'Node N').split('\n')) {
+    await eventually(line, async (see) => {
+      const lines = see(await run(way === '# with Docker' ? show : inFiles)).split('\n')
+      return lines.some((each) => patternOf(line).test(each))
+    })
+  }
 }
 
 async function followSection(section: string, reader: Reader, folder: string): Promise<void> {
