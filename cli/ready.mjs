@@ -81,13 +81,6 @@ export function missingPackages() {
   return 'The packages that build this project are missing, because NODE_ENV is "production" or they were left out: run "npm ci --include=dev".'
 }
 
-/** Why the program cannot be built here. null: it can be. */
-export function whyNotBuild() {
-  const missing = missingPackages()
-  if (missing !== null || !/[#?]/.test(root)) return missing
-  return `The pages cannot be built in ${root}: rename the folder, so that its path has no # and no ?.`
-}
-
 export function end(sentence) {
   console.error(sentence)
   process.exit(FAILURE)

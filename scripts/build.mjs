@@ -5,14 +5,14 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { end, root, whyNotBuild } from '../cli/ready.mjs'
+import { end, missingPackages, root } from '../cli/ready.mjs'
 import { compile } from './compile.mjs'
 import { fingerprintOf } from './fingerprint.mjs'
 import { isFresh } from './fresh.mjs'
 import { noticesOf } from './notices.mjs'
 
 if (process.argv.includes('--unless-fresh') && isFresh()) process.exit()
-const obstacle = whyNotBuild()
+const obstacle = missingPackages()
 if (obstacle !== null) end(obstacle)
 await import('./generate-types.mjs') // these are sources, so they must be older than the build
 const began = new Date()

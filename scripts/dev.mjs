@@ -1,10 +1,10 @@
 // npm run dev: `npm start`, with the same arguments, from a build that follows the sources.
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { end, whyNotBuild } from '../cli/ready.mjs'
+import { end, missingPackages } from '../cli/ready.mjs'
 import '../cli/end-with-npm.mjs'
 
-const obstacle = whyNotBuild()
+const obstacle = missingPackages()
 if (obstacle !== null) end(obstacle)
 const { buildFirst, folder, follow } = await import('./dev/watch.mjs')
 console.error('Building …')

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import fs from 'node:fs' // an old Node.js lacks some of its names, and would end before ready.mjs says why
 import { join } from 'node:path'
-import { missingPackages, root, whyNotBuild } from '../cli/ready.mjs'
+import { missingPackages, root } from '../cli/ready.mjs'
 import { isFresh } from './fresh.mjs'
 
 const isForPackage = process.env.npm_package_resolved !== undefined
@@ -15,7 +15,7 @@ const run = (command) => {
 // The options of the npm that runs this, such as those of `npm install -g .`, are in the environment.
 const INSTALL = 'npm ci --include=dev --ignore-scripts --no-global --no-dry-run'
 if (isForPackage && missingPackages() !== null) run(INSTALL)
-if (!isFresh() && (isForPackage || whyNotBuild() === null)) run('node scripts/build.mjs')
+if (!isFresh() && (isForPackage || missingPackages() === null)) run('node scripts/build.mjs')
 if (isForPackage) addPackages()
 
 /**

@@ -32,7 +32,10 @@ const OWN_WORDS =
   /^(it has restarted|it was not heard|not heard|not configured|not asked: .*|no answer within .*|the Ack says no success|the answer is empty)$/
 
 /** A refusal arrives as the sentence of its code. A detail may follow, and an event may have cut it short. */
-const BEGINNINGS = Object.entries(catalogue).map(([code, { message }]) => ({ code, beginning: message.slice(0, 80) }))
+const BEGINNINGS = Object.entries(catalogue).map(([code, { message }]) => ({
+  code,
+  beginning: message.slice(0, 80),
+}))
 
 /** Why a participant voted no, did not vote or did not answer, in plain words. */
 export function reasonWords(text: string): string {

@@ -62,7 +62,9 @@ class Reader {
   }
 
   async start(commands: string): Promise<void> {
-    const child = watchProcess(spawn('sh', ['-ec', commands], { cwd: this.folder, env, detached: true }))
+    const child = watchProcess(
+      spawn('sh', ['-ec', commands], { cwd: this.folder, env, detached: true }),
+    )
     const closed = once(child, 'close')
     const group = -(child.pid ?? assert.fail('no shell'))
     const pressCtrlC = () => child.exitCode ?? child.signalCode ?? process.kill(group, 'SIGINT')
@@ -95,16 +97,22 @@ class Reader {
   }
 
   call(node: number, words: string): Promise<string> {
-    return this.run(`curl -f -H content-type:application/json localhost:1808${node}/api/queue/${words}`)
+    return this.run(
+      `curl -f -H content-type:application/json localhost:1808${node}/api/queue/${words}`,
+    )
   }
 
   hasSongs(node: number, ...ids: string[]): Promise<unknown> {
-    return eventually(`node ${node} has [${ids}]`, async (see) => `${see(await this.songs(node))}` === `${ids}`)
+    return eventually(
+      `node ${node} has [${ids}]`,
+      async (see) => `${see(await this.songs(node))}` === `${ids}`,
+    )
   }
 
   /** Waits until so many nodes have stopped because of a lost write. */
   haveStopped(count: number): Promise<unknown> {
-    const stopped = () => this.screen.match(/(FATAL|ERROR).*it includes the lost writes/g)?.length ?? 0
+    const stopped = () =>
+      this.screen.match(/(FATAL|ERROR).*it includes the lost writes/g)?.length ?? 0
     return eventually(`${count} nodes stop`, () => stopped() >= count)
   }
 }
@@ -128,7 +136,10 @@ const CLAIMS: Record<string, ((reader: Reader) => Promise<unknown>)[]> = {
       await reader.hasSongs(3, 'right')
       if (reader.way === 'with Docker') return
       const advice = await reader.run('npm run doctor || true')
-      assert.match(advice.replace(/\s+/g, ' '), /Acknowledged writes are lost: .* The usual cause is/)
+      assert.match(
+        advice.replace(/\s+/g, ' '),
+        /Acknowledged writes are lost: .* The usual cause is/,
+      )
     },
   ],
   '3. Voters ignore logs': [
@@ -138,7 +149,9 @@ const CLAIMS: Record<string, ((reader: Reader) => Promise<unknown>)[]> = {
       await reader.hasSongs(5)
       if (reader.way === 'without Docker') return
       const read = () => reader.call(2, 'GetQueue -d {}').catch(String)
-      await eventually('node 2 serves without the song', async (see) => /"queue":\[\]/.test(see(await read())))
+      await eventually('node 2 serves without the song', async (see) =>
+        /"queue":\[\]/.test(see(await read())),
+      )
     },
   ],
 }
@@ -156,7 +169,9 @@ export async function followPage(
   }
   const reader = new Reader(way, own)
   context.after(() => reader.stop())
-  await reader.run('git init -q && git add . && git -c user.name=test -c user.email=test commit -qm test')
+  await reader.run(
+    'git init -q && git add . && git -c user.name=test -c user.email=test commit -qm test',
+  )
   await prepare(own)
   await reader.start(way === 'with Docker' ? 'docker compose up --build' : 'npm start')
   await reader.run(`curl -fF 'file=@samples/demo.png;filename=mine.png' localhost:5001/upload`)
@@ -197,7 +212,9 @@ async function experiment(reader: Reader, title: string): Promise<void> {
       reader.screen += printed
     } else if (language === 'text') {
       for (const line of text.split('\n')) {
-        const pattern = new RegExp(line.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replaceAll('…', '.+'))
+        const pattern = new RegExp(
+          line.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replaceAll('…', '.+'),
+        )
         await eventually(line, (see) => pattern.test(see(reader.screen)))
       }
       await claims.shift()?.(reader)

@@ -42,7 +42,10 @@ test('npm run dev:web shows a saved change in an open page, which works with a c
   await using at = await Installation.create()
   await at.start('2pc')
   // Whether this test or another program has the usual port, the next free one is taken.
-  createServer().on('error', () => undefined).listen(5173, '127.0.0.1').unref()
+  createServer()
+    .on('error', () => undefined)
+    .listen(5173, '127.0.0.1')
+    .unref()
   await using web = run(copy, 'scripts/dev-web.mjs', 'pictures', at.url('http-node1', ''))
   const address = /http:\/\/127\.0\.0\.1:\d+\//
   const [url = ''] = address.exec(await web.says(address)) ?? []
