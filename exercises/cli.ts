@@ -8,13 +8,13 @@ import { raft } from './raft/stages.ts'
 import { check } from './search/check.ts'
 import { readReplayCode } from './search/replay-code.ts'
 import { type Run, replay } from './search/run.ts'
-import { Accident } from './solution/accident.ts'
 import { Solution } from './solution/solution.ts'
+import { UsageError } from './solution/usage-error.ts'
 import { starterFor } from './starter.ts'
 import { diagramOf } from './verdict/diagram.ts'
 import { Report } from './verdict/report.ts'
 
-const EXIT_CODES = { advice: 0, safety: 1, progress: 1, accident: 2 }
+const EXIT_CODES = { advice: 0, safety: 1, progress: 1, usageError: 2 }
 const COLUMNS_OF_A_PIPE = 150
 
 export interface ExerciseOptions {
@@ -61,8 +61,8 @@ export class ExerciseCommand {
       return code === undefined ? this.#check(solution) : this.#replay(solution, code)
     } catch (error) {
       const { message } = error as Error
-      console.error(error instanceof Accident ? this.#report.accident(message, error) : message)
-      return EXIT_CODES.accident
+      console.error(error instanceof UsageError ? this.#report.usageError(message, error) : message)
+      return EXIT_CODES.usageError
     }
   }
 
@@ -89,11 +89,11 @@ export class ExerciseCommand {
         continue
       }
       const { rule, text, error } = failed.world.failure
-      if (rule.kind === 'accident') {
-        console.error(report.accident(text, error))
-        // An accident that needs faults is hard to find without its run.
+      if (rule.kind === 'usageError') {
+        console.error(report.usageError(text, error))
+        // A usage error that needs faults is hard to find without its run.
         if (failed.steps.length > 0) console.log(report.replay(failed))
-        return EXIT_CODES.accident
+        return EXIT_CODES.usageError
       }
       console.log(`${report.stage(stage, rule.kind === 'advice' ? 'advice' : 'FAILED', effort)}\n`)
       this.#draw(failed)

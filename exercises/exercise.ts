@@ -1,6 +1,7 @@
 // What the search needs to know about an exercise. raft/stages.ts and commit/stages.ts define the two that exist.
-import type { Calm } from './simulation/calm.ts'
+
 import type { Cluster, Judge } from './simulation/judge.ts'
+import type { LivenessPhase } from './simulation/liveness-phase.ts'
 import type { Handlers } from './solution/solution.ts'
 
 export interface Exercise<J extends Judge = Judge> {
@@ -20,39 +21,39 @@ export interface Exercise<J extends Judge = Judge> {
 export interface Stage<J extends Judge = Judge> {
   readonly name: string
   readonly runs: number
-  /** How many random steps a run has before its calm end. */
+  /** How many random steps a run has before its liveness phase. */
   readonly steps: number
   /** In place of the sizes of the exercise. */
   readonly size?: number
   /** What the random steps include, besides timers, partitions and lost messages. */
   readonly features: readonly ('requests' | 'late messages' | 'crashes')[]
   /** A run takes one of these in place of the random values. */
-  readonly mixtures?: readonly Partial<Mixture>[]
-  /** The end is what this stage is about: every run has it, and shrinking keeps it. Otherwise every third run has it. */
-  readonly isAboutEnd?: true
-  end?(calm: Calm<J>): void
+  readonly faultProfiles?: readonly Partial<FaultProfile>[]
+  /** Every run has a liveness phase, and shrinking keeps it. Otherwise every third run has it. */
+  readonly alwaysChecksLiveness?: true
+  checkLiveness?(phase: LivenessPhase<J>): void
 }
 
-/** The faults of one run. A number is a probability for each step, unless its comment says otherwise. */
-export interface Mixture {
+/** The faults of one run. A probability is for each step, unless its comment says otherwise. */
+export interface FaultProfile {
   /** The network is partitioned anew. */
-  readonly partition: number
+  readonly partitionProbability: number
   /** A node that has just reached a turning point is cut off. */
-  readonly strike: number
-  /** Before such a strike, the node gets its old messages again. */
-  readonly echo: number
+  readonly isolationProbability: number
+  /** Before it is cut off, the node gets its old messages again. */
+  readonly redeliveryProbability: number
   /** A timer fires although messages are on their way. */
-  readonly earlyTimer: number
-  readonly request: number
+  readonly earlyTimeoutProbability: number
+  readonly requestProbability: number
   /** For each message: it is lost. */
-  readonly lose: number
+  readonly lossProbability: number
   /** A message overtakes others. */
-  readonly reorder: number
+  readonly reorderProbability: number
   /** Any earlier message arrives. */
-  readonly stale: number
+  readonly staleMessageProbability: number
   /** For each message: it arrives twice in a row. */
-  readonly duplicate: number
-  readonly crash: number
+  readonly duplicateProbability: number
+  readonly crashProbability: number
   /** How many nodes time out. With two, the same node leads again and again, and meets its own past. */
   readonly rivals: number
   /** Messages between the rivals are lost. */

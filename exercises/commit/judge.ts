@@ -3,7 +3,7 @@ import type { Cluster, Judge } from '../simulation/judge.ts'
 import type { Node } from '../simulation/node.ts'
 import type { Random } from '../simulation/random.ts'
 import type { Request } from '../simulation/step.ts'
-import { Accident } from '../solution/accident.ts'
+import { UsageError } from '../solution/usage-error.ts'
 import { AGREEMENT, DURABILITY, UNANIMITY } from './rules.ts'
 
 export const COORDINATOR = 'C'
@@ -132,5 +132,5 @@ function checkedOutcome(outcome: unknown): Outcome {
   if (outcome === 'commit' || outcome === 'abort') return outcome
   const sentence = `The outcome of io.decide must be 'commit' or 'abort', not ${shown(outcome)}.`
   const isMisspelled = typeof outcome === 'string' && /commit|abort/i.test(outcome)
-  throw isMisspelled ? new Accident(sentence) : new Error(sentence)
+  throw isMisspelled ? new UsageError(sentence) : new Error(sentence)
 }

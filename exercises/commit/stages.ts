@@ -1,14 +1,14 @@
-import type { Exercise, Mixture } from '../exercise.ts'
+import type { Exercise, FaultProfile } from '../exercise.ts'
 import { COORDINATOR, CommitJudge } from './judge.ts'
 import { finishes, outlastsPartition } from './progress.ts'
 
 /** All goes well until the first node decides. The others are then in doubt. */
-const UNTIL_DECISION: Partial<Mixture> = {
-  request: 0.25,
-  partition: 0,
-  earlyTimer: 0,
-  lose: 0,
-  crash: 0,
+const UNTIL_DECISION: Partial<FaultProfile> = {
+  requestProbability: 0.25,
+  partitionProbability: 0,
+  earlyTimeoutProbability: 0,
+  lossProbability: 0,
+  crashProbability: 0,
   endsAtTurningPoint: true,
 }
 
@@ -20,38 +20,51 @@ export const commit: Exercise<CommitJudge> = {
   longestWaitMs: 3_000,
   createJudge: (cluster) => new CommitJudge(cluster),
   stages: [
-    { name: 'all say yes', runs: 5, steps: 0, features: [], isAboutEnd: true, end: finishes },
+    {
+      name: 'all say yes',
+      runs: 5,
+      steps: 0,
+      features: [],
+      alwaysChecksLiveness: true,
+      checkLiveness: finishes,
+    },
     {
       name: 'one says no',
       runs: 5,
       steps: 0,
       features: [],
-      isAboutEnd: true,
-      end: (calm) => finishes(calm, 'P2'),
+      alwaysChecksLiveness: true,
+      checkLiveness: (phase) => finishes(phase, 'P2'),
     },
-    { name: 'lost messages', runs: 500, steps: 30, features: ['requests'], end: finishes },
+    {
+      name: 'lost messages',
+      runs: 500,
+      steps: 30,
+      features: ['requests'],
+      checkLiveness: finishes,
+    },
     {
       name: 'late and doubled messages',
       runs: 1000,
       steps: 40,
       features: ['requests', 'late messages'],
-      end: finishes,
+      checkLiveness: finishes,
     },
     {
       name: 'crashes, also between persist and send',
       runs: 4000,
       steps: 40,
       features: ['requests', 'late messages', 'crashes'],
-      end: finishes,
+      checkLiveness: finishes,
     },
     {
       name: 'one node is cut off for minutes',
       runs: 120,
       steps: 16,
       features: ['requests', 'crashes'],
-      mixtures: [UNTIL_DECISION, { ...UNTIL_DECISION, crash: 0.4 }, {}],
-      isAboutEnd: true,
-      end: outlastsPartition,
+      faultProfiles: [UNTIL_DECISION, { ...UNTIL_DECISION, crashProbability: 0.4 }, {}],
+      alwaysChecksLiveness: true,
+      checkLiveness: outlastsPartition,
     },
   ],
 }

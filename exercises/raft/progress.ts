@@ -1,76 +1,77 @@
 // What a Raft cluster must achieve when the faults have ended.
-import type { Calm } from '../simulation/calm.ts'
+
+import { duration, reach } from '../simulation/goal.ts'
+import type { LivenessPhase } from '../simulation/liveness-phase.ts'
 import type { Node } from '../simulation/node.ts'
-import { duration, reach } from '../simulation/patience.ts'
 import type { RaftJudge } from './judge.ts'
 import { ELECTION_PROGRESS, ELECTION_TIMER, REPLICATION_PROGRESS } from './rules.ts'
 
-type RaftCalm = Calm<RaftJudge>
+type RaftPhase = LivenessPhase<RaftJudge>
 
 /** So many commands may get lost, and so many leaders may fall, without any comment. */
 const FREE_ATTEMPTS = 3
 const MAX_SHORT_TERMS = 20
 
 /** Repairs the network, and then expects the goal. In every other run with faults, the largest minority stays down. */
-export function healed(goal: (calm: RaftCalm) => unknown): (calm: RaftCalm) => void {
-  return (calm) => {
-    const { world, options } = calm
+export function healed(goal: (phase: RaftPhase) => unknown): (phase: RaftPhase) => void {
+  return (phase) => {
+    const { world, options } = phase
     const losesMinority = options.followsFaults && options.seed % 2 === 1
     const down = losesMinority ? world.ids.slice(0, Math.floor((world.ids.length - 1) / 2)) : []
     for (const id of down) world.node(id).condition = 'paused'
     const but = losesMinority
       ? `, but ${down.join(' and ')} ${down.length > 1 ? 'are' : 'is'} off`
       : ''
-    calm.announce('n1', `from here on, the network works${but}`)
-    goal(calm)
+    phase.announce('n1', `from here on, the network works${but}`)
+    goal(phase)
   }
 }
 
-function nodesUp({ world }: RaftCalm): readonly Node[] {
+function nodesUp({ world }: RaftPhase): readonly Node[] {
   return world.nodes.filter(({ condition }) => condition === 'up')
 }
 
 /** The leader whose term is known to all nodes that are up. */
-function leaderOf(calm: RaftCalm): Node | null {
-  const { judge } = calm.world
-  const up = nodesUp(calm)
+function leaderOf(phase: RaftPhase): Node | null {
+  const { judge } = phase.world
+  const up = nodesUp(phase)
   const leader = up.find(({ id }) => judge.stateOf(id).role === 'leader')
   if (leader === undefined) return null
   const { term } = judge.stateOf(leader.id)
   return up.every(({ id }) => judge.stateOf(id).term === term) ? leader : null
 }
 
-export function elects(calm: RaftCalm): Node | null {
-  const isElected = reach(calm, {
+export function elects(phase: RaftPhase): Node | null {
+  const isElected = reach(phase, {
     rule: ELECTION_PROGRESS,
     slowAfterMs: 30_000,
     remedy:
       'Keep the election timeout at 3 s or less, and draw it anew for each election, from a range of T to 2T (§5.2).',
-    isReached: () => leaderOf(calm) !== null,
+    isReached: () => leaderOf(phase) !== null,
     missing: () => 'there is no leader whose term all know',
   })
-  return isElected ? leaderOf(calm) : null
+  return isElected ? leaderOf(phase) : null
 }
 
-export function commits(calm: RaftCalm): boolean {
-  if (elects(calm) === null) return false
-  const { judge } = calm.world
-  const up = nodesUp(calm)
+export function commits(phase: RaftPhase): boolean {
+  if (elects(phase) === null) return false
+  const { judge } = phase.world
+  const up = nodesUp(phase)
   let last = { attempt: 0, name: '', term: 0 }
-  return reach(calm, {
+  return reach(phase, {
     rule: REPLICATION_PROGRESS,
     slowAfterMs: 15_000,
     remedy:
       'When a follower refuses entries, retry at once and not with the next heartbeat, and send many entries in one message (§5.3).',
     // A command may be lost when its leader is deposed.
     retry() {
-      const leader = leaderOf(calm)
+      const leader = leaderOf(phase)
       if (leader === null) return
       const { term } = judge.stateOf(leader.id)
       if (last.attempt >= FREE_ATTEMPTS && term === last.term) return
       const request = judge.newRequest()
       last = { attempt: last.attempt + 1, name: request.name, term }
-      calm.ask(leader, request)
+      phase.ask(leader, request)
     },
     isReached: () =>
       up.every(({ id }) => judge.lastApplied.get(id) === judge.committed.length) &&
@@ -83,39 +84,39 @@ export function commits(calm: RaftCalm): boolean {
 }
 
 /** A leader must outlast several election timeouts. The first election shows how long those are. */
-export function keepsLeader(calm: RaftCalm): void {
-  const { judge } = calm.world
-  let leader = elects(calm)
-  const tenureMs = Math.max(2_000, 5 * calm.now)
+export function keepsLeader(phase: RaftPhase): void {
+  const { judge } = phase.world
+  let leader = elects(phase)
+  const tenureMs = Math.max(2_000, 5 * phase.now)
   for (let attempt = 1; leader !== null; attempt += 1) {
     const { id } = leader
     const { term } = judge.stateOf(id)
-    if (!calm.runUntil(tenureMs, () => judge.stateOf(id).term !== term)) return
+    if (!phase.runUntil(tenureMs, () => judge.stateOf(id).term !== term)) return
     const text = `The network works, but none of ${attempt} leaders in a row lasts for ${duration(tenureMs)}.`
-    if (attempt === MAX_SHORT_TERMS) return calm.world.fail(ELECTION_PROGRESS, text)
+    if (attempt === MAX_SHORT_TERMS) return phase.world.fail(ELECTION_PROGRESS, text)
     if (attempt === FREE_ATTEMPTS) {
-      calm.advice ??= `${text} Send heartbeats well within the shortest election timeout (§5.6).`
+      phase.advice ??= `${text} Send heartbeats well within the shortest election timeout (§5.6).`
     }
-    leader = elects(calm)
+    leader = elects(phase)
   }
 }
 
 /** An outdated node keeps sending. If its messages reset the election timers of the others, nobody is elected. */
-export function electsDespiteOutdatedNode(calm: RaftCalm): void {
-  calm.announce('n1', 'the network works')
-  const outdated = elects(calm)
+export function electsDespiteOutdatedNode(phase: RaftPhase): void {
+  phase.announce('n1', 'the network works')
+  const outdated = elects(phase)
   if (outdated === null) return
-  const limitMs = Math.max(15_000, 50 * calm.now)
+  const limitMs = Math.max(15_000, 50 * phase.now)
   outdated.condition = 'paused'
-  calm.announce(outdated.id, 'is paused, and misses a term and a command')
-  const successor = commits(calm) ? elects(calm) : null
+  phase.announce(outdated.id, 'is paused, and misses a term and a command')
+  const successor = commits(phase) ? elects(phase) : null
   if (successor === null) return
   successor.condition = 'paused'
-  const isDeaf = calm.world.ids.length > 3
+  const isDeaf = phase.world.ids.length > 3
   outdated.condition = isDeaf ? 'deaf' : 'up'
   if (!isDeaf) outdated.random = { next: () => 0 }
   const handicap = isDeaf ? 'hears nothing' : 'Math.random() always gives it 0'
-  calm.announce(outdated.id, `is back, but ${handicap}; the leader ${successor.id} is off`)
-  if (calm.runUntil(limitMs, () => leaderOf(calm) !== null)) return
-  calm.world.fail(ELECTION_TIMER, `After ${duration(limitMs)}, there is no new leader.`)
+  phase.announce(outdated.id, `is back, but ${handicap}; the leader ${successor.id} is off`)
+  if (phase.runUntil(limitMs, () => leaderOf(phase) !== null)) return
+  phase.world.fail(ELECTION_TIMER, `After ${duration(limitMs)}, there is no new leader.`)
 }

@@ -1,27 +1,26 @@
-import type { Exercise, Mixture } from '../exercise.ts'
+import type { Exercise, FaultProfile } from '../exercise.ts'
 import { RaftJudge } from './judge.ts'
 import { commits, elects, electsDespiteOutdatedNode, healed, keepsLeader } from './progress.ts'
 
 /** Two nodes take the leadership from each other again and again, as in Figure 8. */
-const RIVALS: Partial<Mixture> = {
+const RIVALS: Partial<FaultProfile> = {
   rivals: 2,
-  strike: 0.7,
-  partition: 0.02,
-  earlyTimer: 0.01,
-  lose: 0,
-  stale: 0,
-  echo: 0.8,
+  isolationProbability: 0.7,
+  partitionProbability: 0.02,
+  earlyTimeoutProbability: 0.01,
+  lossProbability: 0,
+  staleMessageProbability: 0,
+  redeliveryProbability: 0.8,
 }
-/** Elections overlap. */
-const HASTY: Partial<Mixture> = {
+const OVERLAPPING_ELECTIONS: Partial<FaultProfile> = {
   rivals: 2,
-  strike: 0,
-  partition: 0,
-  earlyTimer: 0.2,
-  reorder: 1,
-  stale: 0,
-  duplicate: 0,
-  crash: 0.5,
+  isolationProbability: 0,
+  partitionProbability: 0,
+  earlyTimeoutProbability: 0.2,
+  reorderProbability: 1,
+  staleMessageProbability: 0,
+  duplicateProbability: 0,
+  crashProbability: 0.5,
 }
 
 export const raft: Exercise<RaftJudge> = {
@@ -37,38 +36,41 @@ export const raft: Exercise<RaftJudge> = {
       runs: 10,
       steps: 0,
       features: [],
-      isAboutEnd: true,
-      end: healed(keepsLeader),
+      alwaysChecksLiveness: true,
+      checkLiveness: healed(keepsLeader),
     },
     {
       name: 'elections with lost, late and doubled messages',
       runs: 500,
       steps: 60,
       features: ['late messages'],
-      mixtures: [{}, { ...HASTY, rivals: 5, duplicate: 0.8, crash: 0 }],
-      end: healed(elects),
+      faultProfiles: [
+        {},
+        { ...OVERLAPPING_ELECTIONS, rivals: 5, duplicateProbability: 0.8, crashProbability: 0 },
+      ],
+      checkLiveness: healed(elects),
     },
     {
       name: 'replicate a command',
       runs: 10,
       steps: 0,
       features: [],
-      isAboutEnd: true,
-      end: healed(commits),
+      alwaysChecksLiveness: true,
+      checkLiveness: healed(commits),
     },
     {
       name: 'partitions and lost messages',
       runs: 1000,
       steps: 120,
       features: ['requests'],
-      end: healed(commits),
+      checkLiveness: healed(commits),
     },
     {
       name: 'late and doubled messages',
       runs: 1000,
       steps: 120,
       features: ['requests', 'late messages'],
-      end: healed(commits),
+      checkLiveness: healed(commits),
     },
     {
       name: 'five nodes, two rivals',
@@ -76,8 +78,8 @@ export const raft: Exercise<RaftJudge> = {
       steps: 150,
       size: 5,
       features: ['requests', 'late messages'],
-      mixtures: [RIVALS],
-      end: healed(commits),
+      faultProfiles: [RIVALS],
+      checkLiveness: healed(commits),
     },
     {
       name: 'crashes in elections',
@@ -85,18 +87,23 @@ export const raft: Exercise<RaftJudge> = {
       steps: 25,
       size: 3,
       features: ['late messages', 'crashes'],
-      mixtures: [
-        { ...HASTY, rivals: 3, stale: 0.1 },
-        { ...HASTY, keepsRivalsApart: true, earlyTimer: 0.1, lose: 0 },
+      faultProfiles: [
+        { ...OVERLAPPING_ELECTIONS, rivals: 3, staleMessageProbability: 0.1 },
+        {
+          ...OVERLAPPING_ELECTIONS,
+          keepsRivalsApart: true,
+          earlyTimeoutProbability: 0.1,
+          lossProbability: 0,
+        },
       ],
-      end: healed(elects),
+      checkLiveness: healed(elects),
     },
     {
       name: 'crashes, also between persist and send',
       runs: 1000,
       steps: 80,
       features: ['requests', 'late messages', 'crashes'],
-      end: healed(commits),
+      checkLiveness: healed(commits),
     },
     // Only safety is checked here: a solution that is made for odd sizes may ask too much of four nodes.
     {
@@ -105,7 +112,7 @@ export const raft: Exercise<RaftJudge> = {
       steps: 50,
       size: 4,
       features: ['requests', 'late messages'],
-      mixtures: [{}, { ...HASTY, crash: 0 }],
+      faultProfiles: [{}, { ...OVERLAPPING_ELECTIONS, crashProbability: 0 }],
     },
     {
       name: 'one node is cut off for minutes',
@@ -113,10 +120,10 @@ export const raft: Exercise<RaftJudge> = {
       steps: 40,
       size: 3,
       features: ['requests'],
-      isAboutEnd: true,
-      end(calm) {
-        calm.cutOff(2)
-        healed(commits)(calm)
+      alwaysChecksLiveness: true,
+      checkLiveness(phase) {
+        phase.cutOff(2)
+        healed(commits)(phase)
       },
     },
     {
@@ -124,8 +131,8 @@ export const raft: Exercise<RaftJudge> = {
       runs: 40,
       steps: 0,
       features: [],
-      isAboutEnd: true,
-      end: electsDespiteOutdatedNode,
+      alwaysChecksLiveness: true,
+      checkLiveness: electsDespiteOutdatedNode,
     },
   ],
 }

@@ -1,5 +1,5 @@
 import { shown } from '../simulation/io.ts'
-import { Accident } from '../solution/accident.ts'
+import { UsageError } from '../solution/usage-error.ts'
 
 const ROLES = ['follower', 'candidate', 'leader'] as const
 const MAX_SHOWN_ENTRIES = 20
@@ -14,11 +14,11 @@ export interface State {
 /** A wrong role is a slip. A wrong term or log can come from a mistake in the protocol, so its run is shown. */
 export function checkedState(value: unknown): State {
   if (typeof value !== 'object' || value === null) {
-    throw new Accident(`state() must return { role, term, log }, not ${shown(value)}.`)
+    throw new UsageError(`state() must return { role, term, log }, not ${shown(value)}.`)
   }
   const { role, term, log } = value as State
   if (!ROLES.includes(role)) {
-    throw new Accident(
+    throw new UsageError(
       `The role of state() must be 'follower', 'candidate' or 'leader', not ${shown(role)}.`,
     )
   }

@@ -1,12 +1,12 @@
 import type { Exercise, Stage } from '../exercise.ts'
-import { Accident } from '../solution/accident.ts'
 import type { Solution } from '../solution/solution.ts'
+import { UsageError } from '../solution/usage-error.ts'
 import { explore } from './explore.ts'
 import { type Run, replay, type Setup } from './run.ts'
 import { shrink } from './shrink.ts'
 
 /** So many failing runs are shrunk, and the shortest is shown. A lack of progress takes longer to establish. */
-const CANDIDATES = { safety: 4, progress: 2, advice: 1, accident: 1 }
+const CANDIDATES = { safety: 4, progress: 2, advice: 1, usageError: 1 }
 const RUNS_OF_A_SEED = 1_000_000
 
 interface Search {
@@ -40,9 +40,9 @@ function checkStage(search: Search, stage: Stage): StageResult {
   for (let number = 0; number < stage.runs * search.effort; number += 1) {
     const run = explore(setupOf(search, stage, number))
     const kind = run.world.failure?.rule.kind
-    if (kind === 'accident') return { stage, failed: traced(run), advice }
+    if (kind === 'usageError') return { stage, failed: traced(run), advice }
     if (kind === undefined) {
-      advice ??= run.calm?.advice ?? null
+      advice ??= run.livenessPhase?.advice ?? null
       continue
     }
     found.push(run)
@@ -59,20 +59,20 @@ function setupOf({ exercise, solution, seed }: Search, stage: Stage, number: num
     stage,
     size: stage.size ?? exercise.sizes[number % exercise.sizes.length] ?? 0,
     seed: seed * RUNS_OF_A_SEED + number,
-    end: stage.isAboutEnd || number % 3 === 0 ? 'patient' : 'none',
+    liveness: stage.alwaysChecksLiveness || number % 3 === 0 ? 'full' : 'none',
   }
 }
 
-/** A run that fails before its calm end is easier to read than one that fails in it. */
+/** A run that fails before its liveness phase is easier to read than one that fails in it. */
 function byLength(a: Run, b: Run): number {
-  const byEnd = Number(a.calm !== null) - Number(b.calm !== null)
-  return byEnd || a.steps.length - b.steps.length || a.world.work - b.world.work
+  const byPhase = Number(a.livenessPhase !== null) - Number(b.livenessPhase !== null)
+  return byPhase || a.steps.length - b.steps.length || a.world.work - b.world.work
 }
 
 function traced({ setup, steps, world }: Run): Run {
   const again = replay(setup, steps, { isTraced: true })
   if (again.world.failure?.rule === world.failure?.rule) return again
-  throw new Accident(
+  throw new UsageError(
     'A run that failed ends differently the second time: take chance and time only from Math.random() and Date, and keep nothing in globalThis.',
   )
 }

@@ -1,5 +1,5 @@
 // A run as one word for `--replay`, such as `2-3-17-0.w0.d1-1-0+2`. Dots divide its parts.
-// The first part has the stage, the size, the seed, and 1 if the calm end follows. Each other part is a step: the first
+// The first part has the stage, the size, the seed, and 1 if the liveness phase follows. Each other part is a step: the first
 // letter of its kind, the place of its node, its message or request, and after `+` the effects before a crash.
 import type { Exercise } from '../exercise.ts'
 import type { Action, Step } from '../simulation/step.ts'
@@ -11,8 +11,8 @@ const STEP = /^(?:[wc]\d|d\d-\d{1,4}-\d{1,4}|a\d-\w{1,8}(?:-\w\d)?)(?:\+\d)?$/
 
 /** The run must have a trace. */
 export function writeReplayCode({ setup, steps, arrived, world }: Run): string {
-  const { exercise, stage, size, seed, end } = setup
-  const sent = world.trace?.flatMap((moment) => moment.sent) ?? []
+  const { exercise, stage, size, seed, liveness } = setup
+  const sent = world.trace?.flatMap((entry) => entry.sent) ?? []
   const parts = steps.map(({ node, action, crashAfter }, at) => {
     const words: unknown[] = [`${action.kind[0]}${exercise.ids.indexOf(node)}`]
     const message = arrived[at]
@@ -24,7 +24,7 @@ export function writeReplayCode({ setup, steps, arrived, world }: Run): string {
     const part = words.filter((word) => word !== null).join('-')
     return crashAfter === null ? part : `${part}+${crashAfter}`
   })
-  const head = [exercise.stages.indexOf(stage) + 1, size, seed, end === 'none' ? 0 : 1]
+  const head = [exercise.stages.indexOf(stage) + 1, size, seed, liveness === 'none' ? 0 : 1]
   return [head.join('-'), ...parts].join('.')
 }
 
@@ -35,7 +35,7 @@ export function readReplayCode(
   solution: Solution,
 ): { setup: Setup; steps: readonly Step[] } | null {
   const [head = '', ...parts] = code.split('.')
-  const [, number = 0, size = 0, seed = 0, hasEnd] = SETUP.exec(head)?.map(Number) ?? []
+  const [, number = 0, size = 0, seed = 0, hasLiveness] = SETUP.exec(head)?.map(Number) ?? []
   const stage = exercise.stages[number - 1]
   if (stage === undefined || size > exercise.ids.length) return null
   const steps: Step[] = []
@@ -46,8 +46,8 @@ export function readReplayCode(
     const crashAfter = effects === undefined ? null : Number(effects)
     steps.push({ id: steps.length + 1, node, action: actionOf(action), crashAfter })
   }
-  const end = hasEnd === 1 ? 'patient' : 'none'
-  return { setup: { exercise, solution, stage, size, seed, end }, steps }
+  const liveness = hasLiveness === 1 ? 'full' : 'none'
+  return { setup: { exercise, solution, stage, size, seed, liveness }, steps }
 }
 
 function actionOf(text: string): Action {

@@ -1,5 +1,5 @@
 import type { Exercise, Stage } from '../exercise.ts'
-import { Calm } from '../simulation/calm.ts'
+import { LivenessPhase } from '../simulation/liveness-phase.ts'
 import { findMessage, type Message, type Step } from '../simulation/step.ts'
 import { World } from '../simulation/world.ts'
 import type { Solution } from '../solution/solution.ts'
@@ -11,11 +11,11 @@ export interface Setup {
   readonly stage: Stage
   readonly size: number
   readonly seed: number
-  /** Whether the calm end of the stage follows the steps, and how long it waits for progress. */
-  readonly end: 'none' | 'patient' | 'impatient'
+  /** Whether the liveness phase of the stage follows the steps, and with which timeout. */
+  readonly liveness: 'none' | 'full' | 'short'
 }
 
-/** One run: first its steps, then its calm end. */
+/** One run: first its steps, then its liveness phase. */
 export class Run {
   readonly setup: Setup
   readonly world: World
@@ -23,8 +23,8 @@ export class Run {
   readonly steps: Step[] = []
   /** The message that arrived in each of those steps. */
   readonly arrived: (Message | null)[] = []
-  /** Null unless the run has come to its calm end. */
-  calm: Calm | null = null
+  /** Null unless the run has come to its liveness phase. */
+  livenessPhase: LivenessPhase | null = null
 
   constructor(setup: Setup, isTraced = false) {
     const { exercise, solution, size, seed } = setup
@@ -50,11 +50,16 @@ export class Run {
   }
 
   finish(): this {
-    const { stage, seed, end } = this.setup
-    if (this.world.failure !== null || end === 'none' || stage.end === undefined) return this
+    const { stage, seed, liveness } = this.setup
+    if (this.world.failure !== null || liveness === 'none' || stage.checkLiveness === undefined)
+      return this
     const followsFaults = this.steps.length > 0
-    this.calm = new Calm(this.world, { seed, followsFaults, isPatient: end === 'patient' })
-    stage.end(this.calm)
+    this.livenessPhase = new LivenessPhase(this.world, {
+      seed,
+      followsFaults,
+      hasFullTimeout: liveness === 'full',
+    })
+    stage.checkLiveness(this.livenessPhase)
     return this
   }
 

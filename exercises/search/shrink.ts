@@ -8,16 +8,19 @@ const MAX_WORK = 250_000
 const SMALLEST_CLUSTER = 3
 
 export function shrink(found: Run): Run {
-  const { setup, steps, calm, world } = found
+  const { setup, steps, livenessPhase, world } = found
   const rule = world.failure?.rule
   const breaksRule = (run: Run) => run.world.failure?.rule === rule
   if (rule?.kind === 'progress') {
-    // Patience is costly, so it is used only to confirm that the shorter run is stuck, and not just slow.
-    const shorter = new Shrinker(found, { ...setup, end: 'impatient' }).shrink()
-    const confirmed = replay({ ...shorter.setup, end: 'patient' }, shorter.steps)
+    // The full timeout is costly, so it is used only to confirm that the shorter run is stuck, and not just slow.
+    const shorter = new Shrinker(found, { ...setup, liveness: 'short' }).shrink()
+    const confirmed = replay({ ...shorter.setup, liveness: 'full' }, shorter.steps)
     if (breaksRule(confirmed)) return confirmed
-  } else if (calm === null || !setup.stage.isAboutEnd) {
-    const inSteps = replay({ ...setup, end: 'none' }, [...steps, ...(calm?.steps ?? [])])
+  } else if (livenessPhase === null || !setup.stage.alwaysChecksLiveness) {
+    const inSteps = replay({ ...setup, liveness: 'none' }, [
+      ...steps,
+      ...(livenessPhase?.steps ?? []),
+    ])
     if (breaksRule(inSteps)) return new Shrinker(inSteps).shrink()
   }
   return new Shrinker(found).shrink()
@@ -90,7 +93,7 @@ class Shrinker {
     this.#replaysLeft -= 1
     this.#workLeft -= run.world.work
     // An endless loop can take seconds each time.
-    if (rule?.kind === 'accident') this.#replaysLeft = 0
+    if (rule?.kind === 'usageError') this.#replaysLeft = 0
     if (rule !== this.#best.world.failure?.rule) return
     this.#best = run
     this.#setup = setup

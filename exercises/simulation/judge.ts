@@ -5,7 +5,7 @@ import type { Request } from './step.ts'
 export interface Rule {
   readonly name: string
   /** `safety`: something bad has happened. `progress`: something good does not happen. `advice` fails no solution. */
-  readonly kind: 'safety' | 'progress' | 'advice' | 'accident'
+  readonly kind: 'safety' | 'progress' | 'advice' | 'usageError'
   /** One sentence, with its section of the paper. */
   readonly explanation: string
   /** The id of a lesson of the lab. */

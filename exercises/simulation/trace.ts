@@ -14,7 +14,7 @@ export type Cause =
   | { readonly kind: 'notice'; readonly text: string }
 
 /** What one node did in one step. Only a run that will be drawn records these. */
-export class Moment {
+export class TraceEntry {
   readonly node: string
   readonly cause: Cause
   /** Its calls of `io`, except for messages and timers. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
-import { Accident } from '../solution/accident.ts'
 import type { Host } from '../solution/globals.ts'
 import type { Solution } from '../solution/solution.ts'
+import { UsageError } from '../solution/usage-error.ts'
 import { ioOf } from './io.ts'
 import type { Cluster, Failure, Judge, Rule } from './judge.ts'
 import { Node } from './node.ts'
 import type { Message, Request } from './step.ts'
 import { failureOf } from './thrown.ts'
-import { type Cause, Moment } from './trace.ts'
+import { type Cause, TraceEntry } from './trace.ts'
 
 const MAX_EFFECTS = 5_000
 const BYTES_PER_WORK = 100
@@ -27,7 +27,7 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
   readonly judge: J
   /** What the nodes have sent, in order. */
   readonly messages: Message[] = []
-  readonly trace: Moment[] | null
+  readonly trace: TraceEntry[] | null
   failure: Failure | null = null
   /** The cost of this run, which is the same on every machine. Each handler counts 1, and large disks count extra. */
   work = 0
@@ -38,7 +38,7 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
 
   readonly #solution: Solution
   #active: Node
-  #moment: Moment | null = null
+  #entry: TraceEntry | null = null
   #effects = 0
   #crashAfter: number | null = null
   /** The first call that the crash in this step has prevented. */
@@ -79,7 +79,7 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
       do {
         const name = node.takeTimer()
         if (name === null) return
-        if (this.#moment !== null) this.#moment.timer = name
+        if (this.#entry !== null) this.#entry.timer = name
         this.#effects = 0
         node.handlers?.onTimer(name)
       } while (!this.hasActed && node.clock < end && this.failure === null)
@@ -103,12 +103,12 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
   /** After a crash in its middle, the handler still runs to its end, but without any effect. */
   #run(node: Node, cause: Cause, crashAfter: number | null, handler: () => void): void {
     if (this.failure !== null) return
-    const moment = this.trace === null ? null : new Moment(node.id, cause)
-    const stateBefore = moment === null ? undefined : this.judge.describe?.(node)
+    const entry = this.trace === null ? null : new TraceEntry(node.id, cause)
+    const stateBefore = entry === null ? undefined : this.judge.describe?.(node)
     this.work += 1
     this.hasActed = false
     this.#active = node
-    this.#moment = moment
+    this.#entry = entry
     this.#effects = 0
     this.#crashAfter = crashAfter
     this.#missedCall = null
@@ -118,10 +118,10 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
     } catch (error) {
       this.failure ??= failureOf(error, node.id, cause.kind === 'start')
     }
-    if (moment !== null) {
+    if (entry !== null) {
       const state = this.judge.describe?.(node)
-      if (state !== stateBefore && cause.kind !== 'start') moment.newState = state ?? null
-      if (!moment.isIdle || this.failure !== null) this.trace?.push(moment)
+      if (state !== stateBefore && cause.kind !== 'start') entry.newState = state ?? null
+      if (!entry.isIdle || this.failure !== null) this.trace?.push(entry)
     }
     if (crashAfter !== null) this.restart(node)
   }
@@ -134,7 +134,7 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
     const message = { from, to, type, json, sentBy: this.stepId, arrivals: 0, isLost: false }
     this.hasActed = true
     this.messages.push(message)
-    this.#moment?.sent.push(message)
+    this.#entry?.sent.push(message)
   }
 
   persist(json: string): void {
@@ -146,13 +146,13 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
 
   setTimer(name: string, ms: number): void {
     this.#active.setTimer(name, ms)
-    if (this.#moment?.timersSet.includes(name) === false) this.#moment.timersSet.push(name)
+    if (this.#entry?.timersSet.includes(name) === false) this.#entry.timersSet.push(name)
   }
 
   effect(call: string): boolean {
     if (!this.#survives(call)) return false
     this.hasActed = true
-    this.#moment?.calls.push(call)
+    this.#entry?.calls.push(call)
     return true
   }
 
@@ -160,7 +160,7 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
     this.#effects += 1
     if (this.#effects > MAX_EFFECTS) {
       const sentence = `One handler calls io more than ${MAX_EFFECTS} times, as in an endless loop.`
-      this.stop(new Accident(sentence))
+      this.stop(new UsageError(sentence))
     }
     if (this.#crashAfter === null || this.#effects <= this.#crashAfter) return true
     this.hasActed = true
@@ -177,7 +177,7 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
   }
 
   print(values: readonly unknown[]): void {
-    if (this.#missedCall === null) this.#moment?.print(values)
+    if (this.#missedCall === null) this.#entry?.print(values)
   }
 
   // How a run ends.
@@ -186,9 +186,9 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
     this.failure ??= { rule, text }
   }
 
-  /** The accident replaces a rule that this handler has broken, because it is the likely cause. */
-  stop(accident: Accident): never {
-    this.failure = failureOf(accident, this.#active.id, false)
-    throw accident
+  /** The usage error replaces a rule that this handler has broken, because it is the likely cause. */
+  stop(usageError: UsageError): never {
+    this.failure = failureOf(usageError, this.#active.id, false)
+    throw usageError
   }
 }

@@ -1,7 +1,8 @@
 // The globals that the learner's file gets in place of the real ones. They make runs repeatable. They are no sandbox.
-import { Accident } from './accident.ts'
+
 import { LoopWatch } from './loop-watch.ts'
 import { NO_IMPORTS, NO_WAITING } from './syntax.ts'
+import { UsageError } from './usage-error.ts'
 
 const NO_TIMERS = 'Time is simulated here, so use io.setTimer(name, ms) and io.clearTimer(name).'
 const NO_EXIT = 'All nodes share one process, so throw an error instead of ending it.'
@@ -12,14 +13,14 @@ export interface Host {
   random(): number
   print(values: readonly unknown[]): void
   /** Ends the run, even if the learner's code catches what this throws. */
-  stop(accident: Accident): never
+  stop(usageError: UsageError): never
 }
 
 export function globalsOf(host: () => Host): Readonly<Record<string, unknown>> {
   const now = () => host().now()
-  const stop = (accident: Accident) => host().stop(accident)
+  const stop = (usageError: UsageError) => host().stop(usageError)
   const refused = (reason: string) => {
-    const refuse = () => stop(new Accident(reason))
+    const refuse = () => stop(new UsageError(reason))
     return new Proxy(class {}, { apply: refuse, construct: refuse, get: refuse })
   }
   return {

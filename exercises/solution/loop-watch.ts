@@ -1,5 +1,5 @@
 import { getHeapStatistics } from 'node:v8'
-import { Accident } from './accident.ts'
+import { UsageError } from './usage-error.ts'
 
 const MAX_TURNS = 10_000_000
 /** CPU time, so that neither a busy machine nor a breakpoint counts. */
@@ -11,12 +11,12 @@ const FREE_TURNS = 8
 /** Watches one execution of one loop, and stops it when it has taken too many turns, or too much time or memory. */
 export class LoopWatch {
   readonly #line: number
-  readonly #stop: (accident: Accident) => never
+  readonly #stop: (usageError: UsageError) => never
   #turns = 0
   #measuredAt = 0
   #first: Usage | null = null
 
-  constructor(line: number, stop: (accident: Accident) => never) {
+  constructor(line: number, stop: (usageError: UsageError) => never) {
     this.#line = line
     this.#stop = stop
   }
@@ -24,7 +24,7 @@ export class LoopWatch {
   turn(): void {
     this.#turns += 1
     if (this.#turns > MAX_TURNS || (this.#turns > FREE_TURNS && this.#hasUsedTooMuch())) {
-      this.#stop(new Accident('This is an endless loop: the handler never returns.', this.#line))
+      this.#stop(new UsageError('This is an endless loop: the handler never returns.', this.#line))
     }
   }
 

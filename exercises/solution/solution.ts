@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { compileFunction } from 'node:vm'
-import { Accident } from './accident.ts'
 import { globalsOf, type Host } from './globals.ts'
 import { toFunctionBody } from './syntax.ts'
+import { UsageError } from './usage-error.ts'
 
 /** The functions of a running node. Each exercise needs only some of them. */
 export interface Handlers {
@@ -33,7 +33,7 @@ export class Solution {
       this.#body = withGlobals(...Object.values(globals))
     } catch (error) {
       const { message, stack } = error as SyntaxError
-      throw Object.assign(new Accident(`Syntax error: ${message}.`), { stack })
+      throw Object.assign(new UsageError(`Syntax error: ${message}.`), { stack })
     }
   }
 
@@ -46,7 +46,7 @@ export class Solution {
     const handlers: Partial<Record<keyof Handlers, unknown>> = {}
     for (const name of this.#needed) {
       const owner = owners.find((each) => typeof each?.[name] === 'function')
-      if (owner === undefined) throw new Accident(`This exercise needs a function ${name}.`)
+      if (owner === undefined) throw new UsageError(`This exercise needs a function ${name}.`)
       handlers[name] = owner[name]?.bind(owner)
     }
     return handlers as Handlers

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { commit } from '../commit/stages.ts'
 import { World } from '../simulation/world.ts'
-import { linesOf } from './accident.ts'
 import { Solution } from './solution.ts'
+import { linesOf } from './usage-error.ts'
 
 /** Starts one node, and fires a timer after 1.5 s. Returns what the node prints, or the line and text of its error. */
 function outcomeOf(source: string, path = '/my files (1)/mine.ts'): string {

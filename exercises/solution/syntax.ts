@@ -2,7 +2,7 @@
 import { type AnyNode, getLineInfo, type Node, parse } from 'acorn'
 import { full, fullAncestor } from 'acorn-walk'
 import { transform } from 'sucrase'
-import { Accident } from './accident.ts'
+import { UsageError } from './usage-error.ts'
 
 export const NO_WAITING =
   'A handler runs to its end at once, so it cannot use async, await or promises: continue in onMessage or onTimer.'
@@ -18,7 +18,7 @@ export function toFunctionBody(source: string, path: string): string {
   const { code, tree } = parsed(source.replace(/^\ufeff?#!.*/, ''), path)
   full(tree, (node) => {
     const reason = whyRefused(node)
-    if (reason !== null) throw new Accident(reason, getLineInfo(code, node.start).line)
+    if (reason !== null) throw new UsageError(reason, getLineInfo(code, node.start).line)
   })
   return withWatchedLoops(code, tree)
 }
@@ -35,7 +35,7 @@ function parsed(source: string, path: string): { code: string; tree: Node } {
     const { message, loc } = error as Error & { readonly loc?: { readonly line: number } }
     const problem = message.replace(/\.? \(\d+:\d+\)$/, '')
     const sentence = problem.includes("'await'") ? NO_WAITING : `Syntax error: ${problem}.`
-    throw new Accident(sentence, loc?.line)
+    throw new UsageError(sentence, loc?.line)
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Row, Sequence } from '../../common/sequence/sequence.ts'
 import type { Run } from '../search/run.ts'
+import { duration } from '../simulation/goal.ts'
 import type { Node } from '../simulation/node.ts'
-import { duration } from '../simulation/patience.ts'
 import { rowsOf } from './rows.ts'
 
 /** So many rows of the wait for progress are drawn at its beginning, and as many at its end. */

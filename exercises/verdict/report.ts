@@ -6,7 +6,7 @@ import { printable, wrap } from '../../common/sequence/words.ts'
 import type { Exercise, Stage } from '../exercise.ts'
 import { writeReplayCode } from '../search/replay-code.ts'
 import type { Run } from '../search/run.ts'
-import { linesOf } from '../solution/accident.ts'
+import { linesOf } from '../solution/usage-error.ts'
 
 const LAB = pathToFileURL(join(import.meta.dirname, '../../web/lab/lab.html'))
 const MAX_STACK_LINES = 3
@@ -52,7 +52,7 @@ export class Report {
     return lines.join('\n')
   }
 
-  accident(sentence: string, error: unknown): string {
+  usageError(sentence: string, error: unknown): string {
     const { file, path } = this.#options
     const [line] = linesOf(error, path)
     return printable(`${file}${line === undefined ? '' : `:${line}`}: ${sentence}`)

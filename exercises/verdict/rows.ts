@@ -1,20 +1,20 @@
 // Turns a trace into the rows of a sequence diagram. The `time` of a row is the number of its step.
 import type { Row, Tone } from '../../common/sequence/sequence.ts'
 import type { Message } from '../simulation/step.ts'
-import type { Cause, Moment } from '../simulation/trace.ts'
+import type { Cause, TraceEntry } from '../simulation/trace.ts'
 import { withRepeatsCounted } from './repeats.ts'
 
 const MAX_VALUE_LENGTH = 200
 const MAX_CALLS = 12
 const TONES: Partial<Record<Cause['kind'], Tone>> = { restart: 'fault', notice: 'main' }
 
-export function rowsOf(trace: readonly Moment[], { showsTimers = false }): Row[] {
+export function rowsOf(trace: readonly TraceEntry[], { showsTimers = false }): Row[] {
   const rows: Row[] = []
   const sentIn = new Map<Message, number>()
-  // A run that reaches its calm end fails because of what did not arrive.
+  // A run that reaches its liveness phase fails because of what did not arrive.
   const showsLosses = trace.some(({ cause }) => cause.kind === 'notice')
-  for (const [place, { moment, repeats, varies }] of withRepeatsCounted(trace).entries()) {
-    const { node, cause, sent } = moment
+  for (const [place, { entry, repeats, varies }] of withRepeatsCounted(trace).entries()) {
+    const { node, cause, sent } = entry
     const step = { time: place + 1, count: repeats.length + 1 }
     const similar = varies ? ['or similar'] : []
     if (cause.kind === 'message') {
@@ -23,8 +23,8 @@ export function rowsOf(trace: readonly Moment[], { showsTimers = false }): Row[]
       if (cause.isCopy || origin !== step.time - 1) remarks.push(`sent in step ${origin}`)
       rows.push({ ...arrowOf(cause.message, [...remarks, ...similar]), known: 'both', ...step })
     }
-    const words = wordsOf(moment)
-    if (showsTimers) words.push(...moment.timersSet.map((name) => `sets timer ${name}`))
+    const words = wordsOf(entry)
+    if (showsTimers) words.push(...entry.timersSet.map((name) => `sets timer ${name}`))
     if (words.length > 0) {
       const text = [...words, ...similar].join('; ')
       rows.push({ kind: 'note', lane: node, text, tone: TONES[cause.kind] ?? 'plain', ...step })
@@ -33,7 +33,7 @@ export function rowsOf(trace: readonly Moment[], { showsTimers = false }): Row[]
       if (!message.isLost || message.arrivals > 0) continue
       rows.push({ ...arrowOf(message, []), tone: 'fault', known: 'lost', ...step })
     }
-    for (const each of [moment, ...repeats]) {
+    for (const each of [entry, ...repeats]) {
       for (const message of each.sent) sentIn.set(message, step.time)
     }
   }
@@ -50,15 +50,15 @@ function arrowOf({ from, to, type, json }: Message, remarks: readonly string[]) 
   return { kind: 'arrow', from, to, name: type, fields, isReply, tone: 'plain' } as const
 }
 
-function wordsOf(moment: Moment): string[] {
-  const calls = [...new Set(moment.calls)]
+function wordsOf(entry: TraceEntry): string[] {
+  const calls = [...new Set(entry.calls)]
   if (calls.length > MAX_CALLS) calls.splice(1, calls.length - MAX_CALLS + 1, '…')
-  const prints = moment.prints.map((line) => `“${shortened(line)}”`)
-  const state = moment.newState === null ? null : `now ${moment.newState}`
-  return [causeOf(moment), ...prints, ...calls, state].filter((word) => word !== null)
+  const prints = entry.prints.map((line) => `“${shortened(line)}”`)
+  const state = entry.newState === null ? null : `now ${entry.newState}`
+  return [causeOf(entry), ...prints, ...calls, state].filter((word) => word !== null)
 }
 
-function causeOf({ cause, timer }: Moment): string | null {
+function causeOf({ cause, timer }: TraceEntry): string | null {
   switch (cause.kind) {
     case 'start':
       return 'starts'

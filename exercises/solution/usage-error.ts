@@ -1,5 +1,5 @@
 /** A slip that keeps the file from running, as opposed to a mistake in the protocol. Its message is one sentence. */
-export class Accident extends Error {
+export class UsageError extends Error {
   /** The line of the learner's file. Null: the stack has it, or no line is to blame. */
   readonly line: number | null
 
@@ -11,7 +11,7 @@ export class Accident extends Error {
 
 /** The lines of the learner's file that led to this error, the innermost first. */
 export function linesOf(error: unknown, path: string): readonly number[] {
-  if (error instanceof Accident && error.line !== null) return [error.line]
+  if (error instanceof UsageError && error.line !== null) return [error.line]
   if (!(error instanceof Error)) return []
   const places = (error.stack ?? '').split(`${path}:`).slice(1)
   return [...new Set(places.map((place) => Number.parseInt(place, 10)))]

@@ -1,7 +1,7 @@
 import type { Judge, Rule } from './judge.ts'
 import type { Node } from './node.ts'
 import type { Action, Message, Request, Step } from './step.ts'
-import { Moment } from './trace.ts'
+import { TraceEntry } from './trace.ts'
 import type { World } from './world.ts'
 
 const DELAY_MS = 5
@@ -18,18 +18,18 @@ const FLOOD: Rule = {
   explanation: 'Messages must not multiply, as they do if each reply causes new requests.',
 }
 
-interface CalmOptions {
+interface LivenessOptions {
   readonly seed: number
   /** Whether the run has had random steps. Then the messages that are still on their way are lost. */
   readonly followsFaults: boolean
   /** False: slowness already counts as a lack of progress. That is much cheaper, and serves only for shrinking. */
-  readonly isPatient: boolean
+  readonly hasFullTimeout: boolean
 }
 
 /** The end of a run, without random faults: all clocks run at the same speed, and every message takes 5 ms. */
-export class Calm<J extends Judge = Judge> {
+export class LivenessPhase<J extends Judge = Judge> {
   readonly world: World<J>
-  readonly options: CalmOptions
+  readonly options: LivenessOptions
   /** Its beginning as steps, so that a rule that is broken here can be shrunk like any other. */
   readonly steps: Step[] = []
   /** Milliseconds since it began. */
@@ -40,7 +40,7 @@ export class Calm<J extends Judge = Judge> {
   /** The messages beyond the allowed rate (a leaky bucket). */
   #burst = 0
 
-  constructor(world: World<J>, options: CalmOptions) {
+  constructor(world: World<J>, options: LivenessOptions) {
     this.world = world
     this.options = options
     if (options.followsFaults) {
@@ -52,7 +52,7 @@ export class Calm<J extends Judge = Judge> {
   /** Says in the diagram what the network does from here on. */
   announce(node: string, text: string): void {
     if (this.world.failure !== null) return
-    this.world.trace?.push(new Moment(node, { kind: 'notice', text }))
+    this.world.trace?.push(new TraceEntry(node, { kind: 'notice', text }))
   }
 
   ask(node: Node, request: Request): void {

@@ -1,8 +1,9 @@
 // Tells a slow solution from one that is stuck. In doubt it is slow, because a false accusation is worse than a miss.
-import type { Calm } from './calm.ts'
-import type { Rule } from './judge.ts'
 
-const PATIENCE_MS = 10 * 60_000
+import type { Rule } from './judge.ts'
+import type { LivenessPhase } from './liveness-phase.ts'
+
+const LIVENESS_TIMEOUT_MS = 10 * 60_000
 /** A node that backs off may wait some times as long as it has waited so far. */
 const BACKOFF_FACTOR = 4
 /** The longer wait for such a node is given up after so much work, without a verdict. */
@@ -22,24 +23,24 @@ interface Goal {
 }
 
 /** Lets time pass until the goal is reached. False: it was not, and the run should end. */
-export function reach(calm: Calm, goal: Goal): boolean {
-  const { world } = calm
-  const began = calm.now
+export function reach(phase: LivenessPhase, goal: Goal): boolean {
+  const { world } = phase
+  const began = phase.now
   const age = Math.max(...world.nodes.map((node) => Math.max(node.clock, ...node.timers.values())))
   const endsWithin = (ms: number, isDone = goal.isReached) => {
-    while (calm.now < began + ms) {
+    while (phase.now < began + ms) {
       goal.retry?.()
-      const slice = Math.max(RETRY_MS, Math.floor((calm.now - began) / 4))
-      if (calm.runUntil(Math.min(slice, began + ms - calm.now), isDone)) return true
+      const slice = Math.max(RETRY_MS, Math.floor((phase.now - began) / 4))
+      if (phase.runUntil(Math.min(slice, began + ms - phase.now), isDone)) return true
     }
     return false
   }
-  const complaint = () => `After ${duration(calm.now - began)}, ${goal.missing()}.`
+  const complaint = () => `After ${duration(phase.now - began)}, ${goal.missing()}.`
 
   let hasEnded = endsWithin(goal.slowAfterMs)
-  if (!hasEnded && calm.options.isPatient) {
-    calm.advice ??= `${complaint()} ${goal.remedy}`
-    hasEnded = endsWithin(PATIENCE_MS)
+  if (!hasEnded && phase.options.hasFullTimeout) {
+    phase.advice ??= `${complaint()} ${goal.remedy}`
+    hasEnded = endsWithin(LIVENESS_TIMEOUT_MS)
     const maxWork = world.work + MAX_EXTRA_WORK
     hasEnded ||= endsWithin(BACKOFF_FACTOR * age, () => goal.isReached() || world.work > maxWork)
   }
