@@ -84,6 +84,15 @@ test('an exception is a counter-example with its line', () => {
   assert.match(exercise('2pc throws.js', 1).stdout, /C throws TypeError.* at throws\.js:8\n/s)
 })
 
+test('a file in UTF-16 gets the same verdict as in UTF-8', () => {
+  const source = `\ufeff${sample('2pc-plain', 'voting[tx] = new Set()', "throw 'é'").source}`
+  const utf16 = () => Buffer.from(source, 'utf16le')
+  for (const bytes of [Buffer.from(source), utf16(), utf16().swap16()]) {
+    writeFileSync(join(folder, 'encoded.js'), bytes)
+    assert.match(exercise('2pc encoded.js', 1).stdout, /C throws 'é'/)
+  }
+})
+
 test('a pass says what was tried and that it is no proof, and advice does not fail it', () => {
   write('slow.js', sample('2pc-push', '1000', '60000').source)
   assert.match(

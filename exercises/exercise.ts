@@ -2,6 +2,9 @@
 
 import type { Cluster, Judge } from './simulation/judge.ts'
 import type { LivenessPhase } from './simulation/liveness-phase.ts'
+import type { Random } from './simulation/random.ts'
+import type { Message, Step } from './simulation/step.ts'
+import type { World } from './simulation/world.ts'
 import type { Handlers } from './solution/solution.ts'
 
 export interface Exercise<J extends Judge = Judge> {
@@ -29,9 +32,18 @@ export interface Stage<J extends Judge = Judge> {
   readonly features: readonly ('requests' | 'late messages' | 'crashes')[]
   /** A run takes one of these in place of the random values. */
   readonly faultProfiles?: readonly Partial<FaultProfile>[]
+  /** The last `runs` of the stage follow a script, for a mistake that random steps hardly ever reach. */
+  readonly scenario?: { readonly runs: number; play(run: ScriptedRun<J>, random: Random): void }
   /** Every run has a liveness phase, and shrinking keeps it. Otherwise every third run has it. */
   readonly alwaysChecksLiveness?: true
   checkLiveness?(phase: LivenessPhase<J>): void
+}
+
+/** What a scenario needs of its run. */
+export interface ScriptedRun<J extends Judge = Judge> {
+  readonly world: World<J>
+  readonly steps: readonly Step[]
+  take(step: Step, message: Message | null): void
 }
 
 /** The faults of one run. A probability is for each step, unless its comment says otherwise. */

@@ -8,6 +8,8 @@ import {
   ELECTION_SAFETY,
   LEADER_COMPLETENESS,
   LOG_MATCHING,
+  REPORTED_LOG,
+  REPORTED_TERM,
   STATE_MACHINE_SAFETY,
 } from './rules.ts'
 import { checkedState, describeState, nameOf, type State } from './state.ts'
@@ -31,6 +33,8 @@ interface SeenEntry {
 /** Checks the safety of Raft. It sees only `state()` and the calls of `io.apply`. */
 export class RaftJudge implements Judge {
   turningPoint: string | null = null
+  /** Whether `state()` has ever answered another role than follower. */
+  hasSeenElection = false
   readonly committed: Committed[] = []
   readonly lastApplied = new Map<string, number>()
   readonly #cluster: Cluster
@@ -82,6 +86,7 @@ export class RaftJudge implements Judge {
   inspect({ id, handlers }: Node): void {
     const state = checkedState(handlers?.state())
     this.#states.set(id, state)
+    this.hasSeenElection ||= state.role !== 'follower'
     if (state.role === 'leader') this.#checkElection(id, state)
     this.#checkLogMatching(id, state)
     this.#checkCommitted(id, state)
@@ -96,6 +101,11 @@ export class RaftJudge implements Judge {
     if (first === undefined) {
       this.#leaderOfTerm.set(term, id)
       this.turningPoint = id
+    } else if (first !== id && term === 0) {
+      this.#cluster.fail(
+        REPORTED_TERM,
+        `state() has answered leader in term 0 on both ${first} and ${id}.`,
+      )
     } else if (first !== id) {
       const text = `${first} and ${id} have both become leader of term ${term}.`
       this.#cluster.fail(ELECTION_SAFETY, text)
@@ -122,7 +132,10 @@ export class RaftJudge implements Judge {
     this.committed.forEach(({ command, by, inTerm }, at) => {
       let copies = 0
       for (const state of this.#states.values()) if (state.log[at]?.command === command) copies += 1
-      if (role === 'leader' && term >= inTerm && log[at]?.command !== command) {
+      if (copies === 0 && !this.#wasInAnyLog(command, at)) {
+        const text = `${by} has applied ${command} at index ${at + 1}, but its state() answers ${describeState(this.stateOf(by))}.`
+        this.#cluster.fail(REPORTED_LOG, text)
+      } else if (role === 'leader' && term >= inTerm && log[at]?.command !== command) {
         const text = `${id} leads term ${term} without ${command} at index ${at + 1}, which ${by} has applied.`
         this.#cluster.fail(LEADER_COMPLETENESS, text)
       } else if (copies <= size / 2) {
@@ -130,6 +143,10 @@ export class RaftJudge implements Judge {
         this.#cluster.fail(COMMITMENT, text)
       }
     })
+  }
+
+  #wasInAnyLog(command: unknown, at: number): boolean {
+    return [...(this.#seen[at]?.values() ?? [])].some((seen) => seen.command === command)
   }
 
   #apply({ id, handlers }: Node, index: unknown, command: unknown): void {

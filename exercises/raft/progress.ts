@@ -4,7 +4,7 @@ import { duration, reach } from '../simulation/goal.ts'
 import type { LivenessPhase } from '../simulation/liveness-phase.ts'
 import type { Node } from '../simulation/node.ts'
 import type { RaftJudge } from './judge.ts'
-import { ELECTION_PROGRESS, ELECTION_TIMER, REPLICATION_PROGRESS } from './rules.ts'
+import { ELECTION_PROGRESS, ELECTION_TIMER, REPLICATION_PROGRESS, REPORTED_ROLE } from './rules.ts'
 
 type RaftPhase = LivenessPhase<RaftJudge>
 
@@ -41,14 +41,28 @@ function leaderOf(phase: RaftPhase): Node | null {
   return up.every(({ id }) => judge.stateOf(id).term === term) ? leader : null
 }
 
+/** `follower in term 0 on n1, n2; candidate in term 1 on n3`. */
+function rolesOf(phase: RaftPhase): string {
+  const nodesByRole = new Map<string, string[]>()
+  for (const { id } of nodesUp(phase)) {
+    const { role, term } = phase.world.judge.stateOf(id)
+    const words = `${role} in term ${term}`
+    nodesByRole.set(words, [...(nodesByRole.get(words) ?? []), id])
+  }
+  return [...nodesByRole].map(([words, ids]) => `${words} on ${ids.join(', ')}`).join('; ')
+}
+
 export function elects(phase: RaftPhase): Node | null {
   const isElected = reach(phase, {
-    rule: ELECTION_PROGRESS,
+    get rule() {
+      const hasAnyActed = phase.steps.length > 0
+      return hasAnyActed && !phase.world.judge.hasSeenElection ? REPORTED_ROLE : ELECTION_PROGRESS
+    },
     slowAfterMs: 30_000,
     remedy:
       'Keep the election timeout at 3 s or less, and draw it anew for each election, from a range of T to 2T (§5.2).',
     isReached: () => leaderOf(phase) !== null,
-    missing: () => 'there is no leader whose term all know',
+    missing: () => `there is no leader whose term all know: state() answers ${rolesOf(phase)}`,
   })
   return isElected ? leaderOf(phase) : null
 }
@@ -77,8 +91,11 @@ export function commits(phase: RaftPhase): boolean {
       up.every(({ id }) => judge.lastApplied.get(id) === judge.committed.length) &&
       judge.committed.some(({ command }) => command === last.name),
     missing() {
+      if (judge.committed.length === 0) {
+        return `the client's command ${last.name} is not applied: no node has called io.apply`
+      }
       const indexes = up.map(({ id }) => `${judge.lastApplied.get(id)} on ${id}`).join(', ')
-      return `the client's command ${last.name} is not applied everywhere: the last applied index is ${indexes}`
+      return `the client's command ${last.name} is not applied everywhere: the last index given to io.apply is ${indexes}`
     },
   })
 }

@@ -64,3 +64,29 @@ export const ELECTION_TIMER: Rule = {
     'Reset the election timer only when you start an election, grant a vote or hear from the leader of the current term, or else one node can keep all others from becoming candidates (Figure 2, §5.2).',
   lesson: 'elect',
 }
+
+// These replace a rule above when `state()` is the likelier cause.
+
+export const REPORTED_ROLE: Rule = {
+  name: 'Progress',
+  kind: 'progress',
+  explanation:
+    'The checker sees an election only through state(), which must return the current term and role: candidate while the node asks for votes, and leader when it has won (§5.2).',
+  lesson: 'elect',
+}
+
+export const REPORTED_TERM: Rule = {
+  name: 'Election Safety',
+  kind: 'safety',
+  explanation:
+    'Each election begins a new term, from 1 on (§5.2), and state() must return the current one.',
+  lesson: 'elect',
+}
+
+export const REPORTED_LOG: Rule = {
+  name: 'Commitment',
+  kind: 'safety',
+  explanation:
+    'A node applies only what is in its log (§5.3), and state() must return that log, with the entry of index 1 as log[0].',
+  lesson: 'one-write',
+}

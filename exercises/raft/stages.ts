@@ -1,4 +1,5 @@
 import type { Exercise, FaultProfile } from '../exercise.ts'
+import { holdRepliesAcrossElections } from './held-replies.ts'
 import { RaftJudge } from './judge.ts'
 import { commits, elects, electsDespiteOutdatedNode, healed, keepsLeader } from './progress.ts'
 
@@ -74,11 +75,12 @@ export const raft: Exercise<RaftJudge> = {
     },
     {
       name: 'five nodes, two rivals',
-      runs: 1000,
+      runs: 1040,
       steps: 150,
       size: 5,
       features: ['requests', 'late messages'],
       faultProfiles: [RIVALS],
+      scenario: { runs: 40, play: holdRepliesAcrossElections },
       checkLiveness: healed(commits),
     },
     {

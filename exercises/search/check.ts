@@ -1,8 +1,9 @@
 import type { Exercise, Stage } from '../exercise.ts'
+import { Random } from '../simulation/random.ts'
 import type { Solution } from '../solution/solution.ts'
 import { UsageError } from '../solution/usage-error.ts'
 import { explore } from './explore.ts'
-import { type Run, replay, type Setup } from './run.ts'
+import { Run, replay, type Setup } from './run.ts'
 import { shrink } from './shrink.ts'
 
 /** So many failing runs are shrunk, and the shortest is shown. A lack of progress takes longer to establish. */
@@ -38,7 +39,7 @@ function checkStage(search: Search, stage: Stage): StageResult {
   const found: Run[] = []
   let advice: string | null = null
   for (let number = 0; number < stage.runs * search.effort; number += 1) {
-    const run = explore(setupOf(search, stage, number))
+    const run = runOf(setupOf(search, stage, number), number)
     const kind = run.world.failure?.rule.kind
     if (kind === 'usageError') return { stage, failed: traced(run), advice }
     if (kind === undefined) {
@@ -50,6 +51,14 @@ function checkStage(search: Search, stage: Stage): StageResult {
   }
   const [shortest] = (stage.steps === 0 ? found : found.map(shrink)).sort(byLength)
   return { stage, failed: shortest === undefined ? null : traced(shortest), advice }
+}
+
+function runOf(setup: Setup, number: number): Run {
+  const { runs, scenario } = setup.stage
+  if (scenario === undefined || number % runs < runs - scenario.runs) return explore(setup)
+  const run = new Run(setup)
+  scenario.play(run, new Random(~setup.seed))
+  return run.finish()
 }
 
 function setupOf({ exercise, solution, seed }: Search, stage: Stage, number: number): Setup {

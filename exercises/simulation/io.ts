@@ -3,8 +3,13 @@ import { inspect } from 'node:util'
 import type { Node } from './node.ts'
 
 const MAX_JSON_LENGTH = 10_000_000
+const MAX_NULLED_NUMBERS = 6
+
+type Replacer = (this: unknown, key: string, value: unknown) => unknown
 
 interface Outside {
+  /** Where JSON has turned NaN or an infinity into null, in words. Null: the run is not drawn, so nobody looks. */
+  readonly nulledNumbers: Set<string> | null
   send(to: string, type: string, json: string): void
   persist(json: string): void
   setTimer(name: string, ms: number): void
@@ -18,6 +23,7 @@ export function shown(value: unknown): string {
 
 export function ioOf(node: Node, ids: readonly string[], outside: Outside): object {
   const peers = ids.filter((id) => id !== node.id)
+  const { nulledNumbers } = outside
   return {
     id: node.id,
     peers: [...peers],
@@ -27,9 +33,13 @@ export function ioOf(node: Node, ids: readonly string[], outside: Outside): obje
       if (typeof message?.type !== 'string') {
         throw new Error(`io.send: the type of a message is a string, not ${shown(message?.type)}`)
       }
-      outside.send(to, message.type, toJson(message))
+      const replacer = nulledNumbers && noteNulled(nulledNumbers, `a message ${message.type}`)
+      outside.send(to, message.type, toJson(message, replacer))
     },
-    persist: (value: unknown) => outside.persist(toJson(value ?? null)),
+    persist(value: unknown) {
+      const replacer = nulledNumbers && noteNulled(nulledNumbers, 'a disk')
+      outside.persist(toJson(value ?? null, replacer))
+    },
     setTimer(name: unknown, ms: unknown) {
       if (typeof name !== 'string' || typeof ms !== 'number' || Number.isNaN(ms)) {
         throw new Error(
@@ -44,10 +54,21 @@ export function ioOf(node: Node, ids: readonly string[], outside: Outside): obje
   }
 }
 
-function toJson(value: unknown): string {
+function noteNulled(notes: Set<string>, place: string): Replacer {
+  return function (key, value) {
+    if (typeof value === 'number' && !Number.isFinite(value) && notes.size < MAX_NULLED_NUMBERS) {
+      const field = Array.isArray(this) ? 'an array' : shown(key)
+      notes.add(key === '' ? `${value} as ${place}` : `${value} in ${field} of ${place}`)
+    }
+    return value
+  }
+}
+
+function toJson(value: unknown, replacer: Replacer | null): string {
   const json: string | undefined = JSON.stringify(value)
   if (json === undefined) throw new Error(`${shown(value)} is not JSON`)
   if (json.length > MAX_JSON_LENGTH) throw new Error('A message or a disk holds at most 10 MB')
+  if (replacer !== null && json.includes('null')) JSON.stringify(value, replacer)
   // JSON silently turns a Set or a Map into {}. Looking for them is slow, so it is done only after a {}.
   return json.includes('{}') ? JSON.stringify(value, refuseCollections) : json
 }

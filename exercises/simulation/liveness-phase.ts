@@ -1,22 +1,14 @@
-import type { Judge, Rule } from './judge.ts'
+import { FLOOD, LeakyBucket, MESSAGE_LIMIT } from './flood.ts'
+import type { Judge } from './judge.ts'
 import type { Node } from './node.ts'
 import type { Action, Message, Request, Step } from './step.ts'
 import { TraceEntry } from './trace.ts'
 import type { World } from './world.ts'
 
 const DELAY_MS = 5
-const MAX_MESSAGES_A_SECOND = 10_000
-/** So many messages may exceed that rate, as when a follower catches up. */
-const MAX_BURST = 50_000
 /** A partition ends early if simulating it costs more than this. */
 const MAX_WORK_OF_PARTITION = 400_000
 const MAX_KEPT_STEPS = 300
-
-const FLOOD: Rule = {
-  name: 'Flood',
-  kind: 'progress',
-  explanation: 'Messages must not multiply, as they do if each reply causes new requests.',
-}
 
 interface LivenessOptions {
   readonly seed: number
@@ -37,8 +29,7 @@ export class LivenessPhase<J extends Judge = Judge> {
   /** What was slow, and what to change. */
   advice: string | null = null
   readonly #inFlight: { readonly message: Message; readonly due: number }[] = []
-  /** The messages beyond the allowed rate (a leaky bucket). */
-  #burst = 0
+  readonly #sentMessages = new LeakyBucket(MESSAGE_LIMIT)
 
   constructor(world: World<J>, options: LivenessOptions) {
     this.world = world
@@ -76,7 +67,8 @@ export class LivenessPhase<J extends Judge = Judge> {
       const isOver = this.now + wait > end
       if (isOver) wait = end - this.now
       this.now += wait
-      this.#burst = Math.max(0, this.#burst - (wait / 1000) * MAX_MESSAGES_A_SECOND)
+      this.#sentMessages.leak(wait)
+      this.world.sentBytes.leak(wait)
       for (const node of running) node.clock += wait
       if (isOver) return false
       if (timesOut === null) this.#deliverNext()
@@ -123,13 +115,7 @@ export class LivenessPhase<J extends Judge = Judge> {
     for (const message of world.messages.splice(0)) {
       message.isLost = world.node(message.from).condition === 'cut off'
       this.#inFlight.push({ message, due: this.now + DELAY_MS })
-      this.#burst += 1
-    }
-    if (this.#burst > MAX_BURST) {
-      world.fail(
-        FLOOD,
-        `The nodes keep sending more than ${MAX_MESSAGES_A_SECOND} messages a second.`,
-      )
+      if (!this.#sentMessages.add(1)) world.fail(FLOOD, MESSAGE_LIMIT.text)
     }
   }
 }

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import type { Host } from '../solution/globals.ts'
 import type { Solution } from '../solution/solution.ts'
 import { UsageError } from '../solution/usage-error.ts'
+import { changedKeys } from './changed-keys.ts'
+import { BYTE_LIMIT, FLOOD, LeakyBucket } from './flood.ts'
 import { ioOf } from './io.ts'
 import type { Cluster, Failure, Judge, Rule } from './judge.ts'
 import { Node } from './node.ts'
@@ -10,7 +12,8 @@ import { failureOf } from './thrown.ts'
 import { type Cause, TraceEntry } from './trace.ts'
 
 const MAX_EFFECTS = 5_000
-const BYTES_PER_WORK = 100
+const DISK_BYTES_PER_WORK = 100
+const MESSAGE_BYTES_PER_WORK = 1000
 
 interface WorldOptions<J> {
   readonly solution: Solution
@@ -28,8 +31,11 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
   /** What the nodes have sent, in order. */
   readonly messages: Message[] = []
   readonly trace: TraceEntry[] | null
+  readonly nulledNumbers: Set<string> | null
+  /** Unlike the number of messages, their size is also limited before the liveness phase, because all are kept. */
+  readonly sentBytes = new LeakyBucket(BYTE_LIMIT)
   failure: Failure | null = null
-  /** The cost of this run, which is the same on every machine. Each handler counts 1, and large disks count extra. */
+  /** The cost of this run, which is the same on every machine. Each handler counts 1, and large disks and messages count extra. */
   work = 0
   /** The step that is being taken. */
   stepId = 0
@@ -50,6 +56,7 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
     this.nodes = ids.map((id, place) => new Node(id, seed * 8 + place))
     this.#active = this.nodes[0] ?? assert.fail('a cluster needs a node')
     this.trace = isTraced ? [] : null
+    this.nulledNumbers = isTraced ? new Set() : null
     this.judge = createJudge(this)
     for (const node of this.nodes) this.#start(node, { kind: 'start' })
   }
@@ -130,6 +137,8 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
 
   send(to: string, type: string, json: string): void {
     if (!this.#survives(`send(${to}, ${type})`)) return
+    if (!this.sentBytes.add(json.length)) return this.fail(FLOOD, BYTE_LIMIT.text)
+    this.work += Math.floor(json.length / MESSAGE_BYTES_PER_WORK)
     const from = this.#active.id
     const message = { from, to, type, json, sentBy: this.stepId, arrivals: 0, isLost: false }
     this.hasActed = true
@@ -138,10 +147,13 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
   }
 
   persist(json: string): void {
-    this.work += Math.floor(json.length / BYTES_PER_WORK)
+    this.work += Math.floor(json.length / DISK_BYTES_PER_WORK)
+    const { disk } = this.#active
+    const call =
+      this.trace === null || json === disk ? 'persist()' : `persist(${changedKeys(disk, json)})`
     // A node that saves the same at every tick has not acted.
-    if (json === this.#active.disk) this.#survives('persist()')
-    else if (this.effect('persist()')) this.#active.disk = json
+    if (json === disk) this.#survives(call)
+    else if (this.effect(call)) this.#active.disk = json
   }
 
   setTimer(name: string, ms: number): void {

@@ -47,6 +47,48 @@ test('TypeScript may import types, and have enums and parameter properties', () 
   assert.equal(outcomeOf(source), 'leader')
 })
 
+test('every way to export variables declares them all', () => {
+  for (const declaration of [
+    'export const LOW = 150, HIGH = 300',
+    'export const LOW = 150,\r\n  HIGH = 2 * LOW',
+    'export let LOW, HIGH = 299\nLOW = 150; HIGH++',
+    'const both = { LOW: 150, HIGH: 300 }\nexport const { LOW, HIGH } = both',
+    'const both = [150, 300]\nexport var [LOW, HIGH] = both',
+    'export const LOW = 150; export const twice = (n) => 2 * n, HIGH = twice(LOW)',
+  ]) {
+    const source = `${declaration}\nexport const one = 1, onTimer = () => console.log(LOW, HIGH)`
+    for (const path of ['/mine.js', '/mine.ts'])
+      assert.equal(outcomeOf(source, path), '150 300', source)
+  }
+})
+
+test('a statement that is removed does not join its neighbours', () => {
+  for (const removed of [
+    'type A = number',
+    '/** A pair. */ export type A<T> = {\n  type: T\n}',
+    'interface A {}',
+    'declare const other: number',
+    'declare function other(): void',
+    'namespace A {\n  export type B = 1\n}',
+    "import {\n  type A,\n} from './a.ts'",
+    'export {}',
+  ]) {
+    for (const next of ['\n;[a] = [2]', '\r\n// Next.\r\n;(() => a++)()', ';\n[a] = [2]']) {
+      const source = `let a = 1\n${removed}${next}\nconst onTimer = () => console.log(a)`
+      assert.equal(outcomeOf(source), '2', source)
+    }
+  }
+})
+
+test('a string, a property or a variable that looks like such a statement stays as it is', () => {
+  const text = '\nexport const a = 1, b = 2\ntype A = 1\n;['
+  assert.equal(inHandler(`console.log(\`${text}\`)`), text)
+  assert.equal(
+    inHandler('const { type }: {\n  type: 1\n} = { type: 1 }\nconsole.log(\n  type as 1)'),
+    '1',
+  )
+})
+
 for (const [code, printed] of [
   ['console.log(+new Date(), Date.now(), performance.now(), +new Date(7))', '1500 1500 1500 7'],
   [

@@ -1,7 +1,7 @@
 // Turns the learner's file into the body of a function. Every line keeps its number, for errors and breakpoints.
 import { type AnyNode, getLineInfo, type Node, parse } from 'acorn'
 import { full, fullAncestor } from 'acorn-walk'
-import { transform } from 'sucrase'
+import { transpile } from './transpile.ts'
 import { UsageError } from './usage-error.ts'
 
 export const NO_WAITING =
@@ -25,11 +25,7 @@ export function toFunctionBody(source: string, path: string): string {
 
 function parsed(source: string, path: string): { code: string; tree: Node } {
   try {
-    const { code } = transform(source, {
-      transforms: isJavaScript(path) ? ['imports'] : ['typescript', 'imports'],
-      disableESTransforms: true,
-      preserveDynamicImport: true,
-    })
+    const code = transpile(source, !isJavaScript(path))
     return { code, tree: parse(code, { ecmaVersion: 'latest', sourceType: 'module' }) }
   } catch (error) {
     const { message, loc } = error as Error & { readonly loc?: { readonly line: number } }

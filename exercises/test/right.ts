@@ -25,6 +25,12 @@ export const RIGHT = [
         "'heartbeat', 1000",
       ],
       'very-fast': [TIMEOUT, '30 + Math.random() * 30', "'heartbeat', 50", "'heartbeat', 5"],
+      'sends-its-whole-log': [
+        'const prev = nextIndex[peer] - 1',
+        'const prev = 0',
+        "'heartbeat', 50",
+        "'heartbeat', 10",
+      ],
       'leader-sends-before-it-saves': ['save() heartbeat()', 'heartbeat(); save()'],
     },
   }),

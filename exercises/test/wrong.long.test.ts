@@ -4,9 +4,9 @@ import { readReplayCode, writeReplayCode } from '../search/replay-code.ts'
 import { replay } from '../search/run.ts'
 import { diagramOf } from '../verdict/diagram.ts'
 import { verdictOf } from './samples.ts'
-import { TIMER_RESETS, WRONG } from './wrong.ts'
+import { HELD_REPLIES, TIMER_RESETS, WRONG } from './wrong.ts'
 
-for (const wrong of WRONG) {
+for (const wrong of [...WRONG, ...HELD_REPLIES]) {
   test(`${wrong.name} gets a short counter-example, which its replay code repeats`, () => {
     const { run, failure } = verdictOf(wrong)
     assert(run !== null && failure !== null, 'it passes')

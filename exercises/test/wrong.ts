@@ -20,6 +20,35 @@ const givesUp = (tries: number) => [
   `var tries; function onTimer(tx) { tries ??= {}; tries[tx] ??= 0; if (++tries[tx] > ${tries}) return;`,
 ]
 
+/** The node takes one reply for each request, as with remote calls, so it ignores copies. */
+const ONE_REPLY = [
+  'function onMessage(from, m) {',
+  `const { send } = io, open = new Set(); let asked
+  io.send = (to, m) => {
+    if (m.type.endsWith('Reply')) return send(to, { ...m, id: asked })
+    const id = Math.floor(Math.random() * 1e9)
+    open.add(id)
+    send(to, { ...m, id })
+  }
+  function onMessage(from, m) { asked = m.id; if (m.type.endsWith('Reply') && !open.delete(m.id)) return;`,
+]
+const COUNTS_HELD_REPLY = [...ONE_REPLY, "'leader' || m.term !== currentTerm", "'leader'"]
+
+/** A leader counts a reply from its earlier term, unless that reply has arrived before. */
+export const HELD_REPLIES = variants({
+  'raft-plain': {
+    'held-reply': COUNTS_HELD_REPLY,
+    'held-reply-with-no-op': [...COUNTS_HELD_REPLY, '= 0 } heartbeat()', '= 0 } onCommand(null)'],
+    'held-reply-one-entry-a-heartbeat': [
+      ...COUNTS_HELD_REPLY,
+      'save() heartbeat()',
+      'save()',
+      'log.slice(prev)',
+      'log.slice(prev, prev + 1)',
+    ],
+  },
+})
+
 export const WRONG = variants({
   'raft-plain': {
     'figure-8': [' && termAt(n) === currentTerm', ''],

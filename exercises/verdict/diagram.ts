@@ -28,6 +28,9 @@ export function diagramOf({ world, setup }: Run): Sequence {
     if (isStuck) facts.push(pendingTimersOf(node))
     if (facts.length > 0) remarks.push(`At the end, ${node.id} ${facts.join(', and ')}.`)
   }
+  for (const number of world.nulledNumbers ?? []) {
+    remarks.push(`${number} became null, because JSON cannot hold it.`)
+  }
   if (failure !== null) {
     const { name, explanation } = failure.rule
     const lane = trace.at(-1)?.node ?? ids[0] ?? ''

@@ -20,7 +20,7 @@ export function withRepeatsCounted(trace: readonly TraceEntry[]): readonly Drawn
   for (const entry of trace) {
     const { node, cause, calls, newState } = entry
     const callsBefore = knownCalls.size
-    for (const call of calls) knownCalls.add(`${node} ${call}`)
+    for (const call of calls) knownCalls.add(`${node} ${withoutKeys(call)}`)
     const isRoutine = cause.kind === 'timer' || cause.kind === 'message'
     const isNews = !isRoutine || newState !== null || knownCalls.size > callsBefore
     isInLivenessPhase ||= cause.kind === 'notice'
@@ -42,11 +42,16 @@ export function withRepeatsCounted(trace: readonly TraceEntry[]): readonly Drawn
   return steps
 }
 
-function outlineOf({ node, cause, calls, sent }: TraceEntry): string {
-  const trigger = cause.kind === 'message' ? `${cause.message.from} ${cause.message.type}` : ''
-  return `${node} ${trigger} ${calls} ${sent.map(({ to, type }) => `${to} ${type}`)}`
+/** A node that logs every retry changes another key each time, and still only repeats itself. */
+function withoutKeys(call: string): string {
+  return call.startsWith('persist(') ? 'persist()' : call
 }
 
-function detailsOf({ cause, timer, prints }: TraceEntry): string {
-  return `${cause.kind === 'message' ? cause.message.json : timer} ${prints}`
+function outlineOf({ node, cause, calls, sent }: TraceEntry): string {
+  const trigger = cause.kind === 'message' ? `${cause.message.from} ${cause.message.type}` : ''
+  return `${node} ${trigger} ${calls.map(withoutKeys)} ${sent.map(({ to, type }) => `${to} ${type}`)}`
+}
+
+function detailsOf({ cause, timer, calls, prints }: TraceEntry): string {
+  return `${cause.kind === 'message' ? cause.message.json : timer} ${calls} ${prints}`
 }

@@ -12,7 +12,7 @@ const LAB = pathToFileURL(join(import.meta.dirname, '../../web/lab/lab.html'))
 const MAX_STACK_LINES = 3
 const LEGEND = [
   'Legend: ──> a message, ╌╌> one named like a reply, ─>× a lost message, × a crash, ? rows left out,',
-  '● what a node does, “…” its console.log, ◆ a change of the network.',
+  '● what a node does, persist(…) the keys that changed on its disk, “…” its console.log, ◆ a change of the network.',
 ]
 
 interface ReportOptions {
