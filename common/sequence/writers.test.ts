@@ -69,6 +69,13 @@ test('equal notes of two nodes share a height, in the plural', () => {
   }
 })
 
+test('a note names its node if it reaches another lifeline', () => {
+  assert.match(toSvg(notesAt([0], 'waits')), />waits<\/text>/)
+  assert.match(toSvg(notesAt([0], 'waits '.repeat(10))), />Node 1: waits[ a-z]*<\/text>/)
+  const onPhone = drawingOf(notesAt([0], 'waits for a very long time'), 250)
+  assert.match(JSON.stringify(onPhone.rows), /Node 1: waits/)
+})
+
 test('rows of different steps never share a height, and steps have no silence between them', () => {
   assert.equal(shareRows(notesAt([1, 1], 'waits', 'steps')).length, 1)
   assert.equal(shareRows(notesAt([1, 2], 'waits', 'steps')).length, 2)

@@ -98,7 +98,7 @@ test('after the clock is set back the next write is the latest, and so is a refu
   clock.setBack = 3_600_000
   write(entryAt(2), [2])
   assert.match(await draw(), /^Write of log\[2\]/)
-  assert.doesNotMatch(await draw(), /has started since/)
+  assert.doesNotMatch(await draw(), /started since/)
   clock.setBack *= 2
   await refuse(3)
   assert.match(await draw(), /^Write without a known entry.*Answer · NO_LEADER/s)
@@ -163,7 +163,7 @@ test('a node that has left a write out of its sample is not blamed', async () =>
   for (let times = 0; times < KEPT_AT_ONCE; times += 1) offer(entryAt(1), 3)
   write(entryAt(2))
   assert.match(await draw(), /may have taken part/)
-  assert.doesNotMatch(await draw(), /has kept no event|Later/)
+  assert.doesNotMatch(await draw(), /kept no event|Later/)
 })
 
 test('a follower that catches up an hour later is drawn with both ends, without the attempts before', async () => {

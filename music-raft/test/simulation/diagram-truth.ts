@@ -117,10 +117,10 @@ export class Truth {
       event.kind === 'stored' ? `${event.index} ${event.term}` : [],
     )
     for (const remark of remarks) {
-      assert.doesNotMatch(remark, /does not answer|runs a release/, title)
-      const node = /^Node (\d+) has kept no event/.exec(remark)?.[1]
+      assert.doesNotMatch(remark, /not answer|runs? a release/, title)
+      const nodes = /^Nodes? (.*) ha(?:s|ve) kept no event/.exec(remark)?.[1]?.split(', ') ?? []
       const hasKept = records.some(
-        ({ key, events }) => entries.includes(key) && events[0]?.node === node,
+        ({ key, events }) => entries.includes(key) && nodes.includes(events[0]?.node ?? ''),
       )
       assert.ok(!hasKept, `${title}: ${remark}`)
     }

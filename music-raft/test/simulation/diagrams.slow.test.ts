@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Clock } from '../../../common/clock.ts'
+import type { Sequence } from '../../../common/sequence/sequence.ts'
+import { shareRows } from '../../../common/sequence/share.ts'
 import { assertCausal } from '../../../common/sequence/test/causality.ts'
+import { toText } from '../../../common/sequence/text.ts'
 import type { Kept, Subject, Trace } from '../../../common/sequence/trace.ts'
 import { labelOf } from '../../../common/sequence/words.ts'
 import type { RaftTraceEvent } from '../../diagram/events.ts'
@@ -114,6 +117,18 @@ function check(trace: Trace<RaftTraceEvent>, sent: ReadonlySet<string>): readonl
   return labels
 }
 
+/** A node that applies below an answer in the text does so in the SVG. */
+function assertAppliesStayBelowAnswers(sequence: Sequence): void {
+  const drawn = shareRows(sequence).flat()
+  for (const [place, answer] of sequence.rows.entries()) {
+    if (answer.kind !== 'arrow' || answer.fields !== 'OK') continue
+    for (const row of sequence.rows.slice(place)) {
+      if (!labelOf(row).startsWith('applies')) continue
+      assert.ok(drawn.indexOf(row) > drawn.indexOf(answer), toText(sequence))
+    }
+  }
+}
+
 test('in simulated clusters whose clocks are hours apart, every drawn arrow was sent, notes and answers are true, and no effect stands above its cause', async (t) => {
   const labels = new Set<string>()
   let diagrams = 0
@@ -126,6 +141,7 @@ test('in simulated clusters whose clocks are hours apart, every drawn arrow was 
         if ('missing' in found) continue
         for (const label of check(found, sent)) labels.add(label)
         truth.check(raftSequence(found), found, kept)
+        assertAppliesStayBelowAnswers(raftSequence(found))
         diagrams += 1
       }
     }
