@@ -52,7 +52,7 @@ test('in a mixed music cluster, diagrams show an older node as unknown, whether 
     assert.match(write, to === old ? ofOld : /AddTrack.*arrival unknown.*Answer · OK/s)
     for (const text of [election, write]) {
       assert.match(text, /Node 1 runs a release that keeps no events/)
-      assert.doesNotMatch(text, /Node [23] (runs|does not answer|has kept no)/)
+      assert.doesNotMatch(text, /[23] (runs?|do(es)? not answer|ha(s|ve) kept no)/)
     }
   }
 })

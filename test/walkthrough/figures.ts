@@ -19,6 +19,12 @@ const POINTS: Readonly<Record<string, RegExp>> = {
     /delete doubt.png, aborted.*stays locked.*(http-node1: starts|grpc-node3 to \S+ DecisionReply · abort).*no longer in doubt/s,
 }
 
+const OLD_LEADERS: Readonly<Record<string, string>> = {
+  'case-1': 'Node 1',
+  'case-2': 'Node 5',
+  'case-4-election': 'Node 3',
+}
+
 /** Only `npm start` knows of these kills. */
 const KILLED: Readonly<Record<string, string>> = {
   'case-2': 'Node 5',
@@ -37,6 +43,7 @@ export function checkFigure(path: string, isSupervised: boolean): void {
     .slice(0, svg.indexOf('</desc>'))
     .replace(/&#(\d+);/g, (_all, code) => String.fromCodePoint(Number(code)))
   assert.match(words, POINTS[name] ?? assert.fail(`${name} has no point`))
+  assert.equal(/Node \d(?= was the leader)/.exec(svg)?.[0], OLD_LEADERS[name], words)
   const killed = words.match(/[\w -]+(?=: is killed)/g)?.join()
   assert.equal(killed, isSupervised ? KILLED[name] : undefined, words)
   const sizeOf = (what: string) => Number(new RegExp(` ${what}="([\\d.]+)"`).exec(svg)?.[1])
