@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { benchBuild } from './build.ts'
 import { benchIdle } from './idle.ts'
 import { benchLibrary } from './library.ts'
 import { machine } from './machine.ts'
@@ -52,6 +53,8 @@ npm run bench -- photos [--vs seaweedfs|record] [--before DIR] [--seconds N] [--
   --idle N      then leaves the nodes idle for N seconds, and measures again
 npm run bench -- start [--before DIR] [--runs N] [--out FILE.json]
   measures the time, CPU time and memory of npm start, five times
+npm run bench -- compile [--before DIR] [--runs N]
+  measures the CPU time of npm run build, five times. Nothing else may run on the machine
 npm run bench -- builds --before DIR  is short for raft --only writes,reads --rounds 10 --before DIR
 npm run bench -- queue [--out FILE]   measures the CPU time of the music queue alone, from 1,000 to 100,000 tracks
 npm run bench -- idle                 starts both clusters with Docker, and measures what they need while nobody uses them
@@ -70,6 +73,7 @@ else if (what === 'snapshots') await measure('library', read(snapshotsOptions), 
 else if (what === '2pc') await measure('2pc', read(twoPhaseCommitOptions), benchTwoPhaseCommit)
 else if (what === 'photos') await measure('photos', read(photosOptions), benchPhotos)
 else if (what === 'start') await measure('start', read(startOptions), benchStart)
+else if (what === 'compile') await measure('compile', read(startOptions), benchBuild)
 else if (what === 'queue') benchQueue(read(queueOptions).out)
 else if (what === 'idle') await benchIdle(60)
 else if (what === 'timeline') {

@@ -8,7 +8,7 @@ const DOCUMENT = 'docs/PERFORMANCE.md'
 
 /** What a bench has found: the last line that it prints, and the file of `--out`. */
 export interface Result extends Measured {
-  readonly bench: 'raft' | 'library' | '2pc' | 'photos' | 'start'
+  readonly bench: 'raft' | 'library' | '2pc' | 'photos' | 'start' | 'compile'
   readonly machine: ReturnType<typeof machine>
   readonly seconds: number
 }
