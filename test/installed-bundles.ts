@@ -27,6 +27,10 @@ export async function checkBundles(user: OrdinaryUser, root: string): Promise<vo
     }
     assert(!text.includes('zod/v4/locales/de.js'), `${bundle} has all of zod: write import * as z`)
   }
+  const manual = await readdir(join(root, 'docs'))
+  const named = (await read('dist/cli/main.js')).match(/(?<=docs\/)[\w-]+\.md/g) ?? assert.fail()
+  for (const page of named) assert(manual.includes(page), `a message names docs/${page}`)
+  for (const name of manual) assert.match(name, /\.md$/)
   const web = await readdir(join(root, 'dist/web'), { recursive: true })
   const pages = web.filter((name) => /assets.index-.*\.js$|lab\.html$/.test(name))
   assert.equal(pages.length, 3)
