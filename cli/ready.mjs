@@ -49,7 +49,7 @@ function failsIn(name, use) {
   }
 }
 
-/** pnpm and Yarn give gRPC an older protobufjs than the one that common/rpc/message-reader.ts extends. */
+/** pnpm gives gRPC an older protobufjs than the one that common/rpc/message-reader.ts extends. */
 export const hasTwoProtobufs = () =>
   failsIn('@grpc/proto-loader', (require) =>
     assert.strictEqual(
