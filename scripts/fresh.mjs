@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../cli/ready.mjs'
 
@@ -21,9 +21,16 @@ export function isFresh() {
   const isOlder = (path) => changed(join(root, path)) <= built
   return (
     built > 0 &&
+    !bundlesTwoProtobufs() &&
     files.every(isOlder) &&
     folders.every((path) => isOlder(path) && allOlder(path, built))
   )
+}
+
+/** A build from the packages of pnpm runs only the lab and the exercises, so `npm ci` must replace it. */
+function bundlesTwoProtobufs() {
+  const notices = join(root, 'dist/THIRD-PARTY-LICENSES.txt')
+  return existsSync(notices) && readFileSync(notices, 'utf8').split('== protobufjs ').length > 2
 }
 
 function allOlder(folder, built) {

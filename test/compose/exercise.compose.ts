@@ -25,7 +25,7 @@ test('with no cluster, the Docker command of EXERCISES.md writes, checks and rep
     const verdict = await run(`${command} --svg ${protocol}.svg`)
     assert.match(verdict, /exit 1$/)
     const [replay] = /votelab exercise .* --replay \S+/.exec(verdict) ?? assert.fail(verdict)
-    assert.match(await run(replay), /--replay.*exit 1$/s)
+    assert.match(await run(replay), /Legend.*exit 1$/s)
     for (const type of ['ts', 'svg'])
       assert.equal(statSync(join(folder, `${protocol}.${type}`)).uid, user)
   }
