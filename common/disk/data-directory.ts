@@ -172,8 +172,9 @@ async function lock(
       `${directory} is in use by ${holder}; stop it, or give ${owner} its own DATA_DIR.`,
     )
   }
-  await file.truncate(0)
   const signature = `${owner} (process ${process.pid})\n`
+  // In this order the file keeps its block. Over a quota it would get no new one.
   await file.write(signature, 0)
+  await file.truncate(Buffer.byteLength(signature))
   return { file: await file.stat({ bigint: true }), signature }
 }

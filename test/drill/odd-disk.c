@@ -1,6 +1,6 @@
 // Preloaded by odd-disks.slow.test.ts.
 // HIDES_RENAMED: as on a Windows drive under WSL 2, a file that is renamed while open answers ENOENT until it is closed.
-// QUOTA_FLAG: while this file exists, a write that would make a file longer than one block fails with EDQUOT.
+// QUOTA_FLAG: while this file exists, a write that needs a new block fails with EDQUOT.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -14,6 +14,7 @@
 
 #define REAL(name) ((__typeof__(&name))dlsym(RTLD_NEXT, #name))
 #define FILES 256
+#define BLOCK 4096
 
 /* The inodes of the hidden files, by their descriptors. */
 static _Atomic ino_t hidden[FILES];
@@ -68,7 +69,7 @@ static int exceeds_quota(int fd, off_t end) {
   const char *flag = getenv("QUOTA_FLAG");
   struct stat file;
   if (!flag || access(flag, F_OK) != 0 || fstat(fd, &file) != 0) return 0;
-  return S_ISREG(file.st_mode) && end > file.st_size && end > 512;
+  return S_ISREG(file.st_mode) && (end + BLOCK - 1) / BLOCK > (file.st_size + BLOCK - 1) / BLOCK;
 }
 
 ssize_t pwrite64(int fd, const void *bytes, size_t count, off64_t at) {

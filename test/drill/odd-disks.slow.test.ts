@@ -35,7 +35,7 @@ async function assertWorks(at: Installation, name: string): Promise<void> {
   }
   await at.succeed('client', 'metadata', '--id', name)
   await eventually('both are healthy', async (see) => see(await at.doctor('--verify')).healthy)
-  assert.doesNotMatch(at.transcript.join(''), /is dead|is lost|Unknown system error/)
+  assert.doesNotMatch(at.transcript.join(''), /is dead: exit|is lost|Unknown system error/)
 }
 
 test('on a Windows drive under WSL 2, new clusters take writes and can be verified, also after a rollover', {
@@ -65,6 +65,7 @@ test('a used-up quota is a full disk for nodes, doctor and backup, and writes re
   body.set('file', new Blob(['x'.repeat(5000)]), 'large')
   const refusal = await at.fetch('http-node1', '/upload', { method: 'POST', body })
   assert.match(await refusal.text(), /DISK_FULL/)
+  for (const command of ['kill', 'start']) await at.succeed('nodes', command, 'grpc-node1')
   await fillSegment(at) // the spare is left
   assert.notEqual((await fillSegment(at)).code, 0)
   const { text } = await at.run(['doctor'])
