@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { readPortMap } from '../../cli/clusters/port-map.ts'
 import { eventually } from '../child.ts'
+import { whenPortsAreFree } from '../compose/engine.ts'
 import { watchProcess } from '../leftovers.ts'
 
 export const ROOT = join(import.meta.dirname, '../../..')
@@ -55,7 +56,11 @@ export class Reader {
     return (await running).stdout
   }
 
-  async start(commands: string): Promise<void> {
+  start(commands: string): Promise<void> {
+    return whenPortsAreFree(() => this.#start(commands))
+  }
+
+  async #start(commands: string): Promise<void> {
     const child = watchProcess(
       spawn('sh', ['-ec', commands], { cwd: this.folder, env, detached: true }),
     )
@@ -73,7 +78,7 @@ export class Reader {
     }
     const hasStarted = () => /Won election/.test(this.screen) || child.exitCode !== null
     await eventually('the clusters are built and started', hasStarted, BUILD_MS)
-    assert.equal(child.exitCode, null, this.screen)
+    assert.equal(child.exitCode, null, this.screen.slice(-2000))
     const probes = 'curl -f --fail-early localhost:5001/readyz'.concat(
       ...[1, 2, 3, 4, 5].map((id) => ` localhost:1808${id}/readyz`),
     )

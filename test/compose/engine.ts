@@ -28,11 +28,12 @@ const PORT_WAIT_MS = 75_000
  * the compose files to outgoing connections, so any program may have one of them for a moment. `act` must be safe to
  * repeat.
  */
-async function whenPortsAreFree<T>(act: () => Promise<T>): Promise<T> {
-  for (const end = Date.now() + PORT_WAIT_MS; ; await setTimeout(1_000)) {
+export async function whenPortsAreFree<T>(act: () => Promise<T>): Promise<T> {
+  for (let end = 0; ; await setTimeout(1_000)) {
     try {
       return await act()
     } catch (error) {
+      end ||= Date.now() + PORT_WAIT_MS // the first attempt may include a build
       if (!String(error).includes('address already in use') || Date.now() > end) throw error
       console.error('a port of the compose file is taken by a connection: waiting for its end')
     }
