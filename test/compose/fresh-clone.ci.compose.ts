@@ -57,7 +57,7 @@ test('votelab diagram in a container draws that delete, that song and the electi
   for (const node of ['http-node1', 'grpc-node1']) {
     const text = await drawn(node, 'transaction')
     assert.match(text, /delete demo.png, committed.*VoteRequest.*GlobalCommit/s)
-    assert.doesNotMatch(text, /does not answer/)
+    assert.doesNotMatch(text, /do(es)? not answer/)
   }
   assert.match(await drawn('raft-node2', 'write'), /AddTrack “Retry”.*appends.*commits/s)
   assert.match(await drawn('raft-node1', 'election'), /Node \d wins.*RequestVote/s)
