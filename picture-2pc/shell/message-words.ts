@@ -7,7 +7,7 @@ import type { DecisionAnswer } from '../protocol/messages.ts'
 export interface MessageFields {
   /** Its name in the log lines: VoteRequest, VoteCommit, VoteAbort, GlobalCommit, Ack, DecisionReply, … */
   readonly type: string
-  /** `delete`, `like` or `upload`. */
+  /** Its kind, such as `delete`. */
   readonly operation?: string | undefined
   readonly filename?: string | undefined
   /** The code of a no, for example PICTURE_NOT_FOUND. */
