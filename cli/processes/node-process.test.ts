@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
+import { eventually } from '../../test/child.ts'
 import { freePort } from '../../test/ports.ts'
 import { NodeProcess } from './node-process.ts'
 
@@ -26,6 +27,11 @@ async function launch(context: TestContext, check: (free: () => void) => void) {
   })
   context.after(() => node.close().then(() => holder.close()))
   await node.launch()
+  // On a busy machine, `launch` gives up waiting first.
+  await eventually(
+    'it serves or has ended',
+    (see) => see(node.state) === 'running' || ends.length > 0,
+  )
   return { state: node.state, checks, ends }
 }
 
