@@ -38,15 +38,13 @@ const CLAIMS: Record<string, ((reader: Reader) => Promise<unknown>)[]> = {
     },
   ],
   '3. Voters ignore logs': [
-    (reader) => Promise.all([2, 3, 4].map((node) => reader.hasSongs(node, 'lost'))),
+    async (reader) => {
+      for (const node of [2, 3, 4]) await reader.hasSongs(node, 'lost')
+      await reader.hasSongs(5)
+    },
     async (reader) => {
       await reader.haveStopped(3)
-      await reader.hasSongs(5)
-      if (reader.way === 'without Docker') return
-      const read = () => reader.call(2, 'GetQueue -d {}').catch(String)
-      await eventually('node 2 serves without the song', async (see) =>
-        /"queue":\[\]/.test(see(await read())),
-      )
+      assert.doesNotMatch(reader.screen.split('Node 5 Won')[0] ?? '', /Node 5 Applying .*ADD/)
     },
   ],
 }
