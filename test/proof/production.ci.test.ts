@@ -74,13 +74,14 @@ describe('the bugs injected for mutation testing cannot be enabled in a producti
     assert.deepEqual(matching(/import\((?!')|\/exercises\/.*\.js'/), ['cli/commands/exercise.js'])
   })
 
-  test('the Docker image contains only the production build, its protos and its dependencies', async () => {
+  test('the Docker image contains only the production build, its protos, its dependencies and the starters of the exercises', async () => {
     const dockerfile = await readFile(join(root, 'Dockerfile'), 'utf8')
     const stages = dockerfile.split(/^FROM /m)
     const copied = (stages.at(-1) ?? '').split('\n').filter((line) => /^(COPY|ADD) /.test(line))
     assert.deepEqual(copied, [
       'COPY --from=build /app/package.json ./',
       'COPY --from=build /app/protos/*.proto protos/',
+      'COPY --from=build /app/exercises/starters exercises/starters',
       'COPY --from=dependencies /app/node_modules node_modules',
       'COPY --from=build /app/dist dist',
     ])
