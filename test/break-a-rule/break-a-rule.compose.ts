@@ -7,5 +7,5 @@ test("each broken rule shows its violation under Compose, and the reader's own d
   followPage(context, 'with Docker', async (folder) => {
     const names = ['http-node1', 'grpc-node3', 'raft-node1', 'raft-node6']
     const compose = await Compose.prepare('', basename(folder), names, folder)
-    context.after(() => compose.run(['--profile', 'sixth', 'down', '--volumes', '--rmi', 'local']))
+    context.after(() => compose.run(['--profile', 'sixth', 'down', '--volumes']))
   }))
