@@ -163,6 +163,7 @@ export const TRACE: readonly Paths<Trace>[] = [
   'nodes.aheadMs',
   'nodes.node',
   'nodes.startedAt',
+  'oldLeaders',
   'sampled',
   'subject',
   'which',

@@ -26,6 +26,7 @@ const RELEASED = [
   '2521509a',
   '33c21bcb',
   'aee655f2',
+  'c7354ed6',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')

@@ -1,2 +1,2 @@
 /** The newest release. Whoever makes the next one changes this, and follows "If you release it" in CONTRIBUTING.md. */
-export const NEWEST = 'aee655f2'
+export const NEWEST = 'c7354ed6'
