@@ -6,11 +6,11 @@ import { Command, InvalidArgumentError } from 'commander'
 import { systemMessageOf } from '../common/disk/storage-errors.ts'
 import { containerCommands } from '../common/operator/container-commands.ts'
 import { version } from '../common/version.ts'
-import { refuseOptionsTakenByNpm } from '../music-raft/client/under-npm.ts'
+import { npmTookDryRun, refuseOptionsTakenByNpm } from '../music-raft/client/under-npm.ts'
 import { directories } from './clusters/directories.ts'
 import { byName, byNpm, withData } from './command-formatter.ts'
 import { addExerciseCommand } from './commands/exercise.ts'
-import { npmTookDryRun, withoutHarmlessOptions } from './npm-options.ts'
+import { withoutHarmlessOptions } from './npm-options.ts'
 import { addOperatorCommands, clusterOption } from './operator/commands.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -133,7 +133,8 @@ function useData(folder: string): void {
 
 const words = process.argv.slice(2)
 try {
-  refuseOptionsTakenByNpm(program, words, withoutHarmlessOptions(environment, words), called)
+  const ofNpm = withoutHarmlessOptions(environment, words)
+  refuseOptionsTakenByNpm(program, words, ofNpm, called, '--dry-run')
   await program.parseAsync()
 } catch (error) {
   console.error(systemMessageOf(error))

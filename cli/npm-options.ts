@@ -1,20 +1,13 @@
 // npm takes the options before `--` for itself, and puts them into the environment, like the lines of an .npmrc.
 
-/** `npm run reset --dry-run` must delete nothing, however the option is spelled. */
-export function npmTookDryRun(environment: NodeJS.ProcessEnv): boolean {
-  return Object.entries(environment).some(
-    ([name, value]) => /^npm_config_dry/i.test(name) && value !== '' && value !== 'false',
-  )
-}
-
 /**
- * Leaves out the options of npm that are no reason to refuse a command. `--dry-run` is obeyed. `--yes` may be meant for
- * npx, and without it the program asks. `--json` concerns only `doctor`.
+ * Leaves out the options of npm that are no reason to refuse a command. `--yes` may be meant for npx, and without it
+ * the program asks. `--json` concerns only `doctor`.
  */
 export function withoutHarmlessOptions(
   environment: NodeJS.ProcessEnv,
   words: readonly string[],
 ): NodeJS.ProcessEnv {
   const json = words.includes('doctor') ? {} : { npm_config_json: '' }
-  return { ...environment, npm_config_dry_run: '', npm_config_yes: '', ...json }
+  return { ...environment, npm_config_yes: '', ...json }
 }

@@ -21,7 +21,7 @@ export async function repair(
   // The music nodes call each other by their numbers.
   const node = request.node.replace(/^\d+$/, 'raft-node$&')
   const known: string[] = []
-  for (const cluster of clusters) {
+  for (const cluster of request.dryRun ? clusters.map(forDryRun) : clusters) {
     const names = (await cluster.nodes()).map(({ name }) => name)
     known.push(...names)
     if (!names.includes(node)) continue
@@ -36,6 +36,15 @@ export async function repair(
   }
   terminal.warn(`error: there is no node ${request.node} here, only ${known.join(', ')}`)
   return 2
+}
+
+/** A repair that is advised in place of a dry run is a dry run too, and stops no container. */
+function forDryRun(cluster: DeployedCluster): DeployedCluster {
+  const commands: DeployedCluster['commands'] = (step) =>
+    step.do === 'repair'
+      ? cluster.commands({ ...step, keepRunning: true }).map((command) => `${command} --dry-run`)
+      : cluster.commands(step)
+  return { ...cluster, commands }
 }
 
 async function repairNode(

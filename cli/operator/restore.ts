@@ -44,7 +44,7 @@ export async function restore(
   const found = path === null ? null : await stat(path).catch(() => null)
   if (path !== null && (found === null || found.isDirectory())) {
     throw new Error(
-      `There is no file ${path}.${isContainer ? ' A container reads a backup from standard input: restore < FILE' : ''}`,
+      `There is no file ${path}.${isContainer ? ` A container reads a backup from standard input: restore${dryRun ? ' --dry-run' : ''} < FILE` : ''}`,
     )
   }
   const backup = await openBackup(path === null ? terminal.stdin : createReadStream(path))

@@ -281,6 +281,8 @@ test('npm run reset --dry-run deletes nothing, even if npm consumes the flag; a 
   assert.match(await reset(['--dry-run']), /would delete raft-node1, grpc-node1/)
   assert.match(await reset([], { npm_config_dry_run: 'true' }), /would delete/)
   assert.match(await reset([], { npm_config_dryrun: 'true' }), /would delete/)
+  const taken = { npm_config_cluster: 'raft', npm_config_dry_run: 'true' }
+  assert.match(await reset([], taken), /Write -- first: .* --cluster raft --dry-run$/m)
   assert.equal((await readdir(data)).length, 2)
   assert.match(await reset(['--cluster', 'raft']), /deleted: raft-node1\./)
   assert.deepEqual(await readdir(data), ['grpc-node1'])

@@ -11,13 +11,15 @@ import { type Environment, UsageError } from './terminal.ts'
 /**
  * In `npm run client add --id 5`, npm takes the options for itself, because `--` is missing before them. The program
  * then gets only the other arguments, and would do something else. But npm puts its options into the environment.
- * `called` makes a whole command of the arguments after the name of the program. Throws UsageError.
+ * `called` makes a whole command of the arguments after the name of the program. `obeyed` is an option that the program
+ * reads from the environment: it is no reason to refuse, but the advice keeps it. Throws UsageError.
  */
 export function refuseOptionsTakenByNpm(
   program: Command,
   words: readonly string[],
   environment: Environment,
   called: (words: string) => string,
+  obeyed = '',
 ): void {
   // The options of a script in somebody else's project are meant for that script.
   const { npm_package_name: project = 'votelab', npm_command: command } = environment
@@ -26,7 +28,7 @@ export function refuseOptionsTakenByNpm(
     ({ long = '' }) =>
       keptByNpm(long, environment) !== '' && !words.some((word) => word.split('=')[0] === long),
   )
-  if (taken.length === 0) return
+  if (taken.every(({ long }) => long === obeyed)) return
   const names = [...new Set(taken.map(({ long }) => long))].join(' ')
   const meant = restoreOptions(program, words, taken, environment)
   const gaps = meant.includes('…') ? ', and move each value to its …' : ''
@@ -81,9 +83,17 @@ function accepts({ parseArg }: Option, word: string): boolean {
   }
 }
 
+/** `npm run reset --dry-run` must delete nothing, however the option is spelled. */
+export function npmTookDryRun(environment: Environment): boolean {
+  return Object.entries(environment).some(
+    ([name, value]) => /^npm_config_dry/i.test(name) && value !== '' && value !== 'false',
+  )
+}
+
 /** What npm has put into the environment for this option. '': it has not taken it. */
 function keptByNpm(option: string, environment: Environment): string {
   const value = environment[`npm_config_${option.slice(2).replaceAll('-', '_')}`] ?? ''
+  if (option === '--dry-run') return npmTookDryRun(environment) ? 'true' : ''
   if (option === '--no-heading') return environment['npm_config_heading'] === 'false' ? 'true' : ''
   // npm 11 takes `--to` for the beginning of an option of its own.
   if (option === '--to') return value || (environment['npm_config_token_description'] ?? '')
