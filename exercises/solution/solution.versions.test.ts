@@ -72,6 +72,8 @@ test('a statement that is removed does not join its neighbours', () => {
     'namespace A {\n  export type B = 1\n}',
     "import {\n  type A,\n} from './a.ts'",
     'export {}',
+    'type A = 1\ntype B = 2',
+    '  // Indented.\n  type A = 1',
   ]) {
     for (const next of ['\n;[a] = [2]', '\r\n// Next.\r\n;(() => a++)()', ';\n[a] = [2]']) {
       const source = `let a = 1\n${removed}${next}\nconst onTimer = () => console.log(a)`
@@ -87,6 +89,25 @@ test('a string, a property or a variable that looks like such a statement stays 
     inHandler('const { type }: {\n  type: 1\n} = { type: 1 }\nconsole.log(\n  type as 1)'),
     '1',
   )
+})
+
+test('a line inside a type that looks like such a statement does not divide the code around it', () => {
+  for (const type of [
+    '{\n  /*\n    type of the message\n  */\n  type: string\n}',
+    '{ /*\r\nexport const it */ }',
+    '`\ninterface name`',
+    '(type: unknown) =>\n  type is string',
+    '<\n  module extends string>() => void',
+  ]) {
+    for (const code of [
+      `function f(n: ${type}) { return n }\nconst a = f(2)`,
+      `function f<T extends ${type}>(n: T) { return n }\nconst a = f(2)`,
+      `const a: ${type} = 2`,
+      `const a = 1 as [${type}] + 1`,
+    ]) {
+      assert.equal(inHandler(`${code}\nconsole.log(a)`), '2', code)
+    }
+  }
 })
 
 for (const [code, printed] of [

@@ -13,7 +13,7 @@ export function transpile(source: string, hasTypes: boolean): string {
   const options = { transforms, disableESTransforms: true, preserveDynamicImport: true }
   const linesOf = (text: string) => transform(text, options).code.split('\n')
   const lines = withoutVariableExports(source.split('\n'), linesOf(source))
-  return withSemicolons(lines, linesOf(lines.join('\n'))).join('\n')
+  return withSemicolons(lines, linesOf).join('\n')
 }
 
 /** Of `export const a = 1, b = 2`, sucrase declares only `a`. A handler is found without `export` too. */
@@ -27,11 +27,21 @@ function withoutVariableExports(
   )
 }
 
-/** Sucrase removes a statement with its semicolon, so a `[` or `(` after it would continue the statement before it. */
-function withSemicolons(source: readonly string[], output: readonly string[]): readonly string[] {
-  return output.map((line, at) => {
+/**
+ * Sucrase removes a statement with its semicolon, so a `[` or `(` after it would continue the statement before it. A line
+ * inside a type can look like a statement. But there, sucrase refuses an empty statement, or removes it too.
+ */
+function withSemicolons(source: readonly string[], linesOf: (text: string) => string[]): string[] {
+  const beginsStatement = (at: number) => {
+    try {
+      return linesOf(source.with(at, `;;${source[at]}`).join('\n'))[at]?.startsWith(';')
+    } catch {
+      return false
+    }
+  }
+  return linesOf(source.join('\n')).map((line, at) => {
     const [beginning = ''] = REMOVABLE_STATEMENT.exec(source[at] ?? '') ?? []
     // The first line must keep "use strict" at its beginning.
-    return at === 0 || line.startsWith(beginning) ? line : `;${line}`
+    return at === 0 || line.startsWith(beginning) || !beginsStatement(at) ? line : `;${line}`
   })
 }
