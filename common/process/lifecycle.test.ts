@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import { CorruptLog, StorageFailure } from '../disk/storage-errors.ts'
 import { ConfigError } from './config-error.ts'
 import {
+  exitCode,
   type FatalHandler,
   loadConfigOrExit,
   type RunningNode,
@@ -64,6 +65,15 @@ test('a process exits with 2 on a configuration error, 1 on a failed start, and 
     uncaught.lines[0] ?? '',
     /^FATAL this process stops because of a defect.*TypeError: broken/,
   )
+})
+
+test('a TypeError or a ReferenceError ends a node with 70 and a stack, and other programs with 1', async () => {
+  for (const error of [new TypeError('any is not a function'), new ReferenceError('no votes')]) {
+    const { code, lines } = await failing(error)
+    assert.equal(code, 70)
+    assert.match(lines.join('\n'), /because of a defect.*lifecycle\.test\.[jt]s:\d+/s)
+    assert.equal(exitCode(error), 1)
+  }
 })
 
 for (const [event, why] of [

@@ -66,7 +66,8 @@ export async function runUntilStopped({
     return process.exit(code)
   }
   const fatal: FatalHandler = (error) => {
-    const code = exitCode(error)
+    const isBug = error instanceof TypeError || error instanceof ReferenceError
+    const code = isBug ? EXIT_SOFTWARE : exitCode(error)
     if (code === EXIT_SOFTWARE) log.fatal({ err: error }, BUG_MESSAGE)
     else log.fatal(withRemedy(error, process.env))
     exit(code)
