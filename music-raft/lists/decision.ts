@@ -95,6 +95,18 @@ export class ListRefused extends Error implements Advice {
   }
 }
 
+/** A warning names at most this many lines. */
+const MAX_SHOWN = 5
+
+/** One warning that names the lines of these rows, if there are any. */
+export function warningAt(rows: readonly Pick<Row, 'line'>[], what: string): Advice[] {
+  const lines = rows.map(({ line }) => line)
+  if (lines.length === 0) return []
+  const more = lines.length > MAX_SHOWN ? ` and ${lines.length - MAX_SHOWN} more` : ''
+  const where = `${lines.length === 1 ? 'line' : 'lines'} ${lines.slice(0, MAX_SHOWN).join(', ')}${more}`
+  return [{ reason: `in ${where}, ${what}`, fixes: [] }]
+}
+
 /** The reason, and its fixes as options of `load`. */
 export function adviceText({ reason, fixes }: Advice): string {
   if (fixes.length === 0) return reason

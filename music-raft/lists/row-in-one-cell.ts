@@ -1,13 +1,11 @@
 // A spreadsheet that could not split a row saves all of it in the first cell. Readings are frozen, so this only explains.
-import type { Advice } from './decision.ts'
+import { type Advice, warningAt } from './decision.ts'
 import type { CsvRecord } from './records.ts'
 
 export const ROW_IN_ONE_CELL = 'the whole row stands in its first cell'
 
 /** A comma or semicolon before a space is punctuation, as in `Wait, Wait`. */
 const SEPARATORS: readonly RegExp[] = [/,(?! )/, /;(?! )/, /\t/, /\|/]
-/** A warning names at most this many lines. */
-const MAX_SHOWN = 5
 
 /** Whether only the first cell is filled, and it holds a field for every named column. */
 export function isRowInOneCell(fields: readonly string[], headings: readonly string[]): boolean {
@@ -19,12 +17,8 @@ export function isRowInOneCell(fields: readonly string[], headings: readonly str
 
 /** One warning for all such rows. */
 export function rowsInOneCell(rows: readonly CsvRecord[], headings: readonly string[]): Advice[] {
-  const lines = rows
-    .filter(({ fields }) => isRowInOneCell(fields, headings))
-    .map(({ line }) => line)
-  if (lines.length === 0) return []
-  const more = lines.length > MAX_SHOWN ? ` and ${lines.length - MAX_SHOWN} more` : ''
-  const where = `${lines.length === 1 ? 'line' : 'lines'} ${lines.slice(0, MAX_SHOWN).join(', ')}${more}`
-  const reason = `in ${where}, it seems that ${ROW_IN_ONE_CELL}. Split that cell into columns in the spreadsheet`
-  return [{ reason, fixes: [] }]
+  return warningAt(
+    rows.filter(({ fields }) => isRowInOneCell(fields, headings)),
+    `it seems that ${ROW_IN_ONE_CELL}. Split that cell into columns in the spreadsheet`,
+  )
 }

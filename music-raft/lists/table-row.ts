@@ -1,7 +1,8 @@
 // Tells the songs of a table from its other rows.
 
-import type { Field } from './decision.ts'
+import { type Advice, type Field, warningAt } from './decision.ts'
 import type { CsvRecord } from './records.ts'
+import { isRowInOneCell } from './row-in-one-cell.ts'
 import type { Indexes } from './sample.ts'
 import type { Entry, Texts } from './track.ts'
 
@@ -47,6 +48,28 @@ export function songOf(
   if (isSum(id, song)) return 'it is a sum, and no song'
   if (named > 1 && id.includes(' ') && fields.join('') === id) return 'it is a remark, and no song'
   return indexes.id === undefined ? song : { ...song, id }
+}
+
+/** Exportify escapes a comma in an artist, and writes some songs without their names. Readings are frozen, so this only warns. */
+export function oddNames(
+  rows: readonly CsvRecord[],
+  heading: readonly string[],
+  indexes: Indexes,
+  usualWidth: number,
+): Advice[] {
+  const songs = rows.flatMap((row) => {
+    const song = songOf(row, heading, indexes, usualWidth)
+    return typeof song === 'string' || isRowInOneCell(row.fields, heading)
+      ? []
+      : { ...row, ...song }
+  })
+  const escaped = songs.filter(({ artist }) => artist?.includes('\\,'))
+  const hasTitles = songs.some(({ title }) => title)
+  const nameless = songs.filter(({ id, title, artist }) => hasTitles && id && !title && !artist)
+  return [
+    ...warningAt(escaped, 'the artist keeps a backslash before its comma'),
+    ...warningAt(nameless, 'the song has neither title nor artist'),
+  ]
 }
 
 function isSum(id: string, { title = '', artist = '' }: Texts): boolean {

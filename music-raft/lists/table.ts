@@ -25,7 +25,7 @@ import {
   valuesAt,
 } from './sample.ts'
 import { sessionIn } from './session.ts'
-import { isNothing, songOf } from './table-row.ts'
+import { isNothing, oddNames, songOf } from './table-row.ts'
 import { type ListText, sampleLines } from './text.ts'
 import type { Entry, Reading } from './track.ts'
 
@@ -88,6 +88,7 @@ export function readTable(text: ListText, layout: Layout, options: ListOptions):
         ...doubtsAbout(layout, sample, indexes, options),
         ...doubts,
         ...rowsInOneCell(rows, headings),
+        ...oddNames(rows, headings, indexes, width),
         ...addressesInNames(names),
         ...missingColumns(sample, indexes, options),
         ...(durations.isNative ? warningsAbout(valuesAt(sample, indexes.duration)) : []),

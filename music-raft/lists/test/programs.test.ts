@@ -117,3 +117,30 @@ test('playlist import: YouTube Music’s library and uploads from Google Takeout
   const uploads = 'Song Title,Album Title,Artist Names,Duration Seconds\nBlue,First,Me,225.4\n'
   assert.deepEqual(await songs(uploads), [BLUE])
 })
+
+const warningsOf = async (list: string) =>
+  (await open(list)).decision.warnings.map(({ reason }) => reason)
+
+test('Exportify: an escaped comma and a song without a name are read as they stand, and warnings name their lines', async () => {
+  const list = String.raw`"Track URI","Track Name","Artist Name(s)","Track Duration (ms)"
+"spotify:track:1","Blue","Me\, Myself","225000"
+"spotify:track:2","","","0"
+"spotify:track:3","Red","You, AC\DC","183000"
+"spotify:track:4","Green","","183000"
+"spotify:track:5","","","0"`
+  assert.deepEqual((await songs(list)).slice(0, 2), ['Blue / Me\\, Myself / 225', ' /  / 0'])
+  assert.deepEqual(await warningsOf(list), [
+    'in line 2, the artist keeps a backslash before its comma',
+    'in lines 3, 6, the song has neither title nor artist',
+  ])
+})
+
+test('a list of bare ids, and a row that is refused, get no warning about missing names', async () => {
+  for (const list of [
+    'id\na\nb',
+    'id,title,artist\na,,\nb,,',
+    'title,artist,duration\nBlue,Me,3:45\n,,3:03',
+  ]) {
+    assert.deepEqual(await warningsOf(list), [], list)
+  }
+})
