@@ -3,8 +3,10 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import { after, before, describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fetch } from 'undici'
 import { SONGS, SPARE_CONNECTIONS, UPLOAD_BYTES } from '../../cli/gateway/guest-limits.ts'
+import { SseParser } from '../../common/web/model/sse-parser.ts'
 import { plain } from '../browser/png.ts'
 import { eventually } from '../child.ts'
 import { needsNamespaces } from './machine.ts'
@@ -25,20 +27,44 @@ describe('the limits on guests in classroom mode', { skip: needsNamespaces }, ()
   })
   after(() => room[Symbol.asyncDispose]())
 
-  /** Opens a stream as a page does. The result says whether it has brought a text so far. */
+  /**
+   * Opens a stream as a page does. The gateway ends all streams when it leaves a node that is slow to answer, as nodes on a busy
+   * machine are. Then a page reconnects, and gets another feed. Any other end is a fault.
+   */
   async function watch({ agent }: Caller, path: string, signal: AbortSignal) {
-    const { status, body } = await fetch(GUESTS + path, { dispatcher: agent, signal })
-    assert.equal(status, 200)
-    const wanted = new Set(['"snapshot"', '"status"'])
-    const read = async () => {
-      for await (const bytes of body ?? []) {
-        for (const text of wanted) if (Buffer.from(bytes).includes(text)) wanted.delete(text)
-      }
-      wanted.add('no end')
+    const stream = { path, node: '', feed: '', lacks: ['snapshot', 'status'], fault: '' }
+    const open = async () => {
+      const { status, body } = await fetch(GUESTS + path, { dispatcher: agent, signal })
+      assert.equal(status, 200)
+      return body ?? assert.fail()
     }
-    read().catch(() => undefined)
-    return () => wanted.size === 0
+    const read = async (body: AsyncIterable<Uint8Array>) => {
+      const parser = new SseParser()
+      for await (const bytes of body) {
+        if (stream.lacks.length === 0) continue
+        for (const { id, data } of parser.push(Buffer.from(bytes).toString())) {
+          const { kind, node } = JSON.parse(data)
+          stream.lacks = stream.lacks.filter((each) => each !== kind)
+          if (kind !== 'hello') continue
+          const feed = id.split('-')[0]
+          if (feed === stream.feed) stream.fault = 'it has ended, although its feed went on'
+          Object.assign(stream, { node, feed })
+        }
+      }
+    }
+    const follow = async (body: AsyncIterable<Uint8Array>): Promise<void> => {
+      // The stream of a viewer that is behind is cut off instead of ended.
+      await read(body).catch(() => undefined)
+      stream.lacks = ['snapshot', 'status']
+      await sleep(1000, undefined, { signal })
+      return follow(await open())
+    }
+    follow(await open()).catch((error) => (stream.fault = `it has ended for good: ${error}`))
+    return stream
   }
+
+  const bringsEvents = ({ lacks, fault }: Awaited<ReturnType<typeof watch>>) =>
+    lacks.length === 0 && fault === ''
 
   /** Everything that a guest does, without a second attempt. */
   async function visit(guest: Caller, name: string, photo: Uint8Array, signal: AbortSignal) {
@@ -66,7 +92,7 @@ describe('the limits on guests in classroom mode', { skip: needsNamespaces }, ()
       await guest.ask(`/pictures/picture/${name}`),
     ]
     for (const { status, body } of answers) assert.equal(status, 200, JSON.stringify(body))
-    await eventually('its streams bring events', () => streams.every((hasCome) => hasCome()))
+    await eventually('its streams bring events', (see) => see(streams).every(bringsEvents))
   }
 
   for (const [where, addressOf] of [
@@ -141,5 +167,15 @@ describe('the limits on guests in classroom mode', { skip: needsNamespaces }, ()
     )
     assert.match(String(await once(socket, 'data')), /^HTTP\/1.1 411 /)
     socket.destroy()
+  })
+
+  test('if the node of a stream stalls, a guest gets the stream of another node', async (context) => {
+    const end = new AbortController()
+    context.after(() => end.abort())
+    const stream = await watch(room.guest(PHONES[3]), '/events?cluster=1', end.signal)
+    await eventually('it brings events', (see) => bringsEvents(see(stream)))
+    const { node } = stream
+    assert.equal((await room.teacher.ask(`/nodes/${node}/pause`, { method: 'POST' })).status, 200)
+    await eventually('it has moved', (see) => bringsEvents(see(stream)) && stream.node !== node)
   })
 })
