@@ -5,7 +5,7 @@ const oldDisks = 'music-raft/test/simulation/old-disks.ci.test.ts'
 const coordinator = 'picture-2pc/protocol/coordinator.ts'
 const handshakeSafety = 'picture-2pc/protocol/handshake-safety.test.ts'
 
-/** Bugs that this code once had. docs/FAMOUS-BUGS.md explains them. */
+/** Bugs that this code once had. `npm run repro -- ID` shows each at work. */
 export const ownBugs: readonly Mutation[] = [
   {
     id: 'O9-leads-unsaved-term',

@@ -98,7 +98,10 @@ function createProgram(
   const program = new Command('music-queue')
     .description('The client of the replicated music queue.')
     .addOption(
-      new Option('--endpoints <list>', 'nodes 1, 2, … as host:port,… (QUEUE_ENDPOINTS)').default(
+      new Option(
+        '--endpoints <list>',
+        'nodes 1, 2, … as host:port,…, or by id, as 3=host:port,… (QUEUE_ENDPOINTS)',
+      ).default(
         environment.QUEUE_ENDPOINTS || DEFAULT_ENDPOINTS,
         environment.QUEUE_ENDPOINTS || 'localhost:50051 to localhost:50055',
       ),
