@@ -37,6 +37,21 @@ test('RecordLog: random batches of records are read back unchanged across segmen
   )
 })
 
+test('RecordLog: acknowledged records survive a power cut where a renamed segment must be opened again', async () => {
+  const disk = Object.assign(new MemoryDisk(), { isHiddenByRename: async () => true })
+  const { log } = await openLog(disk)
+  const expected: Buffer[] = []
+  for (const number of [1, 2]) {
+    const bytes = record(number, SEGMENT_BYTES / 2)
+    await log.append([bytes])
+    expected.push(bytes)
+    assert(disk.paths.includes(segmentPath(number)), 'each record begins a segment')
+    assert.deepEqual([...(await openLog(disk.crash())).records.values()], expected)
+  }
+  await log.close()
+  assert.equal(disk.openFiles, 0)
+})
+
 test('RecordLog: a new log can start at a given sequence number, and numbering continues after reopening', async () => {
   const disk = new MemoryDisk()
   const { log } = await openLog(disk, { firstSequence: 1000 })
