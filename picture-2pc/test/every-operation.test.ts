@@ -132,6 +132,31 @@ test('every operation has a route, and a retry after a crash of all nodes gets t
   assert.deepEqual(await sendAll(), first)
 })
 
+test('the kind and the hash of an upload tell two requests apart, and its time does not', () => {
+  const upload = EXAMPLES.upload.operation
+  for (const [what, one, other, isSame] of [
+    ['kind', { kind: 'like' }, { kind: 'delete' }, false],
+    ['hash', upload, { ...upload, sha256: 'cd'.repeat(32) }, false],
+    ['time', upload, { ...upload, uploadTime: 78 }, true],
+  ] as const) {
+    assert.equal(isSameOperation(one, other), isSame, `operations with another ${what}`)
+    assert.equal(
+      fingerprintOf('a.png', one) === fingerprintOf('a.png', other),
+      isSame,
+      `fingerprints with another ${what}`,
+    )
+  }
+})
+
+test('every tag of If-Match counts in a fingerprint', () => {
+  const [a, b, c] = ['a'.repeat(64), 'b'.repeat(64), 'c'.repeat(64)]
+  const conditions = ['*', [], [a], [a, b], [a, c], [c, b]] as const
+  const fingerprints = conditions.map((ifMatch) =>
+    fingerprintOf('a.png', { kind: 'like', ifMatch }),
+  )
+  assert.equal(new Set(fingerprints).size, conditions.length)
+})
+
 test('fingerprints are those that the releases have stored', () => {
   const upload = { ...EXAMPLES.upload.operation, onlyNew: true, ifMatch: '*' } as const
   assert.equal(fingerprintOf('a.png', { kind: 'like' }), 'like a.png')
