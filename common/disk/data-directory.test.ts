@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import promises, { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import promises, { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -44,6 +44,13 @@ test('openDataDirectory fails if the same process already has the directory open
     assert.match(error.message, new RegExp(`node-1 \\(process ${process.pid}\\)`))
     return true
   })
+})
+
+test('openDataDirectory leaves nothing of the previous owner in the lock file', async () => {
+  const path = join(root, 'shorter')
+  await (await openDataDirectory(path, 'a-node-with-a-long-name')).close()
+  await using _mine = await openDataDirectory(path, 'me')
+  assert.equal(await readFile(join(path, 'LOCK'), 'utf8'), `me (process ${process.pid})\n`)
 })
 
 test('openDataDirectory: a second process is refused until the first is dead, however it died', async () => {
