@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import type { Browser } from 'playwright-core'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
-import { PicturesPage } from './pictures-page.ts'
+import { PATIENT, PicturesPage } from './pictures-page.ts'
 import { plain } from './png.ts'
 import { OFFLINE, openBrowser } from './tab.ts'
 
@@ -104,4 +104,31 @@ test('gallery: after a coordinator restart, the page says that there have been n
   await using pictures = await PicturesPage.open(browser, cluster.url)
   await pictures.picture('older.png').waitFor()
   await pictures.page.getByText(/^None since the coordinator started at \d\d:\d\d:\d\d\./).waitFor()
+})
+
+test('gallery: a page opened after a participant’s restart crosses out only the request that got no answer', async () => {
+  await using cluster = await PictureCluster.start({ env: PATIENT })
+  await using earlier = await PicturesPage.open(browser, cluster.url)
+  earlier.tab.expect(/status of (409|503)/)
+  await earlier.upload('kept.png')
+  await earlier.ended('upload', 'kept.png', 'committed')
+  const victim = cluster.participant('grpc-node3')
+  victim.signal('SIGSTOP')
+  await earlier.delete('kept.png')
+  await earlier.node('grpc-node1').locator('[data-testid=in-doubt][data-count="1"]').waitFor()
+  await victim.end('SIGKILL')
+  await earlier.ended('delete', 'kept.png', 'aborted')
+  victim.start()
+  await cluster.ready()
+  await using pictures = await PicturesPage.open(browser, cluster.url)
+  await pictures.node('grpc-node3', '[data-heard=yes]').waitFor()
+  await pictures
+    .transaction('[data-operation=delete]')
+    .locator('.arrow.request.lost[data-to=grpc-node3]')
+    .waitFor()
+  const upload = pictures.transaction('[data-operation=upload]')
+  await upload.locator('.arrow.ack[data-from=grpc-node3]').waitFor()
+  assert.equal(await upload.locator('.arrow.lost[data-to=grpc-node3]').count(), 0)
+  await pictures.page.getByRole('button', { name: 'Legend' }).click()
+  await pictures.page.getByRole('list', { name: 'Legend' }).getByText(/lost/).waitFor()
 })

@@ -113,3 +113,37 @@ test('2PC diagram: the compact diagram omits records that are not forced', () =>
   assert.equal(sceneOf(told.transaction('t1')).marks.length, before.marks.length)
   assert.equal(told.transaction('t1').lanes.has(TWO), true)
 })
+
+for (const [type, reply, from, to] of [
+  ['VoteRequest', 'VoteCommit', COORDINATOR, ONE],
+  ['VoteRequest', 'VoteAbort', COORDINATOR, ONE],
+  ['GlobalCommit', 'Ack', COORDINATOR, ONE],
+  ['GlobalAbort', 'Ack', COORDINATOR, ONE],
+  ['DecisionRequest', 'DecisionReply COMMIT', ONE, TWO],
+] as const) {
+  test(`2PC diagram: without events of the receiver, only the ${type} that got its ${reply} arrives`, () => {
+    const told = new FakeCluster()
+    told.begin('t1')
+    const request = { transactionId: 't1', type, from, to }
+    told.message('sent', { ...request, number: 1 })
+    told.message('sent', { ...request, number: 2, to: PARTICIPANTS[2] })
+    told.message('sent', { ...request, number: 2 })
+    told.message('received', { ...request, number: 2, type: reply, from: to, to: from })
+    const [lost, other, came, answer] = sceneOf(told.transaction('t1')).arrows
+    assert.deepEqual([lost?.toX, other?.toX], [null, null])
+    assert.ok((came?.fromX ?? 0) < (came?.toX ?? 0))
+    assert.ok((came?.toX ?? 0) < (answer?.toX ?? 0))
+  })
+}
+
+test('2PC diagram: a message of another call with the same number is no answer', () => {
+  const told = new FakeCluster()
+  told.begin('t1')
+  const back = { ...order, from: ONE, to: COORDINATOR, number: 1 }
+  told.message('sent', { ...order, number: 1 })
+  told.message('received', { ...back, type: 'DecisionRequest' })
+  told.message('sent', { ...order, type: 'DecisionReply COMMIT', number: 1 })
+  told.message('received', { ...back, type: 'VoteCommit' })
+  const [decision, , reply] = sceneOf(told.transaction('t1')).arrows
+  assert.deepEqual([decision?.toX, reply?.toX], [null, null])
+})

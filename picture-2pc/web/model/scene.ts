@@ -8,7 +8,7 @@ export interface Mark {
   readonly x: number
 }
 
-/** A message between two lanes. An end that no event has reported has no position. */
+/** A message between two lanes. An end that no event has reported has no position, unless a reply proves it. */
 export interface DrawnArrow {
   readonly arrow: Arrow
   readonly fromX: number | null
@@ -81,11 +81,29 @@ export function sceneOf(transaction: Transaction): Scene {
     breaks,
     arrows: arrows
       .map((arrow) => ({ arrow, fromX: xOf(arrow.sentAt), toX: xOf(arrow.receivedAt) }))
+      .map((drawn) => ({ ...drawn, toX: drawn.toX ?? arrivalByReply(drawn, arrows) }))
       .filter(({ fromX, toX }) => fromX !== null || toX !== null),
     locks: locksOf(transaction, marks),
     gaps: gapsOf(marks),
     ticks: ticksOf(places, x),
   }
+}
+
+const REPLIES: Readonly<Record<string, RegExp>> = {
+  VoteRequest: /^Vote(Commit|Abort)/,
+  GlobalCommit: /^Ack/,
+  GlobalAbort: /^Ack/,
+  DecisionRequest: /^DecisionReply/,
+}
+
+/** A restarted receiver has lost its events, but its reply proves that a request arrived. It is drawn half a step later. */
+function arrivalByReply({ arrow, fromX }: DrawnArrow, arrows: readonly Arrow[]): number | null {
+  const answers = ({ type, from, to, number }: Arrow) =>
+    REPLIES[arrow.type]?.test(type) &&
+    from === arrow.to &&
+    to === arrow.from &&
+    number === arrow.number
+  return fromX !== null && arrows.some(answers) ? fromX + 0.5 : null
 }
 
 /** Such a record is not forced, so the process writes it lazily. */
