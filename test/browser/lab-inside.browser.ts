@@ -161,3 +161,47 @@ test('lab: without a network, a phone shows the run as a diagram and saves it as
   assert.match(await readFile(await download.path(), 'utf8'), /<svg.*VoteRequest.*GlobalCommit/s)
   await tab.assertSound()
 })
+
+for (const size of ['desktop', 'phone'] as const) {
+  test(`lab: a passing heartbeat does not take the click on a line that the lesson asks for, ${size}`, async () => {
+    await using tab = await openLab(browser, { size })
+    const { page } = tab
+    await page.clock.install({ time: 0 })
+    await page.reload()
+    const play = PLAYS.find(({ lesson }) => lesson === 'cut-off-leader')
+    assert.ok(play !== undefined)
+    await playToGoal(page, play, 'mouse')
+    // The lesson keeps playing, but gets a frame only when the test gives it one.
+    await page.clock.pauseAt(3_600_000)
+    await does(page, { button: 'without' }, 'mouse')
+    const line = page.locator(byId('line-n1-n5'))
+    const heartbeat = page.getByRole('button', { name: /^I am still here/ })
+    const box = await line.boundingBox()
+    assert.ok(box !== null)
+    const middle = { x: box.x + box.width / 2, y: box.y + box.height / 2 }
+    const isCovered = () =>
+      heartbeat.evaluateAll(
+        (all, { x, y }) =>
+          all
+            .map((each) => each.getBoundingClientRect())
+            .some(
+              ({ left, top, width }) =>
+                Math.hypot(left + width / 2 - x, top + width / 2 - y) < width / 3,
+            ),
+        middle,
+      )
+    await page.getByLabel('Speed').selectOption('normal')
+    for (let frames = 0; !(await isCovered()); frames += 1) {
+      assert.ok(frames < 500, 'no heartbeat passes the middle of the line')
+      await page.clock.runFor(16)
+    }
+    if (size === 'phone') await page.touchscreen.tap(middle.x, middle.y)
+    else await page.mouse.click(middle.x, middle.y)
+    await line.and(page.locator('.cut')).or(page.getByRole('dialog')).waitFor()
+    assert.equal(await page.getByRole('dialog').count(), 0, 'the click opened a menu')
+    // While time stands still, a message can be read in this step too.
+    await does(page, { button: 'play' }, 'mouse')
+    await heartbeat.first().click()
+    await page.getByRole('dialog', { name: /^I am still here/ }).waitFor()
+  })
+}
