@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { exec } from 'node:child_process'
-import { readdir, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { quoted } from '../../common/quoted.ts'
+import { writeFreePortMap } from '../port-map.ts'
 import { freePort } from '../ports.ts'
 import { Installation, MAIN } from './installation.ts'
 import { write } from './users.ts'
@@ -18,6 +19,8 @@ before(async () => {
   await at.order('kill', ['raft-node2'])
   await writeFile(join(at.data, 'raft-node2/current'), 'garbage')
   await writeFile(join(at.folder, 'songs.csv'), 'title,artist\nBlue,Me')
+  await mkdir(join(at.folder, 'empty'))
+  await writeFreePortMap(join(at.folder, 'empty'))
   const scripts = Object.fromEntries(
     ['reset', 'restore', 'repair', 'client'].map((word) => [word, `node ${quoted(MAIN)} ${word}`]),
   )
