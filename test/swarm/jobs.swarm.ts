@@ -29,6 +29,8 @@ before(async () => {
   token = (await protectTest(certificates)).env('client')['API_TOKEN'] ?? assert.fail()
   process.env['CERTIFICATES'] = certificates
   shell = await ManagerShell.open(folder)
+  // After the partition of another test, Docker may get no logs from a machine. docs/MACHINES.md has this remedy.
+  await shell.succeed('docker swarm ca --rotate --quiet')
   await deploy('docker-stack.raft.yml', 'test-music')
   await shell.succeed(swarm.start(NODES))
   await shell.succeed(
