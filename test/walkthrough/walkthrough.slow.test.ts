@@ -5,6 +5,7 @@ import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { readPortMap } from '../../cli/clusters/port-map.ts'
 import { logsIn } from '../../cli/start/log-files.ts'
+import { NO_ELECTIONS } from '../../music-raft/test/cluster.ts'
 import { Installation, MAIN } from '../drill/installation.ts'
 import { followPage, ROOT } from './page.ts'
 
@@ -23,7 +24,8 @@ test('the commands of the walkthrough give its log lines under npm start', {
   skip,
 }, async (context) => {
   await using at = await Installation.create()
-  at.settings['LOG_LEVEL'] = 'info'
+  // The page names the leaders, so only its own steps may cause elections. The test with Docker runs alone, with the defaults.
+  Object.assign(at.settings, NO_ELECTIONS, { ELECTION_TIMEOUT_MAX_MS: '6000', LOG_LEVEL: 'info' })
   await at.start()
   const portFor = readPortMap(at.data)
   const env = { PATH: process.env['PATH'], NODE: process.execPath, MAIN, DATA: at.data }
