@@ -81,3 +81,7 @@ ssize_t write(int fd, const void *bytes, size_t count) {
   if (!next) next = REAL(write);
   return exceeds_quota(fd, lseek(fd, 0, SEEK_CUR) + count) ? fail(EDQUOT) : next(fd, bytes, count);
 }
+
+/* Some builds of Node.js, such as that of conda-forge, call them by these names. */
+int open(const char *, int, ...) __attribute__((alias("open64")));
+ssize_t pwrite(int, const void *, size_t, off_t) __attribute__((alias("pwrite64")));
