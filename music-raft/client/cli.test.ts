@@ -315,6 +315,10 @@ test('music-queue: watch --help shows the default interval as "1s"', async () =>
   assert.match((await cli('watch --help')).stdout, /default:\s+1s/)
 })
 
+test('music-queue: --help says how to give an endpoint with its node’s id', async () => {
+  assert.match((await cli('--help')).stdout, /3=host:port/)
+})
+
 test('music-queue: retries against an unreachable cluster are logged only once per endpoint', async () => {
   const { code, stderr } = await cli('add --id a --timeout 2s --endpoints 127.0.0.1:1,127.0.0.1:2')
   assert.equal(code, 1)
