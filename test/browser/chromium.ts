@@ -46,7 +46,7 @@ export function chromiumOrInstall(): string {
   const isRoot = process.getuid?.() === 0
   if (!isRoot || onPath('apt-get') === null) {
     throw new Error(
-      'No Chromium found. Install one (Debian: apt-get install chromium-headless-shell) or set CHROMIUM to its path.',
+      'No Chromium found. Install one (Debian: apt-get install chromium-headless-shell fonts-liberation) or set CHROMIUM to its path.',
     )
   }
   console.log('no Chromium found: installing it')
@@ -57,6 +57,7 @@ export function chromiumOrInstall(): string {
     '-qq',
     '--no-install-recommends',
     'chromium-headless-shell',
+    'fonts-liberation',
     'fonts-noto-color-emoji',
   )
   const installed = findChromium()
