@@ -132,9 +132,14 @@ test('a music node survives every RPC, also a cancelled one, while it starts and
   context.after(peers.end)
   context.after(clients.end)
   const from = child.lines.length
-  const wasHit = () =>
-    peers.answered.has(AT_START) && clients.answered.has('/admin.AdminService/Status')
-  await startAndStop(child, /serves clients on port/, wasHit)
+  const serves = /serves clients on port/
+  await startAndStop(child, serves, () => clients.answered.has('/admin.AdminService/Status'))
+  await Promise.all([peers.end(), clients.end()])
+  // A snapshot is written before it is refused. Behind all other calls, that can take longer than the start.
+  const install = PEER.filter(({ path }) => path.endsWith('/InstallSnapshot'))
+  const snapshots = callAll(peerAddress, install, () => raftRequest(''))
+  context.after(snapshots.end)
+  await startAndStop(child, serves, () => snapshots.answered.has(AT_START))
   assert(!child.lines.slice(from).some((line) => /another cluster/.test(line)))
   assert(readdirSync(dataFolder).filter((name) => name.startsWith('snapshot')).length <= 4)
 })
