@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { openAsBlob } from 'node:fs'
-import { mkdtemp, readFile, rm, utimes, writeFile } from 'node:fs/promises'
+import { readFile, utimes, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type TestContext, test } from 'node:test'
+import { test } from 'node:test'
 import { pino } from 'pino'
 import { recordingSender } from '../../common/recording/download.ts'
 import { readRecording } from '../../common/recording/format.ts'
 import { Recorder } from '../../common/recording/recorder.ts'
 import { Child } from '../../test/child.ts'
+import { temporaryFolder } from '../../test/leftovers.ts'
 import { freePort } from '../../test/ports.ts'
 import { byNpm } from '../command-formatter.ts'
 import { askControl, secretFile } from '../processes/control.ts'
@@ -29,9 +29,8 @@ async function record(data: string, node: string, RECORD: string): Promise<Recor
   return recorder
 }
 
-async function recorded(context: TestContext) {
-  const data = await mkdtemp(join(tmpdir(), 'recordings-'))
-  context.after(() => rm(data, { recursive: true }))
+async function recorded() {
+  const data = temporaryFolder('recordings-')
   await record(data, 'second', 'monday')
   const recorder = await record(data, 'one', 'monday')
   const offer = async (next?: string) => {
@@ -47,8 +46,8 @@ async function recorded(context: TestContext) {
   return { data, recorder, offer }
 }
 
-test('npm start saves the previous run’s recording (a replayable trace of the nodes) to a file that the next recording does not overwrite', async (context) => {
-  const { data, offer } = await recorded(context)
+test('npm start saves the previous run’s recording (a replayable trace of the nodes) to a file that the next recording does not overwrite', async () => {
+  const { data, offer } = await recorded()
   await utimes(join(data, 'second/recording/monday/1'), 1, 1)
   const file = join(data, 'one', 'saved-recordings', 'music-monday.recording')
   assert.equal(await offer('monday'), '', 'this recording goes on')
@@ -65,15 +64,15 @@ test('npm start saves the previous run’s recording (a replayable trace of the 
   )
 })
 
-test('if archiving the previous run’s trace fails, npm start warns, or refuses to start if a new recording would overwrite that trace', async (context) => {
-  const { data, offer } = await recorded(context)
+test('if archiving the previous run’s trace fails, npm start warns, or refuses to start if a new recording would overwrite that trace', async () => {
+  const { data, offer } = await recorded()
   await writeFile(join(data, 'one', 'saved-recordings'), 'a file in place of the folder')
   assert.match(await offer(), /cannot be saved .* It stays in the folders/)
   await assert.rejects(offer('tuesday'), /a new one would delete it/)
 })
 
 test('under npm start, the downloadable event trace of the cluster includes a killed node’s events, read from its disk', async (context) => {
-  const { data, recorder } = await recorded(context)
+  const { data, recorder } = await recorded()
   const control = { cluster: 'test', port: await freePort(), dataFolder: data }
   const runner = new Child('runner', 'cli/test/runner.js', { CONTROL: JSON.stringify(control) })
   runner.start()
