@@ -133,7 +133,10 @@ test('a music node survives every RPC, also a cancelled one, while it starts and
   context.after(clients.end)
   const from = child.lines.length
   const serves = /serves clients on port/
-  await startAndStop(child, serves, () => clients.answered.has('/admin.AdminService/Status'))
+  const wasHit = () =>
+    peers.answered.has('/raft.RaftService/RequestVote STARTING') &&
+    clients.answered.has('/admin.AdminService/Status')
+  await startAndStop(child, serves, wasHit)
   await Promise.all([peers.end(), clients.end()])
   // A snapshot is written before it is refused. Behind all other calls, that can take longer than the start.
   const install = PEER.filter(({ path }) => path.endsWith('/InstallSnapshot'))
