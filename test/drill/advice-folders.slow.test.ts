@@ -36,7 +36,11 @@ for (const accident of ['copied, deleted and linked', 'deleted'] as const) {
     const saved = hasPictures ? CLUSTERS : (['raft'] as const)
     await other.succeed('restore', join(at.folder, 'saved'))
     await other.start(...saved)
-    for (const cluster of saved) assert.deepEqual(await missing(other, cluster, ['one']), [])
+    for (const cluster of saved) {
+      // A node that runs may not be connected yet. A write commits only when all participants are.
+      await write(other, cluster, 'two')
+      assert.deepEqual(await missing(other, cluster, ['one', 'two']), [], cluster)
+    }
   })
 }
 
