@@ -27,6 +27,7 @@ const RELEASED = [
   '33c21bcb',
   'aee655f2',
   'c7354ed6',
+  '7df6bb1f',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
