@@ -10,8 +10,9 @@ const SIGNS: readonly (readonly [Sign, string])[] = [
   ['abort', 'the coordinator decides: abort'],
   ['told', 'a participant knows the decision'],
   ['inDoubt', 'asked all nodes, and is still in doubt'],
-  ['lost', 'a message: lost, or not known to have arrived'],
-  ['failed', 'the decision did not arrive, and is sent again'],
+  ['stub', 'a message whose arrival nobody reported'],
+  ['lost', 'a request that failed, with no reported arrival: it may be lost'],
+  ['failed', 'the decision was not acknowledged, and is sent again'],
   ['restarted', 'the process was restarted'],
   ['forgotten', 'over'],
 ]

@@ -47,6 +47,7 @@ export const SIGNS = {
       <path class="line" d="M-1.8-1.8A1.9 1.9 0 1 1 .4.1C.1.3 0 .6 0 1.1M0 3.1V3.3" />
     </>
   ),
+  stub: <path class="line" d="M-2.5-5 2.5 5" />,
   lost: <path class="line thick" d="M-3.4-3.4 3.4 3.4M3.4-3.4-3.4 3.4" />,
   acknowledged: <path class="line" d="M-3 0-1 2.2 3.2-2.4" />,
   forgotten: <path class="line thick" d="M-2-5.5V5.5M2-5.5V5.5" />,
