@@ -144,3 +144,34 @@ test('a list of bare ids, and a row that is refused, get no warning about missin
     assert.deepEqual(await warningsOf(list), [], list)
   }
 })
+
+const radioLog = (heading: string, times: string) =>
+  [`${heading},Artist,Song`, ...times.split(' ').map((time, at) => `${time},Me,Song ${at}`)].join(
+    '\n',
+  )
+
+test('a radio log: air times are read as durations, and a warning names the option that leaves them out', async () => {
+  const list = radioLog('Time', '23:51:00 23:56:00 00:02:00')
+  assert.equal((await songs(list))[0], 'Song 0 / Me / 1431')
+  assert.deepEqual((await open(list)).decision.warnings, [
+    { reason: 'the durations, such as 23:51:00, may be times of day', fixes: [{ duration: 0 }] },
+  ])
+  for (const options of [{ duration: 0 }, { duration: 'Time' }, { durations: 'minutes' }] as const)
+    assert.deepEqual((await open(list, options)).decision.warnings, [])
+})
+
+test('air times get a warning under a vague heading, if half of the values are from 07:00 to 23:59', async () => {
+  for (const [heading, times, count] of [
+    ['Time', '07:00', 1],
+    ['Zeit', '23:59 00:03', 1],
+    ['Time', 'Breakfast 08:00 News 08:10', 1],
+    ['Time', '23:59 00:03 00:07', 0],
+    ['Time', '06:59 24:00', 0],
+    ['Time', '8:10 7:30 9:05', 0],
+    ['Time', '', 0],
+    ['Duration', '23:59 00:03', 0],
+    ['Time (min)', '23:59 00:03', 0],
+  ] as const) {
+    assert.equal((await warningsOf(radioLog(heading, times))).length, count, `${heading}: ${times}`)
+  }
+})
