@@ -11,12 +11,12 @@ import { RawHttp } from './raw-http.ts'
 /** It does not get smaller in a backup, so a backup of several takes as long as its reader does. */
 const LARGE = randomBytes(3_000_000)
 
-/** Changes one byte of the only picture that a participant holds. */
+/** Inverts one byte of LARGE, the only picture that a participant holds. */
 async function damage(cluster: PictureCluster, name: string, at: number): Promise<void> {
   const folder = join(cluster.folder, name, 'pictures')
   const [blob = ''] = await readdir(folder)
   const file = await open(join(folder, blob), 'r+')
-  await file.write('X', at)
+  await file.write(Buffer.of(LARGE.readUInt8(at) ^ 0xff), 0, 1, at)
   await file.close()
 }
 
