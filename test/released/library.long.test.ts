@@ -9,7 +9,16 @@ import { freePorts } from '../ports.ts'
 import { build, folderOf } from './builds.ts'
 import { NEWEST } from './releases.ts'
 
-const RELEASES = ['4277d271', 'c5c72d9b', '2521509a', '33c21bcb', 'aee655f2', 'c7354ed6', NEWEST]
+const RELEASES = [
+  '4277d271',
+  'c5c72d9b',
+  '2521509a',
+  '33c21bcb',
+  'aee655f2',
+  'c7354ed6',
+  '7df6bb1f',
+  NEWEST,
+]
 const skip = RELEASES.map(build).find(Boolean) ?? false
 const IDS = [1, 2, 3]
 

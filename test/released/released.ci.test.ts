@@ -28,6 +28,7 @@ const RELEASED = [
   'aee655f2',
   'c7354ed6',
   '7df6bb1f',
+  'f47d9b64',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
