@@ -1,7 +1,7 @@
 // Lists that have `Artist - Title` on each line.
 import { most } from './content.ts'
 import { type ListOptions, type Order, short } from './decision.ts'
-import { durationsLike } from './duration.ts'
+import { durationsLike, startTimesIn } from './duration.ts'
 import { matchOf } from './headings.ts'
 import {
   addressesInNames,
@@ -39,7 +39,8 @@ export function readLines(text: ListText, options: ListOptions): Reading {
   const hasLengths = sample.filter((line) => LENGTH.test(line)).length * 2 > sample.length
   const partsOf = (line: string) => {
     const length = hasLengths ? LENGTH.exec(line) : null
-    return { name: line.slice(0, length?.index).trim(), duration: length?.[1] ?? '' }
+    const duration = options.duration === 0 ? '' : (length?.[1] ?? '')
+    return { name: line.slice(0, length?.index).trim(), duration }
   }
   const parts = sample.map(partsOf)
   const written = parts.map(({ name }) => name)
@@ -48,11 +49,8 @@ export function readLines(text: ListText, options: ListOptions): Reading {
   const hinted = orderHinted(names)
   const said = options.order ?? headed
   const order = said ?? 'artist-title'
-  const durations = durationsLike(
-    parts.map(({ duration }) => duration),
-    options.durations ?? null,
-    null,
-  )
+  const lengths = parts.map(({ duration }) => duration)
+  const durations = durationsLike(lengths, options.durations ?? null, null)
   async function* songLines() {
     let line = 0
     for await (const each of linesOf(text.chunks)) {
@@ -89,6 +87,7 @@ export function readLines(text: ListText, options: ListOptions): Reading {
         ...(isSure ? [] : [doubtAboutOrder(hinted)]),
         ...doubtsAboutNumbers(written, names),
         ...addressesInNames(names.map((name) => divided(name, order))),
+        ...(durations.isNamed ? [] : startTimesIn(lengths)),
       ],
     },
     durations,

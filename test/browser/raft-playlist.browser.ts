@@ -81,6 +81,33 @@ for (const screen of SCREENS) {
   })
 }
 
+test('each button of a warning about durations silences it, and keeps or drops the lengths', async () => {
+  await using raft = await RaftPage.open(browser, leader, { size: 'small' })
+  const dialog = raft.page.getByRole('dialog', { name: 'Load a playlist' })
+  const warning = dialog.getByTestId('playlist-doubt').filter({ hasText: 'The durations' })
+  const table = (...times: string[]) =>
+    `Title,Artist,Time\n${times.map((time, at) => `Song ${at},Me,${time}\n`).join('')}`
+  const starts = ['0:00', '3:56', '7:19', '11:40']
+  for (const [list, lengths] of [
+    [table('07:41', '06:18'), { 'Length: Time': '6:18', 'Length: none': '0:00' }],
+    [table('23:51:00', '00:02:00'), { 'Length: none': '0:00', 'Length: Time': '0:02' }],
+    [table(...starts), { 'Length: none': '0:00' }],
+    [starts.map((time, at) => `Me - Song ${at} ${time}\n`).join(''), { 'Length: none': '0:00' }],
+  ] as const) {
+    for (const [name, length] of Object.entries(lengths)) {
+      await raft.drop('times.txt', list)
+      await warning.waitFor()
+      assert.deepEqual(await warning.getByRole('button').allInnerTexts(), Object.keys(lengths))
+      await warning.getByRole('button', { name }).click()
+      await warning.waitFor({ state: 'detached' })
+      await dialog.getByRole('row', { name: `Song 1 Me ${length}`, exact: true }).waitFor()
+      await dialog.getByRole('button', { name: 'Cancel' }).click()
+      await dialog.waitFor({ state: 'detached' })
+    }
+  }
+  await raft.tab.assertSound()
+})
+
 test('a playlist that is dropped onto the preview of another one replaces it', async () => {
   await using raft = await RaftPage.open(browser, leader)
   const dialog = raft.page.getByRole('dialog', { name: 'Load a playlist' })

@@ -154,7 +154,11 @@ test('a radio log: air times are read as durations, and a warning names the opti
   const list = radioLog('Time', '23:51:00 23:56:00 00:02:00')
   assert.equal((await songs(list))[0], 'Song 0 / Me / 1431')
   assert.deepEqual((await open(list)).decision.warnings, [
-    { reason: 'the durations, such as 23:51:00, may be times of day', fixes: [{ duration: 0 }] },
+    {
+      reason:
+        'the durations, such as 23:51:00, may be times of day. Keep the column if it says how long the songs are, and use none if it says when they were played',
+      fixes: [{ duration: 0 }, { duration: 'Time' }],
+    },
   ])
   for (const options of [{ duration: 0 }, { duration: 'Time' }, { durations: 'minutes' }] as const)
     assert.deepEqual((await open(list, options)).decision.warnings, [])

@@ -1,0 +1,135 @@
+// Warnings and refusals about durations, and what comes of following their advice.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { ListOptions } from '../decision.ts'
+import { airTimesIn } from '../duration.ts'
+import { open, read, songs } from './read.ts'
+
+const START_TIMES = {
+  reason: 'the durations rise from 0:00, so they may be start times',
+  fixes: [{ duration: 0 }],
+}
+const MIX = '0:00:00 0:03:56 0:07:19 0:11:40 0:15:02 0:19:31 0:24:10'
+
+const lines = (times: string) =>
+  times
+    .split(' ')
+    .map((time, at) => `Me - Song ${at} ${time}\n`)
+    .join('')
+const table = (times: string, heading = 'Time') =>
+  [`Name,${heading},Artist`, ...times.split(' ').map((time, at) => `Song ${at},${time},Me`)].join(
+    '\n',
+  )
+const lasting = (...seconds: number[]) => seconds.map((each, at) => `Song ${at} / Me / ${each}`)
+
+async function warnings(list: string, options: ListOptions = {}) {
+  const { decision } = await open(list, options)
+  return decision.warnings.filter(({ reason }) => reason.startsWith('the durations'))
+}
+
+test('long tracks of rekordbox: the first fix keeps the durations, and the second drops them', async () => {
+  const rows = ['07:41', '06:18', '08:05'].map(
+    (time, at) => `${at + 1}\t\tSong ${at}\tMe\t122.00\t${time}`,
+  )
+  for (const [heading, column] of [
+    ['Time', 'Time'],
+    ['Time!', 6],
+  ] as const) {
+    const list = [`#\tArtwork\tTrack Title\tArtist\tBPM\t${heading}`, ...rows].join('\n')
+    const [keep, drop] = [{ duration: column }, { duration: 0 }]
+    assert.deepEqual(
+      (await warnings(list)).map(({ fixes }) => fixes),
+      [[keep, drop]],
+    )
+    for (const options of [{}, keep])
+      assert.deepEqual(await songs(list, options), lasting(461, 378, 485))
+    assert.deepEqual(await songs(list, drop), lasting(0, 0, 0))
+    for (const fix of [keep, drop]) assert.deepEqual(await warnings(list, fix), [])
+  }
+})
+
+test('air times: the quoted value decides the order of the fixes, and the column is optional', () => {
+  assert.deepEqual(airTimesIn(['1:02:03', '07:41'], 2)[0]?.fixes, [
+    { duration: 2 },
+    { duration: 0 },
+  ])
+  assert.deepEqual(airTimesIn(['3:45', '23:51:00'], 2)[0]?.fixes, [
+    { duration: 0 },
+    { duration: 2 },
+  ])
+  assert.deepEqual(airTimesIn(['07:41'])[0]?.fixes, [{ duration: 0 }])
+})
+
+for (const [format, listOf] of Object.entries({ lines, table })) {
+  test(`a mix (${format}): start times are read with a warning, whose fix drops only the durations`, async () => {
+    const list = listOf(MIX)
+    assert.deepEqual(await songs(list), lasting(0, 236, 439, 700, 902, 1171, 1450))
+    assert.deepEqual(await warnings(list), [START_TIMES])
+    const without = (await read(list)).map((song) => song.replace(/\d+$/, '0'))
+    assert.deepEqual(await read(list, { duration: 0 }), without)
+    assert.deepEqual(await warnings(list, { duration: 0 }), [])
+    assert.deepEqual(await warnings(list, { durations: 'seconds' }), [])
+  })
+
+  test(`a mix (${format}) has four times from 0:00, and at most one in ten out of order`, async () => {
+    for (const [times, isMix] of [
+      ['0:00 3:56 7:19 9:40', true],
+      ['0:00 3:56 7:19', false],
+      ['0:01 3:56 7:19 9:40', false],
+      ['0:00 0:00 0:00 0:00', false],
+      ['0:00 3:45 3:03 4:10', false],
+      ['0:00 30:10 58:20 1:02:03', true],
+      ['0:00 1:10 2:10 3:10 2:50 5:10 6:10 7:10 8:10 9:10', true],
+      ['0:00 1:10 2:10 3:10 2:50 5:10 6:10 7:10 8:10', false],
+    ] as const) {
+      assert.deepEqual(await warnings(listOf(times)), isMix ? [START_TIMES] : [], times)
+    }
+  })
+}
+
+test('start times replace the warning about air times, and a sure heading or a named column gets neither', async () => {
+  const times = '00:00 07:19 11:40 15:02'
+  for (const heading of ['Time', 'Zeit', 'Len', 'mm:ss'])
+    assert.deepEqual(await warnings(table(times, heading)), [START_TIMES], heading)
+  for (const heading of ['Duration', 'Length', 'Dauer', 'Time (min)'])
+    assert.deepEqual(await warnings(table(times, heading)), [], heading)
+  assert.deepEqual(await warnings(table(times), { duration: 'Time' }), [])
+})
+
+test('a list of lines is not refused for times that it leaves out, and M3U ignores the option', async () => {
+  const list = lines('1:00:00 2:00:00')
+  await assert.rejects(open(list), /can be hours/)
+  assert.deepEqual(await songs(list, { duration: 0 }), lasting(0, 0))
+  assert.deepEqual(await songs('#EXTINF:225,Me - Song 0\na.mp3\n', { duration: 0 }), lasting(225))
+})
+
+test('hours from a spreadsheet: the advice is to mend the file, and then an option for all rows', async () => {
+  const list = table('3:45 4:10 58:20:00')
+  assert.deepEqual(await songs(list), [
+    ...lasting(225, 250),
+    'line 4: duration "58:20:00" would be 58 hours, which is too long for the queue. If it means minutes and seconds, write 58:20 in the file. Or say --durations minutes, which applies to every row',
+  ])
+  assert.deepEqual(await songs(list, { durations: 'minutes' }), lasting(225, 250, 3500))
+})
+
+test('all advice for a row of many hours works, and names seconds exactly if the queue accepts them', async () => {
+  const spreadsheet = ['3:00:00', '03:45:00', '24:00:00', '24:01:00', '719:59:00']
+  const others = '720:00:00 1441:00:00 58:75:00 13:00:05 24:00:01 800:00 43201 86400.5 86401 2e9'
+  const rowOf = async (value: string, options: ListOptions = {}) =>
+    (await songs(table(`${value} 3:45 4:10 225 250`), options))[0] ?? ''
+  for (const value of [...spreadsheet, ...others.split(' ')]) {
+    const advice = await rowOf(value)
+    assert.match(advice, /^line 2: .* would be \d+ hours/)
+    const isAccepted = (await rowOf(value, { durations: 'seconds' })).startsWith('Song')
+    assert.equal(advice.includes('--durations seconds'), isAccepted, advice)
+    assert.equal(advice.includes('--durations minutes'), spreadsheet.includes(value), advice)
+    if (!spreadsheet.includes(value)) continue
+    const mended = await rowOf(/write (\S+) in the file/.exec(advice)?.[1] ?? '')
+    assert.match(mended, /^Song/)
+    assert.equal(await rowOf(value, { durations: 'minutes' }), mended)
+  }
+})
+
+test('a list of unclear unit quotes a value that the queue accepts as seconds', async () => {
+  await assert.rejects(open(table('500 20000 200000')), /such as 20000, can be seconds/)
+})
