@@ -1,4 +1,4 @@
-// The README says to paste its commands after the line about the first leader.
+// docs/INSTALL.md says that a script can wait for the line about the first leader.
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

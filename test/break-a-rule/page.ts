@@ -55,6 +55,8 @@ export async function followPage(
   way: Way,
   prepare: (folder: string) => Promise<unknown>,
 ): Promise<void> {
+  // Two winners come only by chance, so the advice for them is checked in every run.
+  assert.match(SECTIONS.find((each) => each.startsWith('2. ')) ?? '', /try again/)
   const own = copyOfSources(join(temporaryFolder('rules-'), OWN))
   const clone = join(own, '..', CLONE)
   for (const name of ['.dockerignore', '.env', '.gitignore', '.npmrc']) {
