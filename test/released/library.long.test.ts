@@ -17,6 +17,7 @@ const RELEASES = [
   'aee655f2',
   'c7354ed6',
   '7df6bb1f',
+  'f47d9b64',
   NEWEST,
 ]
 const skip = RELEASES.map(build).find(Boolean) ?? false

@@ -29,6 +29,7 @@ const RELEASED = [
   'c7354ed6',
   '7df6bb1f',
   'f47d9b64',
+  '52524cc8',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
