@@ -88,6 +88,23 @@ test('gRPC upload: a stream that ends without its completion message leaves no f
   await assertUntouched(cluster, ['kept.png'])
 })
 
+test('gRPC upload: complete: false is refused, the old picture stays, and the next upload works', async () => {
+  const kept = { filename: 'kept.png' }
+  const stored = async () => (await client.unary('Download', kept, deadline)).data
+  const old = await stored()
+  const transaction = id()
+  for (const ending of ['end', 'silence'] as const) {
+    assert.equal(await upload([kept, data(70_000), { complete: false }], ending), INVALID)
+    assert.equal(await stage([transaction, data(70_000), { complete: false }], ending), INVALID)
+  }
+  assert.deepEqual(await stored(), old)
+  await assertUntouched(cluster, ['kept.png'])
+  assert.match(await stage([transaction, data(10), LAST]), /^answered/)
+  assert.match(await upload([kept, data(10), LAST]), /^answered .*"success":true/)
+  assert.deepEqual(await stored(), data(10).data)
+  await assertUntouched(cluster, ['kept.png'])
+})
+
 test('gRPC upload: an upload that is cancelled halfway leaves no data on the participant', async () => {
   const cut = Array.from({ length: 10 }, () => upload([name, data(70_000)], 'cancel'))
   cut.push(...Array.from({ length: 10 }, () => stage([id(), data(70_000)], 'cancel')))

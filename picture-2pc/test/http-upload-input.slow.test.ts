@@ -184,6 +184,36 @@ test('HTTP upload: a picture of exactly MAX_PICTURE_BYTES is stored, with Conten
   await assertUnharmed()
 })
 
+const ranged = (range: string) => `${MULTIPART}\r\ncontent-range: ${range}`
+const stored = async (name: string) =>
+  (await fetch(`${cluster.url}/download/${name}?node=grpc-node2`)).text()
+
+test('HTTP upload: a Content-Range that names a part gets 400, and the old picture stays', async () => {
+  const parts = ['bytes 1000-7523/7524', 'bytes 1-5/6', 'bytes 0-4/6', 'bytes 1-5/*']
+  for (const range of [...parts, 'Bytes=0-4/6', 'bytes 1-5', '0-4/6']) {
+    for (const query of QUERIES) {
+      const answer = await post(multipart([file('kept.png')]), { query, type: ranged(range) })
+      assert.deepEqual([answer.status, answer.code], [400, 'INVALID_ARGUMENT'], range)
+    }
+  }
+  assert.equal(await stored('kept.png'), 'kept')
+  await assertUnharmed()
+})
+
+test('HTTP upload: any other Content-Range is ignored', async () => {
+  const wholes = ['bytes 0-999/1000', 'bytes 0-1000/1000', 'bytes 0-999/*', 'bytes 0-999']
+  for (const range of [...wholes, 'bytes */1000', 'items 1-2/9', 'nonsense', '']) {
+    for (const query of QUERIES) {
+      const bytes = (range + query).padEnd(1000)
+      const answer = await post(multipart([file('all.png', bytes)]), { query, type: ranged(range) })
+      assert.equal(answer.status, 200, range)
+      assert.equal(await stored('all.png'), bytes)
+    }
+  }
+  await cluster.deleteEverywhere('all.png')
+  await assertUnharmed()
+})
+
 test('HTTP upload: a browser that sends far too much gets 413, not a closed connection', async () => {
   for (const factor of [2, 50, 400]) {
     const answer = await cluster.upload('huge.png', new Uint8Array(MAX_BYTES * factor))

@@ -75,6 +75,19 @@ describe('classroom mode, where guests use a teacher’s clusters without a pass
     assert.deepEqual(body.details, ['ACK', 'ACK', 'ACK'])
   })
 
+  test('a part of a picture is refused through the gateway, and the whole is stored', async () => {
+    const bytes = Buffer.alloc(2_000_000)
+    for (const [name, caller] of Object.entries({ guest, teacher: room.teacher })) {
+      const upload = (range: string) => caller.upload(name, bytes, '', { 'content-range': range })
+      for (const range of ['bytes 0-1999999/4000000', 'bytes 2000000-3999999/4000000']) {
+        const { status, body } = await upload(range)
+        assert.deepEqual([status, body.code], [400, 'INVALID_ARGUMENT'], `${name}: ${range}`)
+      }
+      const { status, body } = await upload('bytes 0-1999999/2000000')
+      assert.deepEqual([status, body.replaced], [200, false])
+    }
+  })
+
   test('no response to a guest reveals the teacher’s idempotency key or a localhost URL', async () => {
     const query = '?only=coordinator&requests=true'
     const own = await room.teacher.ask(`/pictures/participants${query}`)

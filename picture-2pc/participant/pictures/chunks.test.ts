@@ -5,6 +5,7 @@ import { splitHeader } from './chunks.ts'
 interface Chunk {
   readonly part?: string
   readonly data?: Buffer
+  readonly complete?: boolean
 }
 
 /** A stream of these messages, which then ends, breaks, or stays silent. */
@@ -49,6 +50,12 @@ test('an upload stream that ends, fails or is cancelled before its end-of-file m
   }
   const cancelled = Object.assign(requests([name, data(3), last]), { cancelled: true })
   await assert.rejects(sizeOf(cancelled), early)
+})
+
+test('complete: false counts as a stream that ends early', async () => {
+  const ending = (complete: boolean) => requests([name, data(3), { ...last, complete }])
+  await assert.rejects(sizeOf(ending(false)), /ended before its bytes were complete/)
+  assert.equal(await sizeOf(ending(true)), 3)
 })
 
 test('after its header, an upload stream accepts only data chunks of bounded size', async () => {
