@@ -42,6 +42,17 @@ test('through one Raft node’s fault injection API, another node can be made to
   assert.deepEqual(await other.child.exit, { code: null, signal: 'SIGKILL' })
 })
 
+test('a cut takes raft-node3 for 3, and a name that no node has still replaces the earlier cut', async (context) => {
+  const { leader, one, other, url } = await raft(context)
+  const cut = (from: string) => command(url, `${leader.id}/cut?from=${from}`)
+  assert.equal(await cut(`raft-node${one.id},raft-node${other.id}`), 200)
+  const hasNewLeader = ({ leaderId }: { leaderId: number }) => [one.id, other.id].includes(leaderId)
+  await eventually('the others elect', async (see) => hasNewLeader(see(await one.status())))
+  assert.equal(hasNewLeader(await leader.status()), false)
+  assert.equal(await cut('nobody'), 200)
+  await eventually('it follows', async (see) => hasNewLeader(see(await leader.status())))
+})
+
 test('the fault injection API can partition a participant so that uploads abort, and rejects cross-site requests', async (context) => {
   const cluster = await PictureCluster.start({ participants: 2, env: FAULTS })
   context.after(() => cluster.stop())
