@@ -71,6 +71,12 @@ for (const [format, listOf] of Object.entries({ lines, table })) {
     assert.deepEqual(await warnings(list, { durations: 'seconds' }), [])
   })
 
+  test(`a mix (${format}): a line without a time does not count as 0:00`, async () => {
+    const gapped = (times: string) => listOf(times).replace('none', '')
+    assert.deepEqual(await warnings(gapped('none 3:56 4:19 5:40 6:02')), [])
+    assert.deepEqual(await warnings(gapped('0:00 3:56 none 7:19 9:40')), [START_TIMES])
+  })
+
   test(`a mix (${format}) has four times from 0:00, and at most one in ten out of order`, async () => {
     for (const [times, isMix] of [
       ['0:00 3:56 7:19 9:40', true],
@@ -94,6 +100,13 @@ test('start times replace the warning about air times, and a sure heading or a n
   for (const heading of ['Duration', 'Length', 'Dauer', 'Time (min)'])
     assert.deepEqual(await warnings(table(times, heading)), [], heading)
   assert.deepEqual(await warnings(table(times), { duration: 'Time' }), [])
+})
+
+test('air times are suspected under Time, but not under Len', async () => {
+  const times = '07:41 06:18 08:05'
+  assert.match((await warnings(table(times)))[0]?.reason ?? '', /may be times of day/)
+  assert.deepEqual(await songs(table(times, 'Len')), lasting(461, 378, 485))
+  assert.deepEqual(await warnings(table(times, 'Len')), [])
 })
 
 test('a list of lines is not refused for times that it leaves out, and M3U ignores the option', async () => {
