@@ -18,6 +18,7 @@ const RELEASES = [
   'c7354ed6',
   '7df6bb1f',
   'f47d9b64',
+  '52524cc8',
   NEWEST,
 ]
 const skip = RELEASES.map(build).find(Boolean) ?? false

@@ -30,6 +30,7 @@ const RELEASED = [
   '7df6bb1f',
   'f47d9b64',
   '52524cc8',
+  'c39aae8a',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
