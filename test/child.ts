@@ -95,7 +95,7 @@ export class Child {
       this.resolvConf === null ? command : withResolvConf(this.resolvConf, command)
     const output = this.#log === null ? 'pipe' : openSync(this.#log, 'a')
     const child = spawn(program, args, {
-      env: { ...inherited(), ...this.#env },
+      env: { ...inherited(), ...SAME_CLOCK, ...this.#env },
       stdio: ['ignore', output, output],
       ...(user === undefined ? {} : { uid: user, gid: user }),
     })
@@ -227,6 +227,13 @@ function shown(value: unknown): string {
   if (typeof value === 'string') return inspect(value.slice(-MAX_CHARACTERS))
   return inspect(value, { depth: 3, breakLength: 160, compact: true }).slice(0, 3 * MAX_CHARACTERS)
 }
+
+/** The variables that give a process the clock of a test under `faketime`. Unset ones stay unset: an empty one has a meaning. */
+export const SAME_CLOCK = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) =>
+    ['LD_PRELOAD', 'FAKETIME', 'FAKETIME_SHARED', 'NO_FAKE_STAT'].includes(name),
+  ),
+)
 
 /** The variables that a process inherits: those that are needed to find and load programs, and those that inject a known bug. */
 function inherited(): Record<string, string> {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { type TestContext, test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Clock } from '../../common/clock.ts'
 import { newCore, openLoop } from './test/open-loop.ts'
@@ -45,9 +45,9 @@ class TestClock implements Clock {
   }
 }
 
-test('a follower that resumes from a pause handles the queued heartbeat first, and starts no election', () => {
+test('a follower that resumes from a pause handles the queued heartbeat first, and starts no election', (t) => {
   const clock = new TestClock()
-  const { loop, events } = openLoop({ core: newCore(0), tickMs: TICK_MS, clock })
+  const { loop, events } = openLoop(t, { core: newCore(0), tickMs: TICK_MS, clock })
   let sequence = 0
   const heartbeat = () => {
     sequence += 1
@@ -80,11 +80,11 @@ test('a follower that resumes from a pause handles the queued heartbeat first, a
 const timing = { heartbeatTicks: 10, electionTimeoutMinTicks: 15, electionTimeoutMaxTicks: 30 }
 
 /** A loop that stands for election. Node 2 agrees to all that it asks while `follower.answers`, and node 3 is down. */
-function leaderToBe() {
+function leaderToBe(t: TestContext) {
   const clock = new TestClock()
   const follower = { answers: true }
   const heartbeats: number[] = []
-  const { loop } = openLoop({
+  const { loop } = openLoop(t, {
     core: newCore(0, timing),
     tickMs: TICK_MS,
     heartbeatTicks: timing.heartbeatTicks,
@@ -121,8 +121,8 @@ function leaderToBe() {
   return { clock, loop, follower, heartbeats, pass }
 }
 
-test('an idle leader wakes only for heartbeats, and still detects a lost quorum in time', async () => {
-  const { clock, loop, follower, heartbeats, pass } = leaderToBe()
+test('an idle leader wakes only for heartbeats, and still detects a lost quorum in time', async (t) => {
+  const { clock, loop, follower, heartbeats, pass } = leaderToBe(t)
   await pass(50, TICK_MS)
   heartbeats.length = 0
   clock.wakes = 0
@@ -139,8 +139,8 @@ test('an idle leader wakes only for heartbeats, and still detects a lost quorum 
   assert.equal(loop.status.role, 'follower')
 })
 
-test('on a busy machine, where timers come late, the heartbeats of a leader still leave in time', async () => {
-  const { loop, heartbeats, pass } = leaderToBe()
+test('on a busy machine, where timers come late, the heartbeats of a leader still leave in time', async (t) => {
+  const { loop, heartbeats, pass } = leaderToBe(t)
   await pass(200, 4 * TICK_MS)
   assert.equal(loop.status.role, 'leader')
   const gaps = heartbeats.map((at, place) => at - (heartbeats[place - 1] ?? at))

@@ -38,10 +38,10 @@ function restarted(): RaftNode {
   )
 }
 
-test('applying a long log yields to the event loop between batches', async () => {
+test('applying a long log yields to the event loop between batches', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'loop-'))
   const { storage } = await RaftStorage.open({ directory, segmentBytes: 64 * 1024 })
-  const { loop } = openLoop({
+  const { loop } = openLoop(t, {
     core: restarted(),
     tickMs: 1000,
     storage,
@@ -51,7 +51,9 @@ test('applying a long log yields to the event loop between batches', async () =>
   try {
     loop.submit({ kind: 'campaign' })
     const seen = new Set<number>()
+    const until = performance.now() + 60_000
     while (loop.status.lastApplied <= COUNT) {
+      assert(performance.now() < until, `it has stopped at ${loop.status.lastApplied}`)
       seen.add(loop.status.lastApplied)
       await nextTurn()
     }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { describe, test } from 'node:test'
+import { describe, type TestContext, test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { CodedError } from '../../common/errors.ts'
 import { eventually } from '../../test/child.ts'
@@ -24,18 +24,21 @@ class SlowDisk {
   }
 }
 
-function opened({
-  snapshotPieces = [] as readonly Uint8Array[],
-  tickMs = 5,
-  onSend = (_message: Message): void => undefined,
-} = {}) {
+function opened(
+  t: TestContext,
+  {
+    snapshotPieces = [] as readonly Uint8Array[],
+    tickMs = 5,
+    onSend = (_message: Message): void => undefined,
+  } = {},
+) {
   const disk = new SlowDisk()
   const sent: Message[] = []
   const machine = new ListMachine()
   const read = async function* () {
     yield* snapshotPieces
   }
-  const { loop, events } = openLoop({
+  const { loop, events } = openLoop(t, {
     core: newCore(0.999),
     tickMs,
     storage: { ...disk.storage, snapshot: { ...disk.storage.snapshot, read } },
@@ -112,8 +115,8 @@ async function elect({
 }
 
 describe('the Raft loop orders disk writes, messages and applies', () => {
-  test('a vote is sent only after it is on disk', async () => {
-    const { loop, sent, finish } = opened()
+  test('a vote is sent only after it is on disk', async (t) => {
+    const { loop, sent, finish } = opened(t)
     loop.submit({ kind: 'receive', message: vote(2, 1) })
     await settle()
     assert.deepEqual(sent, [])
@@ -124,8 +127,8 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
     )
   })
 
-  test('a node acknowledges and applies an entry only after it is on disk', async () => {
-    const { loop, sent, machine, finish } = opened()
+  test('a node acknowledges and applies an entry only after it is on disk', async (t) => {
+    const { loop, sent, machine, finish } = opened(t)
     loop.submit({ kind: 'receive', message: append(0, ['a', 'b'], 2) })
     await settle()
     assert.deepEqual([sent.length, machine.list.length], [0, 0])
@@ -133,8 +136,8 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
     assert.deepEqual([sent.length, machine.list.length], [1, 2])
   })
 
-  test('changes that arrive during a save are batched into the next save', async () => {
-    const { loop, disk, sent, finish } = opened()
+  test('changes that arrive during a save are batched into the next save', async (t) => {
+    const { loop, disk, sent, finish } = opened(t)
     loop.submit({ kind: 'receive', message: append(0, ['a'], 0) })
     await settle()
     for (let i = 1; i <= 20; i += 1) {
@@ -150,54 +153,50 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
     assert.equal(sent.length, 21)
   })
 
-  test('a leader whose disk hangs still sends heartbeats, and can transfer leadership', async () => {
-    const { loop, disk, sent, events, finish } = opened()
+  test('a leader whose disk hangs still sends heartbeats, and can transfer leadership', async (t) => {
+    const { loop, disk, sent, events, finish } = opened(t)
     loop.start()
-    try {
-      await elect({ loop, sent, events, finish })
-      const beats = () => sent.filter(({ type }) => type === 'AppendEntries').length
-      // The write of its first entry never ends. Its followers answer, so only the disk is at fault.
-      let answered = 0
-      const answering = setInterval(() => {
-        for (const message of sent.slice(answered)) {
-          answered += 1
-          if (message.type !== 'AppendEntries') continue
-          const { to: from, term, sequence, prevLogIndex, entries } = message
-          const matchIndex = prevLogIndex + entries.length
-          const none = { conflictIndex: 0, conflictTerm: 0, recovering: 0 }
-          const reply: Message = {
-            ...envelope(from, term, sequence),
-            type: 'AppendEntriesResponse',
-            success: true,
-            matchIndex,
-            ...none,
-          }
-          loop.submit({ kind: 'receive', message: reply })
+    await elect({ loop, sent, events, finish })
+    const beats = () => sent.filter(({ type }) => type === 'AppendEntries').length
+    // The write of its first entry never ends. Its followers answer, so only the disk is at fault.
+    let answered = 0
+    const answering = setInterval(() => {
+      for (const message of sent.slice(answered)) {
+        answered += 1
+        if (message.type !== 'AppendEntries') continue
+        const { to: from, term, sequence, prevLogIndex, entries } = message
+        const matchIndex = prevLogIndex + entries.length
+        const none = { conflictIndex: 0, conflictTerm: 0, recovering: 0 }
+        const reply: Message = {
+          ...envelope(from, term, sequence),
+          type: 'AppendEntriesResponse',
+          success: true,
+          matchIndex,
+          ...none,
         }
-      }, 2)
-      await eventually('the write has hung for a while', (see) => see(loop.savingTicks) > 40)
-      loop.submit({ kind: 'handOver', reason: 'diskStalled', abstainTicks: 0 })
-      await eventually('it hands over', (see) =>
-        see(sent).some(({ type }) => type === 'TimeoutNow'),
-      )
-      clearInterval(answering)
-      assert(beats() > 4, 'heartbeats do not wait for the disk')
-      assert.equal(loop.status.role, 'follower')
-      assert(events.some((event) => event.kind === 'roleChanged' && event.reason === 'diskStalled'))
-    } finally {
+        loop.submit({ kind: 'receive', message: reply })
+      }
+    }, 2)
+    t.after(() => clearInterval(answering))
+    await eventually('the write has hung for a while', (see) => see(loop.savingTicks) > 40)
+    loop.submit({ kind: 'handOver', reason: 'diskStalled', abstainTicks: 0 })
+    await eventually('it hands over', (see) => see(sent).some(({ type }) => type === 'TimeoutNow'))
+    clearInterval(answering)
+    assert(beats() > 4, 'heartbeats do not wait for the disk')
+    assert.equal(loop.status.role, 'follower')
+    assert(events.some((event) => event.kind === 'roleChanged' && event.reason === 'diskStalled'))
+    for (const { finish: end } of disk.saves) end()
+    const stopped = loop.stop()
+    await eventually('it stops', async () => {
       for (const { finish: end } of disk.saves) end()
-      const stopped = loop.stop()
-      await eventually('it stops', async () => {
-        for (const { finish: end } of disk.saves) end()
-        return Promise.race([stopped.then(() => true), nextTurn(false)])
-      })
-    }
+      return Promise.race([stopped.then(() => true), nextTurn(false)])
+    })
   })
 
-  test('§10.2.1 the leader sends entries before it writes them to its own disk, and stop() waits for that write', async () => {
+  test('§10.2.1 the leader sends entries before it writes them to its own disk, and stop() waits for that write', async (t) => {
     const begun: number[] = []
     let stop: Promise<void> | null = null
-    const parts = opened({
+    const parts = opened(t, {
       onSend: ({ type }) => {
         if (type !== 'AppendEntries') return
         // This runs at the end of the turn. The sockets send their messages only after that.
@@ -215,10 +214,10 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
     await stop
   })
 
-  test('a follower discards its log and acknowledges InstallSnapshot only once the installation is saved to disk', async () => {
+  test('a follower discards its log and acknowledges InstallSnapshot only once the installation is saved to disk', async (t) => {
     const snapshotPieces = [Buffer.from(JSON.stringify(Array(9).fill('t')))]
     const [bytes = Buffer.of()] = snapshotPieces
-    const { loop, disk, sent, machine, finish } = opened({ snapshotPieces })
+    const { loop, disk, sent, machine, finish } = opened(t, { snapshotPieces })
     loop.submit({ kind: 'receive', message: append(0, ['old'], 1) })
     await settle()
     await finish()
@@ -246,11 +245,12 @@ describe('the Raft loop orders disk writes, messages and applies', () => {
   })
 })
 
-test('while a disk write is stuck, at most 1,000 Raft responses wait for it, and the oldest are dropped', async () => {
-  const { loop, sent, finish } = opened({ tickMs: 100_000 })
+test('while a disk write is stuck, at most 1,000 Raft responses wait for it, and the oldest are dropped', async (t) => {
+  const { loop, sent, finish } = opened(t, { tickMs: 100_000 })
   loop.start()
   loop.submit({ kind: 'receive', message: vote(2, 1) })
-  await settle()
+  // During the first 10 ms of a write, the loop waits for it (group commit), and the core keeps the responses.
+  await eventually('the write counts as stuck', (see) => see(loop.savingForMs) > 50)
   for (let asked = 0; asked < 1500; asked += 1) {
     loop.submit({ kind: 'receive', message: { ...vote(3, 1), sequence: asked } })
     if (asked % 100 === 0) await settle()
@@ -263,7 +263,7 @@ test('while a disk write is stuck, at most 1,000 Raft responses wait for it, and
   await loop.stop()
 })
 
-test('a client write that is already in the log fails with OUTCOME_UNKNOWN if the node stops while restoring a snapshot', async () => {
+test('a client write that is already in the log fails with OUTCOME_UNKNOWN if the node stops while restoring a snapshot', async (t) => {
   const snapshot = { lastIncludedIndex: 5, lastIncludedTerm: 1 }
   const nothing = { sendNow: [], save: null, send: [], apply: [], releaseTo: null, events: [] }
   const accepted = { kind: 'accepted', requestId: 1, index: 6, term: 2 }
@@ -278,7 +278,7 @@ test('a client write that is already in the log fails with OUTCOME_UNKNOWN if th
     idleTicks: 0,
   }
   const requests = new PendingRequests<number>(60_000, 10)
-  const { loop } = openLoop({
+  const { loop } = openLoop(t, {
     core: core as unknown as ReadyLoopDependencies<number>['core'],
     tickMs: 1000,
     requests,
@@ -294,14 +294,13 @@ test('a client write that is already in the log fails with OUTCOME_UNKNOWN if th
 
 test('observers see only what leaves a node whose directory is displaced', async (t) => {
   const [seen, sent]: [Message[], Message[]] = [[], []]
-  const { loop } = openLoop({
+  const { loop } = openLoop(t, {
     core: newCore(0.999),
     tickMs: 1000,
     promises: new PromiseFilter({ isDisplaced: true }),
     peers: { send: (message) => void sent.push(message) },
     observers: [{ sent: (message) => void seen.push(message) }],
   })
-  t.after(() => loop.stop())
   loop.start()
   for (const message of [vote(2, 1), append(0, ['a'], 0)]) loop.submit({ kind: 'receive', message })
   await eventually('it has responded', (see) => see(sent).length > 0)

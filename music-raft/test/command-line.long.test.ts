@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict'
-import { execFile } from 'node:child_process'
-import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { LONG_TIMEOUTS, RaftCluster } from './cluster.ts'
-
-const CLI = join(import.meta.dirname, '../client/cli.js')
+import { commandLine } from './programs.ts'
 
 describe('the command line while nodes are hung or down', { timeout: 300_000 }, () => {
   let cluster: RaftCluster
@@ -14,15 +11,7 @@ describe('the command line while nodes are hung or down', { timeout: 300_000 }, 
   })
   after(() => cluster.stop())
 
-  function cli(...words: string[]): Promise<{ code: unknown; stdout: string; stderr: string }> {
-    const endpoints = cluster.nodes.map(({ id, port }) => `${id}=127.0.0.1:${port}`).join(',')
-    const env = { PATH: process.env['PATH'], QUEUE_ENDPOINTS: endpoints }
-    return new Promise((resolve) => {
-      execFile(process.execPath, [CLI, '-q', ...words], { env }, (error, stdout, stderr) => {
-        resolve({ code: error?.code ?? 0, stdout, stderr })
-      })
-    })
-  }
+  const cli = (...words: string[]) => commandLine(cluster.nodes, ...words)
 
   test('if the first endpoint hangs, every command still finishes in three seconds', async () => {
     const leader = await cluster.leader()

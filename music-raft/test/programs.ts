@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
+import { SAME_CLOCK } from '../../test/child.ts'
 import type { Node } from './cluster.ts'
 
 interface Ended {
@@ -9,7 +10,7 @@ interface Ended {
 }
 
 function runProgram(path: string, words: readonly string[], env: object = {}): Promise<Ended> {
-  const options = { env: { PATH: process.env['PATH'], ...env } }
+  const options = { env: { PATH: process.env['PATH'], ...SAME_CLOCK, ...env } }
   const program = join(import.meta.dirname, path)
   return new Promise((resolve) => {
     execFile(process.execPath, [program, ...words], options, (error, stdout, stderr) => {

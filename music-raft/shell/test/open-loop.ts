@@ -1,3 +1,4 @@
+import type { TestContext } from 'node:test'
 import { systemClock } from '../../../common/clock.ts'
 import { RaftNode } from '../../raft/node.ts'
 import type { Options } from '../../raft/options.ts'
@@ -37,8 +38,9 @@ export function newCore(random: number, options: Partial<Options> = {}): RaftNod
   )
 }
 
-/** A loop, and the events of its core. The test names the parts that matter to it. */
+/** A loop that ends with the test, and the events of its core. The test names the parts that matter to it. */
 export function openLoop(
+  t: TestContext,
   parts: Pick<ReadyLoopDependencies<number>, 'core' | 'tickMs'> &
     Partial<ReadyLoopDependencies<number>>,
 ): { loop: ReadyLoop<number>; events: RaftEvent[] } {
@@ -62,5 +64,7 @@ export function openLoop(
     },
     ...parts,
   })
+  // `stop` would wait for a write that a failed test never finishes.
+  t.after(() => loop.abort())
   return { loop, events }
 }
