@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { SIXTH } from '../../common/sixth-node.ts'
 import type { ControlAddress } from '../processes/control.ts'
 import type { TlsSetup } from '../tls/tls-setup.ts'
 import { type PortMap, readPortMap } from './port-map.ts'
@@ -41,13 +42,13 @@ export function clusters(
   const protect = (member: Member): Member => {
     return { ...member, env: { ...member.env, ...tlsSetup?.env(member.name) } }
   }
-  const hasSixth = dataFolder !== '' && existsSync(join(dataFolder, `raft-node${SIXTH_ID}`))
-  const ids = hasSixth ? [...RAFT_IDS, SIXTH_ID] : RAFT_IDS
+  const hasSixth = dataFolder !== '' && existsSync(join(dataFolder, SIXTH.name))
+  const ids = hasSixth ? [...RAFT_IDS, SIXTH.id] : RAFT_IDS
   const raftNode = (id: number) => protect(musicNode(id, ids, dataFolder, web, host, port))
   return {
     raft: {
       members: ids.map(raftNode),
-      joiner: raftNode(SIXTH_ID),
+      joiner: raftNode(SIXTH.id),
       control: { cluster: 'raft', port: port(15161), dataFolder },
     },
     '2pc': {
@@ -119,7 +120,6 @@ function picture2pc(dataFolder: string, web: Web, at: string, portFor: PortMap):
 }
 
 const RAFT_IDS = [1, 2, 3, 4, 5]
-const SIXTH_ID = 6
 const RAFT_CLIENT_PORT = 50050
 const RAFT_HTTP_PORT = 18080
 const RAFT_PEER_PORT = 15150
@@ -151,7 +151,7 @@ function musicNode(
     ports: { [web]: http, gRPC: client, peers: portFor(RAFT_PEER_PORT + id) },
     env: {
       NODE_ID: String(id),
-      ...(id === SIXTH_ID ? { JOIN: 'true' } : {}),
+      ...(id === SIXTH.id ? { JOIN: 'true' } : {}),
       PEERS: peers.join(','),
       PAGES: pages.join(','),
       PORT: String(client),

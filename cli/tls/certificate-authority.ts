@@ -1,3 +1,4 @@
+import { SIXTH } from '../../common/sixth-node.ts'
 import 'reflect-metadata' // must be loaded before @peculiar/x509
 import { createPrivateKey, KeyObject, randomBytes, webcrypto } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -15,7 +16,7 @@ const CERTIFICATE_DAYS = 800
 /** The subjects of server certificates: all nodes, and the gateway. The others are clients. */
 export const NODES = [
   ...['http-node1', 'grpc-node1', 'grpc-node2', 'grpc-node3'],
-  ...['raft-node1', 'raft-node2', 'raft-node3', 'raft-node4', 'raft-node5', 'raft-node6'],
+  ...['raft-node1', 'raft-node2', 'raft-node3', 'raft-node4', 'raft-node5', SIXTH.name],
   'nginx-grpc',
 ]
 const LOCAL = ['localhost', '127.0.0.1', '::1']

@@ -4,7 +4,7 @@ import { defaultFormatter } from '../../common/rpc/logging.ts'
 import { loadService } from '../../common/rpc/proto.ts'
 import type { AdminServiceDefinition } from '../../protos/types/admin/AdminService.ts'
 import type { QueueServiceDefinition } from '../../protos/types/queue/QueueService.ts'
-import type { Endpoint } from './endpoints.ts'
+import { type Endpoint, sixthEndpoint } from './endpoints.ts'
 
 export const queueService = loadService<QueueServiceDefinition>('queue.proto', 'queue.QueueService')
 export const adminService = loadService<AdminServiceDefinition>('admin.proto', 'admin.AdminService')
@@ -21,13 +21,14 @@ export interface NodeChannels {
 
 /** The nodes that a client knows, and which of them leads. */
 export class Cluster {
-  readonly nodes: readonly NodeChannels[]
+  nodes: readonly NodeChannels[]
+  readonly #open: (endpoint: Endpoint) => NodeChannels
   #leader = 0
 
   /** @param endpoints at least one. */
   constructor(endpoints: readonly Endpoint[], log: Logger, throughProxy: boolean) {
     const channel = { 'grpc.enable_http_proxy': throughProxy ? 1 : 0 }
-    this.nodes = endpoints.map((endpoint) => {
+    this.#open = (endpoint) => {
       const peer = String(endpoint.id)
       const identity = { log, node: CLIENT, peer, formatter: defaultFormatter, channel }
       return {
@@ -35,7 +36,14 @@ export class Cluster {
         queue: createClient(queueService, endpoint.address, identity),
         admin: createClient(adminService, endpoint.address, identity),
       }
-    })
+    }
+    this.nodes = endpoints.map(this.#open)
+  }
+
+  /** A node has named `id` as the leader or a member. If that is the sixth node, a list that we ship gets it, once. */
+  discover(id: number | null): void {
+    const sixth = sixthEndpoint(this.nodes.map(({ endpoint }) => endpoint))
+    if (sixth?.id === id) this.nodes = [...this.nodes, this.#open(sixth)]
   }
 
   /** The next request goes here first: to the last known leader, and at the beginning to the first node. */

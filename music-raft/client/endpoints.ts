@@ -1,3 +1,5 @@
+import { SIXTH } from '../../common/sixth-node.ts'
+
 /** A node as a client reaches it. */
 export interface Endpoint {
   /** The node's id. In a list without ids, the nodes are 1, 2, 3 … in the given order. */
@@ -6,8 +8,19 @@ export interface Endpoint {
   readonly address: string
 }
 
+const FIRST_IDS = [1, 2, 3, 4, 5]
+const onHost = (id: number): string => `localhost:${50_050 + id}`
+const inContainer = (id: number): string => `raft-node${id}:50051`
+
 /** The ports that the compose file and `npm start` publish. */
-export const DEFAULT_ENDPOINTS = [1, 2, 3, 4, 5].map((id) => `localhost:${50_050 + id}`).join(',')
+export const DEFAULT_ENDPOINTS = FIRST_IDS.map(onHost).join(',')
+
+/** The endpoint of the sixth node that goes with the default list, or with that of the containers. null: any other list. */
+export function sixthEndpoint(list: readonly Endpoint[]): Endpoint | null {
+  if (list.map(({ id }) => id).join() !== FIRST_IDS.join()) return null
+  const at = [onHost, inContainer].find((of) => list.every(({ id, address }) => address === of(id)))
+  return at === undefined ? null : { id: SIXTH.id, address: at(SIXTH.id) }
+}
 
 /**
  * Reads `host:port,…` or `id=host:port,…`, which may end with a comma. Throws an Error that says what is allowed.

@@ -84,6 +84,7 @@ export async function callWithRetries<D, M extends MethodName<D>>(
   const route = new Route(cluster)
   let ambiguous: Failure | null = null
   let bestFailure: Failure | null = null
+  let namedLeader: number | null = null
   let { triedAgo } = call
   for (;;) {
     const index = route.current
@@ -109,13 +110,20 @@ export async function callWithRetries<D, M extends MethodName<D>>(
     if (failure.verdict === 'refused') throw failed(call, failure, ambiguous)
     if (bestFailure === null || informativeness(failure) >= informativeness(bestFailure))
       bestFailure = failure
+    namedLeader = result.leader ?? namedLeader
+    cluster.discover(result.leader)
     const backoffMs = route.next(result.leader)
     if (signal?.aborted === true || performance.now() + backoffMs + minAttemptMs >= until) {
-      throw failed(call, bestFailure, ambiguous)
+      throw failed(call, bestFailure, ambiguous, leaderAdvice(bestFailure, namedLeader))
     }
     // After an abort the next attempt ends before anything is sent.
     await sleep(backoffMs, undefined, signal === undefined ? {} : { signal }).catch(() => undefined)
   }
+}
+
+function leaderAdvice({ code }: Failure, leader: number | null): string {
+  if (code !== 'NOT_LEADER' || leader === null) return ''
+  return `Node ${leader} was named as the leader. If it listens elsewhere, give its address for clients: --endpoints ${leader}=HOST:PORT`
 }
 
 /** Which failure is reported: a response of a node says more than a node that cannot be reached. */
@@ -186,9 +194,10 @@ function failed(
   { rpc, triedAgo = 0 }: { readonly rpc: string; readonly triedAgo?: number },
   failure: Failure,
   ambiguous: Failure | null,
+  remedy = '',
 ): CallFailed {
   const isProven = (ambiguous === null && triedAgo === 0) || failure.status === 'INVALID_ARGUMENT'
-  if (isProven) return new CallFailed(rpc, 'refused', failure)
+  if (isProven) return new CallFailed(rpc, 'refused', failure, remedy)
   return new CallFailed(rpc, 'unknown', ambiguous ?? failure)
 }
 

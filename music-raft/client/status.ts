@@ -1,6 +1,6 @@
 import { RUN_DOCTOR } from '../../common/run-doctor.ts'
 import type { StatusReply__Output } from '../../protos/types/admin/StatusReply.ts'
-import type { Cluster } from './cluster.ts'
+import type { Cluster, NodeChannels } from './cluster.ts'
 import type { Endpoint } from './endpoints.ts'
 import { mebibytes, table } from './table.ts'
 import { failureOf } from './verdict.ts'
@@ -14,25 +14,31 @@ export interface NodeStatus {
 }
 
 /**
- * Asks all endpoints at once. Adds members that the responses name and that are not among the endpoints. Never
- * rejects.
+ * Asks all endpoints at once, and then a node that is discovered by that. Adds the other members that the responses
+ * name. Never rejects.
  */
 export async function fetchStatus(
   cluster: Cluster,
   deadlineMs: number,
 ): Promise<readonly NodeStatus[]> {
-  const asked = await Promise.all(
-    cluster.nodes.map(async ({ endpoint, admin }): Promise<NodeStatus> => {
-      try {
-        const status = await admin.unary('Status', {}, { deadlineMs })
-        return { endpoint, status, problem: '' }
-      } catch (error) {
-        const { unreachable, message } = failureOf(error)
-        const problem = unreachable ? `not reachable: ${message}` : message
-        return { endpoint, status: null, problem }
-      }
-    }),
-  )
+  const ask = async ({ endpoint, admin }: NodeChannels): Promise<NodeStatus> => {
+    try {
+      const status = await admin.unary('Status', {}, { deadlineMs })
+      return { endpoint, status, problem: '' }
+    } catch (error) {
+      const { unreachable, message } = failureOf(error)
+      const problem = unreachable ? `not reachable: ${message}` : message
+      return { endpoint, status: null, problem }
+    }
+  }
+  const asked = await Promise.all(cluster.nodes.map(ask))
+  const best = bestInformed(asked)
+  for (const status of asked.flatMap((node) => node.status ?? [])) {
+    // A node may have missed a joining or a removal. A leader knows better, unless its term is older.
+    const view = best?.role === 'leader' && best.term >= status.term ? best : status
+    for (const id of [view.leaderId, ...view.members.map((it) => it.id)]) cluster.discover(id)
+  }
+  asked.push(...(await Promise.all(cluster.nodes.slice(asked.length).map(ask))))
   const all = asked.map((node) => withMembership(node, asked))
   return [...all, ...notAsked(all)]
 }

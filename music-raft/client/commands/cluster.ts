@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Argument, type Command, Option } from 'commander'
+import { SIXTH } from '../../../common/sixth-node.ts'
 import type { MembershipReply__Output } from '../../../protos/types/admin/MembershipReply.ts'
 import { completionScript } from '../completion.ts'
 import { memberAdvice, type WantedMember } from '../member-advice.ts'
@@ -20,8 +21,8 @@ export interface Caller {
 
 const memberHelp = (local: LocalAddresses | null) => `
 Examples:
-  music-queue member add 6 ${local?.sixthPeer ?? 'raft-node6:50050'} --voter   and wait until it votes${local ? '' : ' (under Compose)'}
-  music-queue member remove 6
+  music-queue member add ${SIXTH.id} ${local?.sixthPeer ?? SIXTH.peerAddress} --voter   and wait until it votes${local ? '' : ' (under Compose)'}
+  music-queue member remove ${SIXTH.id}
 
 If the nodes have an ADMIN_TOKEN, set the same one in the environment of this command.`
 
