@@ -5,8 +5,8 @@ import { adviceFor } from './advice.ts'
 import { containerDeployment } from './container.ts'
 import type { Context } from './deployment.ts'
 
-function clusterOf(STARTED_BY: string) {
-  const environment = { STARTED_BY, NODE_ID: '2', PEERS: '1=a:1,2=b:1,3=c:1' }
+function clusterOf(STARTED_BY: string, settings = {}) {
+  const environment = { STARTED_BY, NODE_ID: '2', PEERS: '1=a:1,2=b:1,3=c:1', ...settings }
   const docker = containerCommands(environment) ?? assert.fail()
   const context = { environment, cwd: '' } as unknown as Context
   return containerDeployment(context, {}, docker).clusters[0] ?? assert.fail()
@@ -37,4 +37,25 @@ test('in Docker Swarm, the advice for renewing certificates points to the manual
   assert.deepEqual(adviceFor(clusterOf('swarm'), [{ do: 'certificates' }]), [
     { text: 'Renew the certificates as docs/MACHINES.md says.' },
   ])
+})
+
+test('only the music under Compose has a joiner, and it is not among the listed nodes', async () => {
+  const cluster = clusterOf('compose')
+  assert.equal(cluster.joiner?.grpc, 'raft-node6:50051')
+  assert.equal((await cluster.nodes()).length, 3)
+  assert.equal(clusterOf('swarm').joiner, undefined)
+  assert.equal(clusterOf('compose', { PEERS: '2=b:1,6=c:1' }).joiner, undefined)
+  assert.equal(clusterOf('compose', { NODE_ID: '', NODE_NAME: 'grpc-node1' }).joiner, undefined)
+})
+
+test('the command that starts all listed nodes starts the gateway too, with or without node 6', () => {
+  const startsGateway = (...ids: number[]) =>
+    clusterOf('compose')
+      .commands({ do: 'start', nodes: ids.map((id) => `raft-node${id}`) })
+      .join()
+      .includes('nginx-grpc')
+  assert.deepEqual(
+    [startsGateway(1, 2, 3), startsGateway(1, 2, 3, 6), startsGateway(2, 3, 6)],
+    [true, true, false],
+  )
 })

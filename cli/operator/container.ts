@@ -1,5 +1,6 @@
 import { type ContainerCommands, nodeNameIn } from '../../common/operator/container-commands.ts'
 import { type InventoryNode, Refusal } from '../../common/operator/maintenance.ts'
+import { SIXTH } from '../../common/sixth-node.ts'
 import {
   CLUSTER_NAMES,
   type Context,
@@ -30,13 +31,16 @@ export function containerDeployment(
     (each) => ({ ...each, env: each.name === own ? environment : null, exitCode: null }),
   )
   const names = nodes.map(({ name }) => name)
-  const hasGateway = kind === 'music' && docker.engine === 'compose'
+  const isComposeMusic = kind === 'music' && docker.engine === 'compose'
+  const [sixth] = musicNodes({ ...environment, PEERS: `${SIXTH.id}=${SIXTH.peerAddress}` })
+  const mayJoin = isComposeMusic && sixth !== undefined && !names.includes(sixth.name)
   const deployed: DeployedCluster = {
     kind,
     usage: 'here',
     whereItRuns: '',
     supervisor: null,
     nodes: async () => nodes,
+    joiner: mayJoin ? { ...sixth, env: null, exitCode: null } : undefined,
     erase: [docker.erase(names)],
     again: (words, options) =>
       words.startsWith('repair') && !options?.keepRunning
@@ -45,7 +49,7 @@ export function containerDeployment(
     commands: (step) => {
       switch (step.do) {
         case 'start': {
-          const isAll = hasGateway && step.nodes.length === names.length
+          const isAll = isComposeMusic && names.every((name) => step.nodes.includes(name))
           return [docker.start(isAll ? [...step.nodes, 'nginx-grpc'] : step.nodes)]
         }
         case 'stop':

@@ -49,6 +49,7 @@ export interface DeployedCluster {
   readonly whereItRuns: string
   /** Its nodes as they are now. */
   nodes(): Promise<readonly InventoryNode[]>
+  readonly joiner?: Inventory['joiner']
   /** The commands that take this step. */
   commands(step: Exclude<Step, { readonly do: 'manual' }>): readonly string[]
   /** The command that runs `votelab` with these words, for the same nodes as now. See `Step` for `keepRunning`. */
@@ -77,10 +78,8 @@ export async function enter(
   const nodes = await cluster.nodes()
   const local = nodes.filter(isLocal)
   configureTls((local.find(({ name }) => name === as) ?? local[0])?.env ?? {})
-  return {
-    maintenance,
-    inventory: { nodes, progress: (text) => terminal.progress(`${cluster.kind}: ${text}`) },
-  }
+  const progress = (text: string): void => terminal.progress(`${cluster.kind}: ${text}`)
+  return { maintenance, inventory: { nodes, joiner: cluster.joiner, progress } }
 }
 
 export function dataDirectories(nodes: readonly InventoryNode[]): readonly string[] {

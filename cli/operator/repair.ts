@@ -23,6 +23,10 @@ export async function repair(
   const known: string[] = []
   for (const cluster of request.dryRun ? clusters.map(forDryRun) : clusters) {
     const names = (await cluster.nodes()).map(({ name }) => name)
+    if (cluster.joiner && [node, request.from].includes(cluster.joiner.name)) {
+      const { maintenance, inventory } = await enter(cluster, terminal)
+      if (await maintenance.findsJoiner?.(inventory)) names.push(cluster.joiner.name)
+    }
     known.push(...names)
     if (!names.includes(node)) continue
     if (request.from !== null && !names.includes(request.from)) {

@@ -27,6 +27,8 @@ export interface Maintenance {
   restore(inventory: Inventory, backup: Readable): Promise<string>
   /** Changes nothing, and also works while `node` runs. Rejects with `Refusal` if no repair is possible now. */
   planRepair(inventory: Inventory, node: LocalNode, options: RepairOptions): Promise<RepairPlan>
+  /** Whether the joiner answers, or a node counts it as a voter. */
+  findsJoiner?(inventory: Inventory): Promise<boolean>
   /** `which`: a term, an index or an id; '': the latest. Rejects with `Refusal`, which says what there is instead. */
   diagram(inventory: Inventory, which: string, subject: Subject): Promise<Sequence>
 }
@@ -56,6 +58,8 @@ export const RESTORE_MARKER = 'RESTORING'
 export interface Inventory {
   /** The coordinator comes first. Music nodes are in the order of their ids, and are called `raft-node<id>`. */
   readonly nodes: readonly InventoryNode[]
+  /** A music node that the settings do not name, and that may have joined. Only `doctor` and `repair` look for it. */
+  readonly joiner?: InventoryNode | undefined
   /** Says what a long operation is doing now: "copied 1200 of 10000 pictures". It may be called for every item. */
   progress(text: string): void
 }

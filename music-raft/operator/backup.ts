@@ -14,21 +14,24 @@ const POLL_MS = 250
 /** A download that makes no progress for this long fails. */
 const IDLE_TIMEOUT_MS = 30_000
 
-/** See `Maintenance.backup`. The leader first confirms that its state holds all that was acknowledged. */
+/** See `Maintenance.backup`. The node first makes a linearizable read, so its state holds all that was acknowledged. */
 export async function backup(inventory: Inventory): Promise<Readable> {
   const until = performance.now() + ELECTION_TIMEOUT_MS
   for (;;) {
     const state = assess(await askNodes(inventory))
-    const leader = leaderIn(state)
-    const file = leader === undefined ? null : await download(inventory, leader)
+    const source = sourceIn(state)
+    const file = source === undefined ? null : await download(inventory, source)
     if (file !== null) return file
     if (performance.now() > until) throw noLeader(state)
     await sleep(POLL_MS)
   }
 }
 
-/** It need not be ready: a leader without its data directory still serves reads. Throws Refusal if waiting cannot help. */
-function leaderIn(state: Assessment): Holder | undefined {
+/**
+ * The leader, or a ready follower of a leader that is not in the list. The leader need not be ready: without its data
+ * directory it still serves reads. Throws Refusal if waiting cannot help.
+ */
+function sourceIn(state: Assessment): Holder | undefined {
   if (state.clusters.length > 1) {
     throw refusal(
       state,
@@ -37,12 +40,14 @@ function leaderIn(state: Assessment): Holder | undefined {
   }
   if (state.nodes.every(({ status }) => status === null))
     throw refusal(state, 'No music node answers.')
+  const standsIn = ({ status }: Holder): boolean =>
+    status?.notReadyBecause === '' && !state.nodes.some(({ id }) => id === status.leaderId)
   return state.cluster?.holders
-    .filter(({ id, status }) => status?.leaderId === id && !status.hasSaved)
+    .filter((it) => it.status?.hasSaved === false && (it.status.leaderId === it.id || standsIn(it)))
     .sort((a, b) => b.facts.term - a.facts.term)[0]
 }
 
-/** null: no majority has confirmed that this node still leads. */
+/** null: no majority has confirmed that the leader still leads. */
 async function download(inventory: Inventory, { name }: Holder): Promise<Readable | null> {
   const failed = (why: string) => new Refusal(`${name} gives no backup: ${why}`)
   const response = await httpGet(inventory, name, '/backup', IDLE_TIMEOUT_MS).catch(

@@ -1,4 +1,5 @@
 import type { Alternative, Finding, Step } from '../../common/operator/maintenance.ts'
+import { SIXTH } from '../../common/sixth-node.ts'
 import type { NodeId } from '../raft/messages.ts'
 import { quorum } from '../raft/quorum.ts'
 import {
@@ -60,7 +61,7 @@ export function findingsOf(description: Description): Finding[] {
     ...stoppedElsewhere(state, having('start-elsewhere'), having('others-first')),
     ...having('reach').map((node) => unreached(state, node)),
     ...stopped(state, having('start-again')),
-  ]
+  ].map((finding) => withRemovalOfSixth(state, finding))
   const ofCluster = clusterFindings(state, ofNodes, having('nothing'))
   const findings = [
     // The repair of one without writes may only ask for its restart, which could end the others.
@@ -435,6 +436,15 @@ function isUnheardLearner({ learners, leader, holders }: ClusterState, id: NodeI
 
 function removeStep(id: NodeId): Step {
   return { do: 'client', words: ['member', 'remove', `${id}`] }
+}
+
+/** People delete the container of the sixth node, and forget that it is still a member. */
+function withRemovalOfSixth(state: Assessment, finding: Finding): Finding {
+  const node = state.nodes.find(({ id, name }) => id === SIXTH.id && finding.nodes.includes(name))
+  const isDown = node?.status === null && !node.isLocal && !takesPart(state, node)
+  if (!isDown || !state.cluster?.isServing) return finding
+  const removal = { when: `Only if ${node.name} is gone for good`, steps: [removeStep(node.id)] }
+  return { ...finding, alternatives: [...(finding.alternatives ?? []), removal] }
 }
 
 /** Members that cannot be asked from here. The leader knows whether they answer. */

@@ -21,7 +21,7 @@ import { mayPass } from './findings.ts'
 import { planOf, replacedIn } from './plan.ts'
 import { examineDirectory, readDataSummary } from './read-disk.ts'
 import { checkRestore, restore } from './restore.ts'
-import { directoryOf, survey, verified } from './survey.ts'
+import { askNodes, directoryOf, survey, verified, withJoiner } from './survey.ts'
 
 /** Nodes that can reach each other have done so after this time. */
 const SETTLE_TIMEOUT_MS = 15_000
@@ -31,7 +31,9 @@ const SEGMENT_BYTES = 8 * 1024 * 1024
 
 /** The music's side of `doctor`, `backup`, `restore`, `repair` and `diagram`. */
 export const maintenance: Maintenance = {
-  diagnose,
+  diagnose: (listed, options) => diagnose(withJoiner(listed), options),
+  findsJoiner: async (listed) =>
+    (await askNodes(withJoiner(listed))).nodes.some(({ name }) => name === listed.joiner?.name),
   backup,
   diagram,
   async verify(file) {
@@ -42,7 +44,8 @@ export const maintenance: Maintenance = {
   },
   checkRestore,
   restore,
-  async planRepair(inventory, node, options) {
+  async planRepair(listed, node, options) {
+    const inventory = withJoiner(listed)
     // A copy is given up only for disks that have just been read.
     return guardedPlan(inventory, await verified(inventory, await survey(inventory)), node, options)
   },

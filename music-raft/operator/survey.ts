@@ -3,6 +3,7 @@ import { withoutStrangers } from '../../common/operator/strangers.ts'
 import { createLogger } from '../../common/process/logger.ts'
 import { createClient, type RpcClient } from '../../common/rpc/client.ts'
 import { defaultFormatter } from '../../common/rpc/logging.ts'
+import { SIXTH } from '../../common/sixth-node.ts'
 import type { AdminServiceDefinition } from '../../protos/types/admin/AdminService.ts'
 import type { StatusReply__Output } from '../../protos/types/admin/StatusReply.ts'
 import { adminService } from '../client/cluster.ts'
@@ -38,6 +39,18 @@ export async function survey(inventory: Inventory): Promise<Description> {
   return { nodes, time }
 }
 
+/** A survey of the result also asks the joiner, because the other nodes may have missed its joining. */
+export function withJoiner(inventory: Inventory): Inventory {
+  return { ...inventory, nodes: inventory.nodes.concat(inventory.joiner ?? []) }
+}
+
+/** Whether the sixth node has answered, or a node counts it as a voter at its usual address. */
+function showsSixth(answer: Answer): boolean {
+  if (answer.contact !== 'answers') return false
+  const member = answer.reply.members.find(({ id, voter }) => id === SIXTH.id && voter)
+  return answer.reply.id === SIXTH.id || member?.address === SIXTH.peerAddress
+}
+
 /** The part of a survey that touches no disk. */
 export async function askNodes(inventory: Inventory): Promise<Description> {
   const [short, long] = STATUS_TIMEOUTS_MS
@@ -56,6 +69,7 @@ export async function askNodes(inventory: Inventory): Promise<Description> {
   // A node that has joined later is only in its own PEERS.
   const members = inventory.nodes.filter(isLocal).flatMap(({ env }) => readRaftConfig(env).members)
   const nodes = inventory.nodes.flatMap((node, at) => {
+    if (node === inventory.joiner && !answers.some(showsSixth)) return []
     const answer = answers[at]
     const address = members.find(({ id }) => id === idOf(node))?.address ?? `${node.name}:50050`
     return answer === undefined ? [] : [described(node, address, answer)]

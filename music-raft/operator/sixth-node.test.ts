@@ -1,0 +1,182 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { type TestContext, test } from 'node:test'
+import { createGunzip } from 'node:zlib'
+import { status } from '@grpc/grpc-js'
+import { temporaryFolder } from '../../test/leftovers.ts'
+import { freePorts } from '../../test/ports.ts'
+import { FakeCluster } from '../client/test/fake-cluster.ts'
+import { LONG_TIMEOUTS, RaftCluster } from '../test/cluster.ts'
+import { maintenance } from './maintenance.ts'
+
+const member = (id: number) => ({
+  id,
+  address: `raft-node${id}:50050`,
+  voter: true,
+  lastContactMs: 0,
+})
+const FIVE = [1, 2, 3, 4, 5].map(member)
+const SIX = [...FIVE, member(6)]
+const SILENT = { ...member(6), lastContactMs: 9000 }
+const LEADERLESS = { leaderId: 0, role: 'follower' }
+const progress = () => undefined
+
+/** Five listed nodes and the joiner. Node 2 leads, unless `changes` to a status say otherwise. null: that node is down. */
+async function fakeNodes(t: TestContext, changes: (id: number) => object | null) {
+  const cluster = await FakeCluster.start(6)
+  const web = createServer((request, response) => response.end(request.url))
+  t.after(() => {
+    cluster.stop()
+    web.close()
+  })
+  await once(web.listen(0, '127.0.0.1'), 'listening')
+  const usual = {
+    clusterId: 'c',
+    version: '1',
+    term: 1,
+    lastLogTerm: 1,
+    lastLogIndex: 9,
+    members: FIVE,
+  }
+  cluster.behave = ({ node: id }) => ({
+    answer: { ...usual, id, leaderId: 2, role: id === 2 ? 'leader' : 'follower', ...changes(id) },
+  })
+  const [closed] = await freePorts(1)
+  const nodes = cluster.endpoints.map(({ id, address }) => ({
+    name: `raft-node${id}`,
+    grpc: changes(id) === null ? `127.0.0.1:${closed}` : address,
+    http: `http://127.0.0.1:${(web.address() as AddressInfo).port}/${id}`,
+    env: null,
+    exitCode: null,
+  }))
+  const inventory = { nodes: nodes.slice(0, 5), joiner: nodes[5], progress }
+  return { cluster, inventory, doctor: () => maintenance.diagnose(inventory, { verify: true }) }
+}
+
+for (const [code, members, damage] of [
+  ['damaged-disk', SIX, 'a bad checksum'],
+  ['removed-node', FIVE, ''],
+] as const) {
+  test(`doctor reports ${code} of a node 6 that answers`, async (t) => {
+    const { doctor, inventory } = await fakeNodes(t, (id) => ({
+      members,
+      ...(id === 6 && { damage }),
+    }))
+    assert.deepEqual(
+      (await doctor()).map((it) => [it.code, ...it.nodes]),
+      [[code, 'raft-node6']],
+    )
+    assert.equal(await maintenance.findsJoiner?.(inventory), true)
+  })
+}
+
+test('doctor advises a recovery from node 6 if it holds the most, even if it is slow and nobody knows it', async (t) => {
+  const { doctor, cluster } = await fakeNodes(t, (id) => ({
+    ...LEADERLESS,
+    ...(id === 6 ? { members: SIX, lastLogIndex: 12 } : { clusterId: id > 2 ? '' : 'c' }),
+  }))
+  const { behave } = cluster
+  cluster.behave = (call) =>
+    call === cluster.seen.find(({ node }) => node === 6) ? 'hang' : behave(call)
+  assert.deepEqual((await doctor())[0]?.next, [
+    { do: 'repair', node: 'raft-node6', keepRunning: true },
+  ])
+})
+
+test('after a recovery from node 6, repair gives another node a disk of that cluster', async (t) => {
+  const recovered = { clusterId: 'new', predecessors: ['c'], leaderId: 6, members: [member(6)] }
+  const { inventory } = await fakeNodes(t, (id) =>
+    id === 6 ? recovered : id === 1 ? null : LEADERLESS,
+  )
+  const [first = assert.fail(), ...others] = inventory.nodes
+  const local = {
+    ...first,
+    env: { NODE_ID: '1', PEERS: '1=a:1', DATA_DIR: temporaryFolder('sixth-') },
+  }
+  const plan = await maintenance.planRepair({ ...inventory, nodes: [local, ...others] }, local, {
+    from: null,
+  })
+  assert.match(plan.actions.join(), /raft-node1 gets an empty disk of cluster new/)
+})
+
+for (const [when, down, isOffered] of [
+  ['it is down', [6], true],
+  ['it is down with another node', [5, 6], true],
+  ['it is silent', [], true],
+  ['the majority is down with it', [4, 5, 6], false],
+] as const) {
+  test(`doctor ${isOffered ? 'offers' : 'does not offer'} the removal of voter 6 if ${when}`, async (t) => {
+    const isDown = (id: number) => down.some((each) => each === id)
+    const members = [
+      ...FIVE.map((it) => (isDown(it.id) ? { ...it, lastContactMs: 9000 } : it)),
+      SILENT,
+    ]
+    const { doctor, cluster } = await fakeNodes(t, (id) =>
+      isDown(id) ? null : { members, ...(!isOffered && LEADERLESS) },
+    )
+    const { behave } = cluster
+    cluster.behave = (call) =>
+      call.node === 6 ? { code: status.DEADLINE_EXCEEDED, details: '' } : behave(call)
+    const found = await doctor()
+    assert.match(found[0]?.text ?? '', /raft-node6 do(es)? not answer/)
+    assert.equal(JSON.stringify(found).includes('["member","remove","6"]'), isOffered)
+  })
+}
+
+for (const [what, sixth, faults] of [
+  ['no member', [], 0],
+  ['a learner', [{ ...SILENT, voter: false }], 1],
+  ['a member at another address', [{ ...member(6), address: 'elsewhere:50050' }], 0],
+  ['a silent member at another address', [{ ...SILENT, address: 'elsewhere:50050' }], 1],
+] as const) {
+  test(`if no raft-node6 answers and node 6 is ${what}, doctor goes by the five listed nodes`, async (t) => {
+    const { doctor, inventory } = await fakeNodes(t, (id) =>
+      id === 6 ? null : { members: [...FIVE, ...sixth] },
+    )
+    const found = await doctor()
+    assert.equal(found.length, faults)
+    assert.deepEqual(
+      found,
+      await maintenance.diagnose({ nodes: inventory.nodes, progress }, { verify: true }),
+    )
+    assert.equal(await maintenance.findsJoiner?.(inventory), false)
+  })
+}
+
+test('backup takes the file from a listed leader, and does not ask a leftover node 6', async (t) => {
+  const { inventory, cluster } = await fakeNodes(t, (id) => (id === 6 ? { clusterId: 'old' } : {}))
+  assert.equal(await text(await maintenance.backup(inventory, progress)), '/2/backup')
+  assert(cluster.seen.every(({ node }) => node !== 6))
+})
+
+test('while node 6 leads, backup passes over the followers that are not ready', async (t) => {
+  const unready = [{ notReadyBecause: 'It is cut off.' }, LEADERLESS]
+  const { inventory } = await fakeNodes(t, (id) => ({
+    members: SIX,
+    leaderId: 6,
+    ...unready[id - 1],
+  }))
+  assert.equal(await text(await maintenance.backup(inventory, progress)), '/3/backup')
+})
+
+test('the backup from a real follower holds the write that was acknowledged just before', async () => {
+  await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
+  const leader = await cluster.leader()
+  const nodes = cluster.followers(leader).map(({ id, port, url }) => {
+    return {
+      name: `raft-node${id}`,
+      grpc: `127.0.0.1:${port}`,
+      http: url,
+      env: null,
+      exitCode: null,
+    }
+  })
+  for (const id of ['first-song', 'second-song', 'third-song']) {
+    assert.equal((await leader.add(id)).code, 'APPLIED')
+    const file = await maintenance.backup({ nodes, progress }, progress)
+    assert((await text(file.pipe(createGunzip()))).includes(id))
+  }
+})

@@ -1,0 +1,153 @@
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { after, before, test } from 'node:test'
+import { eventually } from '../child.ts'
+import { MAIN } from '../drill/installation.ts'
+import { openLog } from '../evidence.ts'
+import { temporaryFolder } from '../leftovers.ts'
+import { Compose, docker } from './engine.ts'
+
+const nodes = (...ids: number[]) => ids.map((id) => `raft-node${id}`)
+const FIVE = nodes(1, 2, 3, 4, 5)
+const SIXTH = ['raft-node6', 'raft-node6-joins']
+const DOCTOR = 'docker compose run --rm raft-node1 votelab doctor --verify'
+const folder = temporaryFolder('sixth-node-')
+const log = openLog('advice')
+
+let compose: Compose
+
+const client = (words: string, at = 1) =>
+  compose.shell(`docker exec raft-node${at} music-queue ${words}`)
+const onHost = (command: string, words: string) =>
+  compose.shell(`'${process.execPath}' '${MAIN}' ${command} --data '${folder}' ${words}`)
+/** All that a line prints, whether it fails or not. */
+const printed = (line: string) => compose.shell(`(${line}) < /dev/null 2>&1 || true`)
+const adviceIn = (report: string) => /^ {4}\$ (.+)$/m.exec(report)?.[1]
+
+/** Runs the first command that doctor prints, and those that it leads to, until there is no fault. Returns them. */
+async function followDoctor(): Promise<string> {
+  const followed: string[] = []
+  for (let line = DOCTOR; followed.length < 40; ) {
+    const report = await printed(line)
+    log(`$ ${line}\n${report}\n`)
+    if (/^music: healthy/m.test(report)) return followed.join('\n')
+    line = adviceIn(report) ?? DOCTOR
+    followed.push(line)
+  }
+  assert.fail(`the advice does not end:\n${followed.join('\n')}`)
+}
+
+async function joinSixth(): Promise<void> {
+  await compose.run(['up', '-d', ...SIXTH])
+  await eventually('raft-node6-joins has succeeded', async (see) => {
+    const format = '{{.State.Status}} {{.State.ExitCode}}'
+    return see(await docker('inspect', '--format', format, 'raft-node6-joins')) === 'exited 0'
+  })
+}
+
+async function loseDisks(...ids: number[]): Promise<void> {
+  await docker('rm', '--force', ...nodes(...ids))
+  await docker('volume', 'rm', ...nodes(...ids).map((name) => `${compose.project}_${name}`))
+}
+
+/** Starts all six nodes, 3 to 5 with empty disks. Those come last, because alone they would begin a cluster. */
+async function loseMajority(): Promise<void> {
+  await loseDisks(3, 4, 5)
+  for (const id of [1, 2, 6, 3, 4, 5]) {
+    await compose.run(['up', '-d', ...nodes(id)])
+    await eventually(`node ${id} answers`, () =>
+      client(`--endpoints raft-node${id}:50051 status`).then(Boolean, () => false),
+    )
+  }
+}
+
+async function assertAllSixHave(song: RegExp): Promise<void> {
+  assert.equal((await client('members')).match(/ yes /g)?.length, 6)
+  for (const id of [1, 2, 3, 4, 5, 6])
+    assert.match(await client(`--endpoints raft-node${id}:50051 queue`), song)
+}
+
+before(async () => {
+  compose = await Compose.prepare('', 'sixth-node-test', [...FIVE, ...SIXTH, 'nginx-grpc'])
+  await compose.run(['build', ...FIVE, ...SIXTH])
+  await compose.run(['up', '-d', ...FIVE])
+  await client('--timeout 60 add --id first-song')
+})
+
+after(() => compose?.down())
+
+test('doctor and repair do not mention a node 6 that was never started', async () => {
+  assert.doesNotMatch(await printed(DOCTOR), /node6/)
+  assert.match(await printed('docker exec raft-node1 votelab repair 6'), /there is no node 6 here/)
+})
+
+test('if only nodes 3 to 6 have a song and the disks of 3 to 5 are lost, doctor’s advice keeps the song', async () => {
+  await docker('stop', ...nodes(1, 2))
+  await joinSixth()
+  await client('add --id rare-song', 3)
+  // Node 6 must no longer lead when nodes 1 and 2 return, or it would send them the song.
+  await docker('kill', 'raft-node6')
+  await loseMajority()
+  assert.doesNotMatch(await client('--endpoints raft-node1:50051 members'), /node6/)
+  assert.equal(/repair (\S+)/.exec(await followDoctor())?.[1], 'raft-node6')
+  await assertAllSixHave(/rare-song/)
+})
+
+test('while node 6 leads, transfer, member and backup work in a container and on the host', async () => {
+  for (const run of [client, (words: string) => onHost('client', words)]) {
+    assert.equal(await run('transfer --to 6'), 'Leader: 6')
+    assert.match(await run('member add 7 raft-node7:50050'), /raft-node7/)
+    await assert.rejects(run('member promote 7'), /MEMBERSHIP_REFUSED/)
+    assert.doesNotMatch(await run('member remove 7'), /raft-node7/)
+    assert.equal(await run('transfer --to 2'), 'Leader: 2')
+  }
+  await client('transfer --to 6')
+  await client('add --id last-song')
+  assert.match(await compose.shell('docker exec raft-node1 votelab backup | gunzip'), /last-song/)
+  const file = join(folder, 'music.gz')
+  assert.match(await onHost('backup', `--cluster raft '${file}' 2>&1`), /3 queued tracks/)
+  assert.match(await client('status'), /raft-node6:50051 +leader/)
+})
+
+test('while node 6 leads, a second raft-node6-joins ends, and so a removal lasts', async () => {
+  await client('transfer --to 6')
+  await joinSixth()
+  assert.doesNotMatch(await client('member remove 6'), /raft-node6/)
+  await eventually('doctor reports the removed node', async (see) =>
+    see(await printed(DOCTOR)).includes('raft-node6 runs but is no member'),
+  )
+  await joinSixth()
+})
+
+test('doctor --verify finds damage in the log of node 6, and its advice repairs it', async () => {
+  const damage = 'log=$(ls /data/data-*/*.log | tail -1) && printf DAMAGE | dd of=$log conv=notrunc'
+  await docker('exec', 'raft-node6', 'sh', '-c', damage)
+  assert.match(await printed(DOCTOR), /The disk of raft-node6 is damaged/)
+  assert.equal(
+    adviceIn(await printed('docker exec raft-node1 votelab repair 6')),
+    'docker compose run --rm raft-node6 votelab repair raft-node6',
+  )
+  await followDoctor()
+  await assertAllSixHave(/last-song/)
+})
+
+test('after a recovery from another node, doctor’s advice repairs node 6 and adds it again', async () => {
+  await docker('stop', 'raft-node6')
+  await client('add --id missed-song')
+  await docker('kill', ...FIVE)
+  await loseMajority()
+  assert.match(await followDoctor(), /repair raft-node[12].*repair raft-node6.*member add 6/s)
+  await assertAllSixHave(/rare-song/)
+})
+
+test('if node 6 is deleted while it is a member, doctor offers its removal', async () => {
+  await client('transfer --to 1')
+  await loseDisks(6)
+  const report = await printed(DOCTOR)
+  await compose.shell(
+    `${/\$ (.* member remove 6)$/m.exec(report)?.[1] ?? assert.fail(report)} < /dev/null`,
+  )
+  const last = await printed(DOCTOR)
+  assert.match(last, /^music: healthy/m)
+  assert.doesNotMatch(last, /node6/)
+})
