@@ -12,6 +12,7 @@ rule_files: [alerts.yml]
 scrape_configs:
   - job_name: music
     static_configs:
+      # While node 6 is a member, add 'localhost:18086'.
       - targets: ['localhost:18081', 'localhost:18082', 'localhost:18083', 'localhost:18084', 'localhost:18085']
   - job_name: pictures
     static_configs:
