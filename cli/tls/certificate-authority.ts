@@ -1,4 +1,3 @@
-import { SIXTH } from '../../common/sixth-node.ts'
 import 'reflect-metadata' // must be loaded before @peculiar/x509
 import { createPrivateKey, KeyObject, randomBytes, webcrypto } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -6,6 +5,7 @@ import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
 import * as x509 from '@peculiar/x509'
+import { SIXTH } from '../../common/sixth-node.ts'
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 const DAY_MS = 86_400_000
