@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict'
-import { after, before, describe, test } from 'node:test'
+import { afterEach, beforeEach, describe, test } from 'node:test'
+import { eventually } from '../../test/child.ts'
 import { LONG_TIMEOUTS, RaftCluster } from './cluster.ts'
 import { commandLine } from './programs.ts'
 
 describe('the command line while nodes are hung or down', { timeout: 300_000 }, () => {
   let cluster: RaftCluster
-  before(async () => {
+  beforeEach(async () => {
     // As shipped, an attempt of the command line ends before a read has waited for two elections.
     cluster = await RaftCluster.start({ env: LONG_TIMEOUTS })
   })
-  after(() => cluster.stop())
+  afterEach(() => cluster.stop())
 
   const cli = (...words: string[]) => commandLine(cluster.nodes, ...words)
 
@@ -29,13 +30,24 @@ describe('the command line while nodes are hung or down', { timeout: 300_000 }, 
     first.child.signal('SIGCONT')
   })
 
-  test('with three of five nodes down, CLI reads and writes report that there is no leader', async () => {
-    await cluster.leader()
-    for (const { child } of cluster.nodes.slice(0, 3)) await child.end('SIGKILL')
-    const read = await cli('queue', '--timeout', '8')
-    assert.equal(read.code, 1)
-    assert.match(read.stderr, /No Leader Elected Yet/)
-    const write = await cli('add', '--id', 'b', '--timeout', '8')
-    assert.match(write.stdout, /^AddTrack response: message: "No Leader Elected Yet"$/m)
-  })
+  // A node refuses a read at once when it has known no leader for an election timeout, here 2.5 s. The followers of a
+  // dead leader get there after two timeouts. A surviving leader must first step down, so its follower needs three, and
+  // the last attempt within 8 s begins too early for that. So that read has the default of 15 s.
+  for (const [fate, leaderId, timeout] of [
+    ['is one of them', 1, ['--timeout', '8']],
+    ['survives', 5, []],
+  ] as const) {
+    test(`with three of five nodes down, CLI reads and writes report that there is no leader, if the leader ${fate}`, async () => {
+      await eventually(`node ${leaderId} leads`, async (see) => {
+        await cli('transfer', '--to', `${leaderId}`)
+        return see((await cluster.leader()).id) === leaderId
+      })
+      for (const { child } of cluster.nodes.slice(0, 3)) await child.end('SIGKILL')
+      const read = await cli('queue', ...timeout)
+      assert.equal(read.code, 1)
+      assert.match(read.stderr, /No Leader Elected Yet/)
+      const write = await cli('add', '--id', 'b', '--timeout', '8')
+      assert.match(write.stdout, /^AddTrack response: message: "No Leader Elected Yet"$/m)
+    })
+  }
 })
