@@ -4,6 +4,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { type TestContext, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { createGunzip } from 'node:zlib'
 import { status } from '@grpc/grpc-js'
 import { temporaryFolder } from '../../test/leftovers.ts'
@@ -162,7 +163,7 @@ test('while node 6 leads, backup passes over the followers that are not ready', 
   assert.equal(await text(await maintenance.backup(inventory, progress)), '/3/backup')
 })
 
-test('the backup from a real follower holds the write that was acknowledged just before', async () => {
+test('the backup from a real follower holds the latest write, and waits until the leader has confirmed that', async () => {
   await using cluster = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
   const leader = await cluster.leader()
   const nodes = cluster.followers(leader).map(({ id, port, url }) => {
@@ -179,4 +180,14 @@ test('the backup from a real follower holds the write that was acknowledged just
     const file = await maintenance.backup({ nodes, progress }, progress)
     assert((await text(file.pipe(createGunzip()))).includes(id))
   }
+  // The followers have these songs anyway. Only a paused leader shows that they ask it.
+  const { term } = await leader.status()
+  leader.child.signal('SIGSTOP')
+  const file = maintenance.backup({ nodes, progress }, progress)
+  const early = await Promise.race([file.then(() => 'a file'), sleep(500, 'no file')])
+  const states = await Promise.all(cluster.followers(leader).map((node) => node.status()))
+  leader.child.signal('SIGCONT')
+  assert.match(await text((await file).pipe(createGunzip())), /third-song/)
+  // On a stalled machine, the followers may have elected a leader that could confirm it.
+  assert(early === 'no file' || states.some((it) => it.term > term), 'no leader was asked')
 })
