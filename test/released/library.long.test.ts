@@ -19,6 +19,7 @@ const RELEASES = [
   '7df6bb1f',
   'f47d9b64',
   '52524cc8',
+  'c39aae8a',
   NEWEST,
 ]
 const skip = RELEASES.map(build).find(Boolean) ?? false

@@ -31,6 +31,7 @@ const RELEASED = [
   'f47d9b64',
   '52524cc8',
   'c39aae8a',
+  '0a00acbc',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')

@@ -1,2 +1,2 @@
 /** The newest release. Whoever makes the next one changes this, and follows "If you release it" in CONTRIBUTING.md. */
-export const NEWEST = 'c39aae8a'
+export const NEWEST = '0a00acbc'
