@@ -4,7 +4,6 @@ import { quorum } from '../raft/quorum.ts'
 import { isBefore, UNKNOWN_DISK } from '../shell/integrity/stale-disk-detector.ts'
 import { summarize } from './data-summary.ts'
 import type { Description, NodeDescription, ReplicaFacts } from './description.ts'
-import { counted } from './report.ts'
 
 /** A node whose data are known. */
 export type Holder = NodeDescription & { readonly facts: ReplicaFacts }
@@ -261,7 +260,8 @@ export function defectOf({ cluster }: Assessment, node: NodeDescription): Defect
   if (disk.kind === 'empty') return { code: 'empty-disk', text: `The disk of ${name} is empty` }
   if (facts === null) return null
   if (facts.clusterId !== cluster.id) {
-    const text = `${name} has the data of another cluster, ${facts.clusterId}, with ${counted(facts.tracks, 'track')}`
+    // No count: it may be known only after the node's stop, and `repair` asks again if its plan reads differently.
+    const text = `${name} has the data of another cluster, ${facts.clusterId}`
     return { code: 'two-clusters', text }
   }
   const holder = { ...node, facts }

@@ -3,12 +3,18 @@ import { type DataSummary, NOTHING, type ReplacementSummary } from '../../common
 import type { NodeDescription, ReplicaFacts } from './description.ts'
 import { counted } from './report.ts'
 
-type Facts = Pick<ReplicaFacts, 'clusterId' | 'last' | 'tracks' | 'hasWrites'>
+type Facts = Pick<ReplicaFacts, 'clusterId' | 'last' | 'tracks' | 'hasUncounted' | 'hasWrites'>
+
+/** "3 tracks". null: the number is not known. */
+export function tracksOf({ tracks, hasUncounted }: Facts): string | null {
+  return hasUncounted ? null : counted(tracks, 'track')
+}
 
 export function summarize(facts: Facts | null): DataSummary {
   if (facts === null) return NOTHING
-  const { clusterId, last, tracks, hasWrites } = facts
-  const text = `cluster ${clusterId}, entry ${last.index} of term ${last.term}, ${counted(tracks, 'track')}`
+  const { clusterId, last, hasWrites } = facts
+  const parts = [`cluster ${clusterId}, entry ${last.index} of term ${last.term}`, tracksOf(facts)]
+  const text = parts.filter(Boolean).join(', ')
   return { history: clusterId, position: [last.term, last.index], hasWrites, text }
 }
 

@@ -101,6 +101,8 @@ export interface ReplicaFacts {
   readonly recovering: boolean
   /** Queued and played. */
   readonly tracks: number
+  /** `tracks` may be wrong: the node has not applied all of its log, or its release does not report played tracks. */
+  readonly hasUncounted?: boolean
   /** Whether a client has ever written to this state. */
   readonly hasWrites: boolean
   readonly heard: Identity['heard']

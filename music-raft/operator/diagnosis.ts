@@ -18,10 +18,11 @@ import {
   rivalsOf,
   takesPart,
 } from './assessment.ts'
+import { tracksOf } from './data-summary.ts'
 import { type Description, type NodeDescription, namesOf } from './description.ts'
 import { fault, ifItLasts, inspectOf, manual, note, startOf, WAIT } from './findings.ts'
 import { addStep, planOf, repairStep } from './plan.ts'
-import { counted, joined } from './report.ts'
+import { joined } from './report.ts'
 import { diskFindings, upkeepFindings } from './upkeep.ts'
 
 /** What a node needs next. The findings come in this order. */
@@ -367,7 +368,7 @@ function severalClusters({ clusters }: Assessment, next: readonly Step[] = [WAIT
   if (clusters.length < 2) return []
   const described = clusters.map((cluster) => {
     const { id, holders, best } = cluster
-    const content = best.facts.tracks === 0 ? 'in use' : counted(best.facts.tracks, 'track')
+    const content = (best.facts.tracks > 0 && tracksOf(best.facts)) || 'in use'
     return `${id} (${joined(namesOf(holders))}; ${hasWrites(cluster) ? content : 'empty'})`
   })
   const count = clusters.length === 2 ? 'two' : clusters.length

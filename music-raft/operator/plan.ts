@@ -18,10 +18,10 @@ import {
   rivalsOf,
   takesPart,
 } from './assessment.ts'
-import { replacementFrom } from './data-summary.ts'
+import { replacementFrom, tracksOf } from './data-summary.ts'
 import { type NodeDescription, namesOf, type ReplicaFacts } from './description.ts'
 import { inspectOf, startOf } from './findings.ts'
-import { counted, joined } from './report.ts'
+import { joined } from './report.ts'
 
 /** What `repair` does with a node. */
 export type Plan = { readonly kind: 'none' } | Refused | Repair
@@ -246,7 +246,7 @@ function refilling(state: Assessment, node: NodeDescription, cluster: ClusterSta
   if (defect?.code === 'lost-writes') losses.push(`${defect.text}. This repair accepts that.`)
   if (facts?.hasWrites === true && facts.clusterId !== cluster.id) {
     losses.push(
-      `${name} holds ${counted(facts.tracks, 'track')} of cluster ${facts.clusterId}. Writes that only that cluster has acknowledged are lost.`,
+      `${name} holds data of cluster ${facts.clusterId}. Writes that only that cluster has acknowledged are lost.`,
     )
   }
   const start = startOf([node])
@@ -287,7 +287,7 @@ function recovering(state: Assessment, own: Holder, home: ClusterState): Repair 
   }
   const rivals = rivalsOf(state, home)
   for (const { id, best } of rivals) {
-    losses.push(`Cluster ${id}, with ${counted(best.facts.tracks, 'track')}, is given up.`)
+    losses.push(`Cluster ${id}, with ${tracksOf(best.facts) ?? 'all that it holds'}, is given up.`)
   }
   const givenUp = state.clusters.filter((it) => it !== home).map(({ id }) => id)
   return {

@@ -194,6 +194,7 @@ function factsOfStatus(status: StatusReply__Output): ReplicaFacts | null {
     predecessors: status.predecessors,
     recovering: status.recovering,
     tracks,
+    hasUncounted: status.lastApplied < status.lastLogIndex || status.version === '',
     // After a restart, a node applies its log only when it hears from a leader.
     hasWrites:
       tracks > 0 ||
