@@ -60,6 +60,8 @@ export interface RunningStatus {
   readonly leaderId: NodeId
   /** '': it is ready. */
   readonly notReadyBecause: string
+  /** It knows that it is no member, from its log or from another node. */
+  readonly noMember: boolean
   /** Only a leader fills this. `silentMs`: the time since the member answered it. null: not in this term. */
   readonly followers: readonly {
     readonly id: NodeId

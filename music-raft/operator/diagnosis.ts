@@ -1,5 +1,4 @@
 import type { Alternative, Finding, Step } from '../../common/operator/maintenance.ts'
-import { SIXTH } from '../../common/sixth-node.ts'
 import type { NodeId } from '../raft/messages.ts'
 import { quorum } from '../raft/quorum.ts'
 import {
@@ -21,8 +20,9 @@ import {
 import { tracksOf } from './data-summary.ts'
 import { type Description, type NodeDescription, namesOf } from './description.ts'
 import { fault, ifItLasts, inspectOf, manual, note, startOf, WAIT } from './findings.ts'
-import { addStep, planOf, repairStep } from './plan.ts'
+import { addStep, planOf, removeStep, repairStep } from './plan.ts'
 import { joined } from './report.ts'
+import { leftoverSixth, withRemovalOfSixth } from './sixth-node.ts'
 import { diskFindings, upkeepFindings } from './upkeep.ts'
 
 /** What a node needs next. The findings come in this order. */
@@ -65,6 +65,7 @@ export function findingsOf(description: Description): Finding[] {
   ].map((finding) => withRemovalOfSixth(state, finding))
   const ofCluster = clusterFindings(state, ofNodes, having('nothing'))
   const findings = [
+    ...leftoverSixth(state),
     // The repair of one without writes may only ask for its restart, which could end the others.
     ...having('save')
       .sort((a, b) => Number(b.facts?.hasWrites) - Number(a.facts?.hasWrites))
@@ -433,19 +434,6 @@ function isUnheardLearner({ learners, leader, holders }: ClusterState, id: NodeI
     leader?.status?.followers.find((it) => it.id === id)?.silentMs === null &&
     !holders.some(({ facts }) => id in facts.heard)
   )
-}
-
-function removeStep(id: NodeId): Step {
-  return { do: 'client', words: ['member', 'remove', `${id}`] }
-}
-
-/** People delete the container of the sixth node, and forget that it is still a member. */
-function withRemovalOfSixth(state: Assessment, finding: Finding): Finding {
-  const node = state.nodes.find(({ id, name }) => id === SIXTH.id && finding.nodes.includes(name))
-  const isDown = node?.status === null && !node.isLocal && !takesPart(state, node)
-  if (!isDown || !state.cluster?.isServing) return finding
-  const removal = { when: `Only if ${node.name} is gone for good`, steps: [removeStep(node.id)] }
-  return { ...finding, alternatives: [...(finding.alternatives ?? []), removal] }
 }
 
 /** Members that cannot be asked from here. The leader knows whether they answer. */

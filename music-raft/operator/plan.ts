@@ -346,6 +346,10 @@ export function addStep({ id, peerAddress }: NodeDescription): Step {
   return { do: 'client', words }
 }
 
+export function removeStep(id: number): Step {
+  return { do: 'client', words: ['member', 'remove', `${id}`] }
+}
+
 /** Why a backup cannot be restored into the local disks now. A disk to which no client has written holds no data. */
 export function restoreRefusal(nodes: readonly NodeDescription[]): Refused | null {
   const running = namesOf(nodes.filter(({ hasProcess }) => hasProcess === true))

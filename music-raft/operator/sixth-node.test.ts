@@ -11,7 +11,9 @@ import { temporaryFolder } from '../../test/leftovers.ts'
 import { freePorts } from '../../test/ports.ts'
 import { FakeCluster } from '../client/test/fake-cluster.ts'
 import { LONG_TIMEOUTS, RaftCluster } from '../test/cluster.ts'
+import { findingsOf } from './diagnosis.ts'
 import { maintenance } from './maintenance.ts'
+import { survey, withJoiner } from './survey.ts'
 
 const member = (id: number) => ({
   id,
@@ -144,6 +146,80 @@ for (const [what, sixth, faults] of [
       await maintenance.diagnose({ nodes: inventory.nodes, progress }, { verify: true }),
     )
     assert.equal(await maintenance.findsJoiner?.(inventory), false)
+  })
+}
+
+const OLD = { ...LEADERLESS, members: SIX, queueLength: 3, lastApplied: 9 }
+const FOREIGN = { ...OLD, clusterId: 'old' }
+const same = () => ({})
+
+for (const [what, sixth, others] of [
+  ['is of an earlier cluster', FOREIGN, same],
+  [
+    'is of an earlier cluster, and has restarted',
+    { ...FOREIGN, queueLength: 0, lastApplied: 0 },
+    same,
+  ],
+  ['was removed from an earlier cluster', { ...FOREIGN, members: FIVE, noMember: true }, same],
+  [
+    'is of an earlier cluster that began with a recovery',
+    { ...FOREIGN, predecessors: ['a'] },
+    same,
+  ],
+  ['is of an earlier restore of the same backup', OLD, () => ({ lastLogIndex: 20 })],
+  [
+    'was removed after an earlier restore of the same backup',
+    { ...OLD, members: FIVE, noMember: true },
+    () => ({ lastLogIndex: 2 }),
+  ],
+] as const) {
+  test(`doctor puts a note before its faults if node 6 ${what}, and only its alternative has a command`, async (t) => {
+    const { doctor } = await fakeNodes(t, (id) => (id === 6 ? sixth : others()))
+    const [first, ...rest] = await doctor()
+    assert.deepEqual([first?.severity, first?.code], ['note', 'leftover-node'])
+    assert(first?.next.every((step) => step.do === 'manual'))
+    assert.deepEqual(first?.alternatives?.[0]?.steps[0], { do: 'stop', nodes: ['raft-node6'] })
+    assert.deepEqual([...new Set(rest.map(({ severity }) => severity))], ['fault'])
+  })
+}
+
+for (const [what, sixth, others] of [
+  ['node 6 is a voter', FOREIGN, () => ({ members: SIX })],
+  ['node 6 is a learner', FOREIGN, () => ({ members: [...FIVE, { ...member(6), voter: false }] })],
+  ['node 6 was removed', { ...OLD, members: FIVE }, same],
+  ['node 6 was removed while it was down', { ...OLD, noMember: true }, same],
+  ['node 6 has never held a song', { ...FOREIGN, queueLength: 0 }, same],
+  ['node 6 waits with an empty disk', { ...LEADERLESS, clusterId: '' }, same],
+  ['the others have no leader', FOREIGN, (id: number) => (id > 2 ? null : LEADERLESS)],
+  [
+    'the others all answer, and wait for a majority',
+    FOREIGN,
+    () => ({ ...LEADERLESS, recovering: true }),
+  ],
+  ['another node is down', FOREIGN, (id: number) => (id === 5 ? null : {})],
+  ['another node has an empty disk', FOREIGN, (id: number) => (id === 5 ? { clusterId: '' } : {})],
+  ['another node is of its cluster', FOREIGN, (id: number) => (id === 5 ? FOREIGN : {})],
+  [
+    'another node has recovered',
+    FOREIGN,
+    (id: number) => ({ predecessors: id === 4 ? ['old'] : [] }),
+  ],
+  [
+    'another node has recovered unaware of it',
+    FOREIGN,
+    (id: number) => ({ predecessors: id === 4 ? ['a'] : [] }),
+  ],
+  ['node 6 has recovered', { ...FOREIGN, predecessors: ['c'] }, same],
+  [
+    'node 6 has recovered unaware of the others',
+    { ...FOREIGN, predecessors: ['a'], members: [member(6)] },
+    same,
+  ],
+] as const) {
+  test(`doctor has no note about a leftover if ${what}`, async (t) => {
+    const { inventory } = await fakeNodes(t, (id) => (id === 6 ? sixth : others(id)))
+    const codes = findingsOf(await survey(withJoiner(inventory))).map(({ code }) => code)
+    assert(codes.length > 0 && !codes.includes('leftover-node'), codes.join())
   })
 }
 

@@ -157,6 +157,7 @@ function described(node: InventoryNode, peerAddress: string, answer: Answer): No
       leaderId: reply.leaderId,
       // The first releases do not say whether they are ready.
       notReadyBecause: reply.notReadyBecause || (reply.leaderId === 0 ? 'No leader is known.' : ''),
+      noMember: reply.noMember,
       followers,
       canSave: diskState !== '',
       hasSaved: diskState === 'saved',

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { eventually } from '../child.ts'
@@ -61,6 +62,37 @@ async function loseMajority(): Promise<void> {
   }
 }
 
+/** The habitual `down --volumes` and `up`, with a restore of this backup between them. */
+async function replaceFive(backup?: string): Promise<void> {
+  // Otherwise the empty nodes may elect node 6 before they have begun a cluster.
+  await docker('pause', 'raft-node6')
+  await compose.run(['down', '--volumes'])
+  for (const node of backup === undefined ? [] : FIVE)
+    await compose.shell(`docker compose run --rm -T ${node} votelab restore < '${backup}'`)
+  await compose.run(['up', '-d', ...FIVE])
+  await client('--timeout 60 queue')
+  await docker('unpause', 'raft-node6')
+}
+
+/** Takes the alternative of doctor’s note, and then the commands of the section that it names. */
+async function followNote(): Promise<void> {
+  const report = await printed(DOCTOR)
+  log(report)
+  const [, stop = '', title = ''] =
+    /faults?\n {2}note: .*\n.*\n.*on purpose.*\n +\$ (.+)\n.*"(.+)" in docs\/DISKS.md/.exec(
+      report,
+    ) ?? assert.fail(report)
+  await compose.shell(stop)
+  assert.match(await printed(DOCTOR), /^music: healthy/m)
+  const manual = readFileSync(join(import.meta.dirname, '../../../docs/DISKS.md'), 'utf8')
+  const section = manual.split(`### ${title}\n`)[1] ?? assert.fail(title)
+  await compose.shell(section.split('```')[1] ?? assert.fail(section))
+  await joinSixth()
+  const last = await printed(DOCTOR)
+  assert.match(last, /^music: healthy/m)
+  assert.doesNotMatch(last, /note:/)
+}
+
 async function assertAllSixHave(song: RegExp): Promise<void> {
   assert.equal((await client('members')).match(/ yes /g)?.length, 6)
   for (const id of [1, 2, 3, 4, 5, 6])
@@ -116,6 +148,24 @@ test('while node 6 leads, a second raft-node6-joins ends, and so a removal lasts
   await eventually('doctor reports the removed node', async (see) =>
     see(await printed(DOCTOR)).includes('raft-node6 runs but is no member'),
   )
+  assert.doesNotMatch(await printed(DOCTOR), /may hold songs/)
+  await joinSixth()
+})
+
+test('a node 6 that was removed while it was down is not taken for a leftover', async () => {
+  await client('transfer --to 1')
+  await docker('stop', 'raft-node6')
+  await client('member remove 6')
+  await docker('start', 'raft-node6')
+  await eventually('node 6 has learned of its removal', async (see) =>
+    see(
+      await printed('docker exec raft-node6 music-queue --endpoints raft-node6:50051 status'),
+    ).includes('no member'),
+  )
+  assert.match(
+    await printed(DOCTOR),
+    /^music: 1 fault\n {2}FAULT raft-node6 runs but is no member/m,
+  )
   await joinSixth()
 })
 
@@ -138,6 +188,33 @@ test('after a recovery from another node, doctor’s advice repairs node 6 and a
   await loseMajority()
   assert.match(await followDoctor(), /repair raft-node[12].*repair raft-node6.*member add 6/s)
   await assertAllSixHave(/rare-song/)
+})
+
+test('if the disks of all five other nodes are lost, doctor’s first commands keep the song', async () => {
+  await replaceFive()
+  assert.match(await printed(DOCTOR), /note: .*may hold songs/)
+  await followDoctor()
+  await assertAllSixHave(/rare-song/)
+})
+
+test('after down --volumes has spared node 6, doctor’s note leads to an empty queue on six nodes', async () => {
+  await replaceFive()
+  await followNote()
+  await client('add --id new-song')
+  await assertAllSixHave(/new-song/)
+  assert.doesNotMatch(await client('--endpoints raft-node6:50051 --stale queue'), /rare-song/)
+})
+
+test('after a second restore of one backup, doctor’s note leads to its songs on six nodes', async () => {
+  const backup = join(folder, 'twice.gz')
+  await compose.shell(`docker exec raft-node1 votelab backup > '${backup}'`)
+  for (const song of ['later-song', 'latest-song']) {
+    await client(`add --id ${song}`)
+    await replaceFive(backup)
+    await followNote()
+    await assertAllSixHave(/new-song/)
+    assert(!(await client('--endpoints raft-node6:50051 --stale queue')).includes(song))
+  }
 })
 
 test('if node 6 is deleted while it is a member, doctor offers its removal', async () => {

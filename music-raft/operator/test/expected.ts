@@ -81,6 +81,7 @@ function describeNode(
       ? {
           leaderId,
           notReadyBecause: leaderId === 0 ? 'No leader is known.' : '',
+          noMember: false,
           followers,
           canSave: true,
           hasSaved,
