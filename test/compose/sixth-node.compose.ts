@@ -28,7 +28,8 @@ const adviceIn = (report: string) => /^ {4}\$ (.+)$/m.exec(report)?.[1]
 /** Runs the first command that doctor prints, and those that it leads to, until there is no fault. Returns them. */
 async function followDoctor(): Promise<string> {
   const followed: string[] = []
-  for (let line = DOCTOR; followed.length < 40; ) {
+  // Five lost disks take eleven repairs, of about four commands each.
+  for (let line = DOCTOR; followed.length < 70; ) {
     const report = await printed(line)
     log(`$ ${line}\n${report}\n`)
     if (/^music: healthy/m.test(report)) return followed.join('\n')
@@ -64,13 +65,16 @@ async function loseMajority(): Promise<void> {
 
 /** The habitual `down --volumes` and `up`, with a restore of this backup between them. */
 async function replaceFive(backup?: string): Promise<void> {
-  // Otherwise the empty nodes may elect node 6 before they have begun a cluster.
+  // Otherwise the new nodes may elect node 6 as their first leader.
   await docker('pause', 'raft-node6')
-  await compose.run(['down', '--volumes'])
+  // A leader that is stopped could send it TimeoutNow, which it would obey after the pause.
+  await docker('kill', ...FIVE)
+  // With a project name and no file, Compose ignores the profiles and takes node 6 down too.
+  await compose.run(['-f', 'docker-compose.raft.yml', 'down', '--volumes'])
   for (const node of backup === undefined ? [] : FIVE)
     await compose.shell(`docker compose run --rm -T ${node} votelab restore < '${backup}'`)
   await compose.run(['up', '-d', ...FIVE])
-  await client('--timeout 60 queue')
+  for (const node of FIVE) await client(`--timeout 60 --endpoints ${node}:50051 queue`)
   await docker('unpause', 'raft-node6')
 }
 
