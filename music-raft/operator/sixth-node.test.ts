@@ -223,6 +223,17 @@ for (const [what, sixth, others] of [
   })
 }
 
+test('doctor has no note about a leftover if it reads the disk of a stopped node 6 that has missed its removal', async (t) => {
+  const { inventory } = await fakeNodes(t, (id) => (id === 6 ? OLD : {}))
+  const found = await survey(withJoiner(inventory))
+  const stopped = { status: null, isLocal: true, hasProcess: false, contact: 'closed' } as const
+  const nodes = found.nodes.map((node) => (node.id === 6 ? { ...node, ...stopped } : node))
+  assert.deepEqual(
+    findingsOf({ ...found, nodes }).map(({ code }) => code),
+    ['removed-node'],
+  )
+})
+
 test('backup takes the file from a listed leader, and does not ask a leftover node 6', async (t) => {
   const { inventory, cluster } = await fakeNodes(t, (id) => (id === 6 ? { clusterId: 'old' } : {}))
   assert.equal(await text(await maintenance.backup(inventory, progress)), '/2/backup')
