@@ -31,7 +31,7 @@ export function leftoverSixth({ nodes, clusters }: Assessment): Finding[] {
     others.some((node) => !isBehind(node, sixth))
   if (others.length < nodes.length - 1 || isAfterRecovery || isRemoved) return []
   const text = `The other nodes serve without ${sixth.name}, which may hold songs that they lack.`
-  // Only an alternative, so that whoever takes the first command keeps those songs.
+  // Only an alternative, so that the first advised command stays that of the first fault.
   const when = 'If you have deleted or restored their data on purpose, do this instead'
   const steps: Step[] = [
     { do: 'stop', nodes: [sixth.name] },
