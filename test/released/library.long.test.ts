@@ -20,6 +20,7 @@ const RELEASES = [
   'f47d9b64',
   '52524cc8',
   'c39aae8a',
+  '0a00acbc',
   NEWEST,
 ]
 const skip = RELEASES.map(build).find(Boolean) ?? false

@@ -32,6 +32,7 @@ const RELEASED = [
   '52524cc8',
   'c39aae8a',
   '0a00acbc',
+  '23e26810',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
