@@ -9,21 +9,27 @@ import { tryExercises } from './installed-exercises.ts'
 import { tryLibrary } from './installed-library.ts'
 import { needsLinux } from './needs.ts'
 import { OrdinaryUser } from './ordinary-user.ts'
+import { freePorts } from './ports.ts'
 import { findAgain, tryOut } from './tried-out.ts'
 
 const run = promisify(execFile)
+const ROOT = join(import.meta.dirname, '../..')
+
+/** Packing writes into `dist`, so all tests that do it are in this file, and run one after the other. */
+async function packed(user: OrdinaryUser, ...words: readonly string[]): Promise<string> {
+  const { stdout } = await run('npm', ['pack', '--pack-destination', user.folder, ...words])
+  return join(user.folder, stdout.trim().split('\n').at(-1) ?? '')
+}
+
+function install(user: OrdinaryUser, ...packages: readonly string[]): Promise<string> {
+  return user.run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...packages)
+}
 
 test('a non-root user can install the npm package, run it, and upgrade it without losing data', {
   skip: needsLinux,
 }, async (context) => {
   const user = await OrdinaryUser.create(context)
-  const packed = async (...words: readonly string[]) => {
-    const { stdout } = await run('npm', ['pack', '--pack-destination', user.folder, ...words])
-    return join(user.folder, stdout.trim().split('\n').at(-1) ?? '')
-  }
-  const install = (file: string) =>
-    user.run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', file)
-  await install(await packed())
+  await install(user, await packed(user))
   const root = join(user.folder, 'node_modules/votelab')
   assert.match(await user.run('votelab', '--version'), /^\d+\.\d+\.\d+/)
   assert.match(await user.run('music-queue', '--help'), /^Usage: music-queue /)
@@ -38,7 +44,25 @@ test('a non-root user can install the npm package, run it, and upgrade it withou
   await cp(root, next, { recursive: true })
   const manifest = JSON.parse(await readFile(join(next, 'package.json'), 'utf8'))
   await writeFile(join(next, 'package.json'), JSON.stringify({ ...manifest, version: '99.0.0' }))
-  await install(await packed('--ignore-scripts', next))
+  await install(user, await packed(user, '--ignore-scripts', next))
   assert.match(await user.run('votelab', '--version'), /^99\.0\.0/)
   await findAgain(user)
+})
+
+test('the library works under Jest as the manual starts it, and Jest ends by itself', {
+  skip: needsLinux,
+  timeout: 600_000,
+}, async (context) => {
+  const user = await OrdinaryUser.create(context)
+  await user.run('sh', '-c', 'npm init -y && npm pkg set type=module')
+  await install(user, await packed(user), 'jest@30.5.2')
+  await cp(join(ROOT, 'test/installed-jest.mjs'), join(user.folder, 'library.test.js'))
+  const peers = (await freePorts(3)).map((port, at) => [at + 1, `127.0.0.1:${port}`])
+  await writeFile(join(user.folder, 'peers.json'), JSON.stringify(Object.fromEntries(peers)))
+  await user.own('library.test.js', 'peers.json')
+  const manual = await readFile(join(ROOT, 'docs/LIBRARY.md'), 'utf8')
+  const command = /start Jest as `(.*?)`/.exec(manual)?.[1] ?? assert.fail('no command for Jest')
+  const printed = await user.run('sh', '-c', `exec ${command}`)
+  assert.match(printed, /^Tests: +7 passed, 7 total$/m)
+  assert.doesNotMatch(printed, /did not exit|failed to exit|torn down/)
 })

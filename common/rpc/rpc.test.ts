@@ -5,6 +5,7 @@ import type { DecisionServiceDefinition } from '../../protos/types/coordinator/D
 import { eventually } from '../../test/child.ts'
 import { freePort } from '../../test/ports.ts'
 import { Relay } from '../../test/proof/relay.ts'
+import { REPLACED_DATES } from '../../test/replaced-date.ts'
 import { CodedError } from '../errors.ts'
 import { partition } from '../faults/partition.ts'
 import { createLogger } from '../process/logger.ts'
@@ -114,6 +115,23 @@ test('gRPC: a call ends at its deadline, or when it is cancelled', async () => {
   await assert.rejects(ask(5000, AbortSignal.timeout(50)), { code: grpc.status.CANCELLED })
   await assert.rejects(ask(5000, AbortSignal.abort()), { code: grpc.status.CANCELLED })
 })
+
+for (const [how, replace] of Object.entries(REPLACED_DATES)) {
+  test(`gRPC: a call and a wait for a connection keep their deadlines if ${how}`, {
+    timeout: 30_000,
+  }, async (t) => {
+    const unconnected = open(await freePort())
+    t.after(() => unconnected.close())
+    t.after(replace())
+    act = () => Promise.resolve()
+    assert.equal((await ask()).decision, 'COMMIT')
+    act = () => new Promise(() => undefined)
+    await assert.rejects(ask(50), { code: grpc.status.DEADLINE_EXCEEDED })
+    const since = performance.now()
+    assert.equal(await unconnected.ready(100), false)
+    assert(performance.now() - since >= 100)
+  })
+}
 
 test('gRPC: processes call each other directly, whatever proxy their environment names', async (t) => {
   act = () => Promise.resolve()

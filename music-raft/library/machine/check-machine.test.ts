@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { test } from 'node:test'
+import { freezeDate } from '../../../test/replaced-date.ts'
 import { exampleMachine } from '../test/example.ts'
 import { checkMachine } from './check-machine.ts'
 import { defineMachine } from './machine.ts'
@@ -72,6 +73,37 @@ for (const [what, value, report] of [
     assert.deepEqual(globals(), before)
   })
 }
+
+test('the determinism check notices the clocks of fake timers, which were installed after the import', (context) => {
+  const real = { performance, hrtime: process.hrtime }
+  context.after(freezeDate(5))
+  context.after(() => {
+    globalThis.performance = real.performance
+    process.hrtime = real.hrtime
+  })
+  globalThis.performance = { now: () => 5 } as typeof performance
+  process.hrtime = Object.assign((): [number, number] => [0, 5], { bigint: () => 5n })
+  assert.throws(() => check(() => Date.now()), /calls Date\.now\(\)/)
+  assert.throws(() => check(() => new Date().getFullYear()), /calls new Date\(\)/)
+  assert.throws(() => check(() => performance.now()), /calls performance\.now\(\)/)
+  assert.throws(() => check(() => `${process.hrtime.bigint()}`), /calls process\.hrtime\.bigint/)
+})
+
+test('the snapshot check takes a date of fake timers for an ordinary one, but not that of another subclass', (context) => {
+  class Day extends Date {}
+  const made = new Date(5)
+  context.after(freezeDate(0))
+  const loading = (date: Date) => () => {
+    const load = ([row]: State[]) => ({
+      ...row,
+      items: new Map([...(row?.items ?? [])].map(([key]) => [key, date])),
+    })
+    check(() => made, { load })
+  }
+  loading(new Date(5))()
+  assert.throws(loading(new Date(6)), /save and load/)
+  assert.throws(loading(new Day(5)), /save and load/)
+})
 
 test('the test helper for users’ state machines detects a field left out of snapshots, even if no command’s result depends on it', () => {
   const save = ({ items }: State) => [{ items: [...items] }]

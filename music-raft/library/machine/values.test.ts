@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { test } from 'node:test'
+import { runInNewContext } from 'node:vm'
 import { Random } from '../../../lab/world/random.ts'
 import type { NodeOf } from '../raft-node.ts'
 import { BATCH, encodeRegistration, encodeWrites, RETRY } from '../replica/batch.ts'
@@ -8,7 +9,7 @@ import { Replica } from '../replica/replica.ts'
 import { MAX_KEPT_LENGTH, OwnResults } from '../replica/results.ts'
 import { encodeSnapshot } from '../replica/snapshot.ts'
 import { nested, sample } from '../test/values.ts'
-import { encodeInvocation, LOST, MAX_INPUT_DEPTH, returnedValue } from './command.ts'
+import { encodeInvocation, execute, LOST, MAX_INPUT_DEPTH, returnedValue } from './command.ts'
 import { type AnyMachine, defineMachine } from './machine.ts'
 import { Warnings } from './warnings.ts'
 
@@ -122,6 +123,21 @@ test('library: an oversized command result is not cached for deduplication, so a
     encodeSnapshot({ machine: 'list', hash: 0, commands: [], sessions }, ['7']),
   )
   assert.deepEqual([old.resultsOf('a', 2), old.state], [['[1]', LOST], [7]])
+})
+
+test('library: a promise or an error of another vm context has the result that it had in 1.4.6, so upgraded nodes do not diverge', () => {
+  const resultOf = (command: () => unknown) =>
+    execute({ ...machine, commands: { command } }, [], ['command'])
+  assert.equal(resultOf(runInNewContext('() => Promise.resolve(1)')), '[{}]')
+  assert.equal(resultOf(runInNewContext('() => { throw new Error("no") }')), '"Error: no"')
+  assert.equal(
+    resultOf(() => Promise.resolve(1)),
+    '"a command must not return a promise"',
+  )
+  assert.equal(
+    resultOf(() => assert.fail(new Error('no'))),
+    '"no"',
+  )
 })
 
 /** Never called: the compiler checks it. */
