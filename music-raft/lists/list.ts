@@ -1,4 +1,5 @@
 // Reads lists of songs, for `load` and for the page. Nothing in this folder needs Node.js.
+import { findHeading } from './columns.ts'
 import {
   type Decision,
   FIELDS,
@@ -29,7 +30,7 @@ export async function openList(source: ListSource, options: ListOptions = {}): P
   const close = () => void reader.cancel().catch(() => {})
   try {
     const text = await openText(reader, options.encoding)
-    const { decision, durations, entries } = await readText(source.name, text, options)
+    const { decision, durations, entries } = await readAnyText(source.name, text, options)
     async function* rows(all: AsyncIterable<Entry>): AsyncGenerator<Row> {
       let number = 0
       for await (const { line, song } of all) {
@@ -42,6 +43,17 @@ export async function openList(source: ListSource, options: ListOptions = {}): P
     close()
     throw error
   }
+}
+
+/** `Track Names` heads the titles only in a list that is refused otherwise, because the readings of lists never change. */
+function readAnyText(name: string, text: ListText, options: ListOptions): Promise<Reading> {
+  const title = 'Track Names'
+  return readText(name, text, options).catch((first: unknown) => {
+    if (!(first instanceof ListRefused) || options.title !== undefined) throw first
+    return readText(name, text, { ...options, title }).catch((next: unknown) => {
+      throw next instanceof ListRefused && findHeading(next.headings, title) < 0 ? first : next
+    })
+  })
 }
 
 async function readText(name: string, text: ListText, options: ListOptions): Promise<Reading> {

@@ -118,6 +118,29 @@ test('playlist import: YouTube Music’s library and uploads from Google Takeout
   assert.deepEqual(await songs(uploads), [BLUE])
 })
 
+test('playlist import: the heading Track Names is read as the title', async () => {
+  for (const list of [
+    'Track Names,Artist Names,Duration\nBlue,Me,3:45\n',
+    'My list\n\nLength;artist names;track_names\n3:45;Me;Blue\n',
+    'Track,Track Names,Artist,Duration\n1,Blue,Me,3:45\n',
+  ]) {
+    assert.deepEqual(await songs(list), [BLUE], list)
+    assert.deepEqual(await warningsOf(list), [], list)
+  }
+  await assert.rejects(open('Track Names,Duration\nBlue,20000\n'), /as well as milliseconds/)
+  assert.deepEqual(await songs('Track Names\nBlue\n'), ['Blue /  / 0'])
+  await assert.rejects(open('Track Names,Artist\nBlue,Me\n', { title: 'Song' }), /no column "Song"/)
+})
+
+test('playlist import: a list with the heading Track Names that 1.4.6 loaded is read as it was', async () => {
+  for (const heading of ['Name', 'Track', 'Titles']) {
+    const list = `Track Names,${heading},Artist\nRed,Blue,Me\n`
+    assert.deepEqual(await songs(list), ['Blue / Me / 0'], heading)
+  }
+  const asArtist = await songs('Title,Track Names\nBlue,Me\n', { artist: 2 })
+  assert.deepEqual(asArtist, ['Blue / Me / 0'])
+})
+
 const warningsOf = async (list: string) =>
   (await open(list)).decision.warnings.map(({ reason }) => reason)
 
