@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
+import { rm } from 'node:fs/promises'
 import { type TestContext, test } from 'node:test'
 import { temporaryFolder } from '../../test/leftovers.ts'
 import { FakeCluster } from '../client/test/fake-cluster.ts'
 import { maintenance } from './maintenance.ts'
-import { OLD_CLUSTER, oldDisk, PEERS } from './test/disks.ts'
+import { exampleLog, OLD_CLUSTER, oldDisk, PEERS } from './test/disks.ts'
 
 const members = [1, 2, 3, 4, 5].map((id) => ({ id, address: `node${id}:50050`, voter: true }))
 const USUAL = { version: '1', term: 4, lastLogTerm: 3, lastLogIndex: 13, members }
@@ -30,11 +31,11 @@ async function nodesWith(t: TestContext, stateOf: (id: number) => object) {
     return { name: `raft-node${id}`, grpc: address, http: null, env: null, exitCode: null }
   })
   const inventory = { nodes: [first, ...others], progress: () => undefined }
+  const diagnose = () => maintenance.diagnose(inventory, { verify: false })
   return {
-    async doctor() {
-      const found = await maintenance.diagnose(inventory, { verify: false })
-      return found.map(({ text }) => text).join('\n')
-    },
+    directory: env.DATA_DIR,
+    diagnose,
+    doctor: async () => (await diagnose()).map(({ text }) => text).join('\n'),
     repair({ from = null as string | null, hasProcess = true } = {}) {
       const local = { ...first, env, hasProcess }
       return maintenance.planRepair({ ...inventory, nodes: [local, ...others] }, local, { from })
@@ -67,7 +68,8 @@ for (const [what, state, count] of [
   test(`among several clusters, doctor gives ${gives}`, async (t) => {
     const { doctor } = await nodesWith(t, (id) => (id === 1 ? state : SERVING))
     const said = await doctor()
-    assert(said.includes(`(raft-node1; ${count === '6 tracks' ? count : 'in use'})`), said)
+    const uncounted = what === 'has restarted' ? 'content not known yet' : 'in use'
+    assert(said.includes(`(raft-node1; ${count === '6 tracks' ? count : uncounted})`), said)
     assert.match(said, /raft-node5; 9 tracks\)/)
     assert.match(
       said,
@@ -100,3 +102,66 @@ for (const [what, state, count] of [
     assert.match(`${running.comparisons}`, /now: .*, 6 tracks\. Afterwards: .*, 9 tracks\.$/)
   })
 }
+
+/** A node of a cluster that has applied its log, and has never had a write. */
+const EMPTY = { clusterId: 'c', leaderId: 2, lastLogIndex: 2, lastApplied: 2, stateHash: '0' }
+/** It knows no leader, and has not applied its last entry. */
+const RESTARTED = { ...EMPTY, role: 'follower', leaderId: 0, lastLogIndex: 3 }
+const WITHOUT_FIVE = { members: members.slice(0, 4) }
+
+for (const [what, stateOf] of [
+  ['has no leader', () => RESTARTED],
+  [
+    'has a leader, and a removed node that was restarted',
+    (id: number) => ({ ...(id === 5 ? RESTARTED : EMPTY), ...WITHOUT_FIVE }),
+  ],
+] as const) {
+  for (const [how, own, hasProcess] of [
+    ['runs on them', APPLIED, true],
+    ['is stopped', APPLIED, false],
+    ['has restarted on them', {}, true],
+    ['has got them in place of its files', { ...RESTARTED, diskState: 'lost' }, true],
+  ] as const) {
+    test(`repair keeps the songs of a node that ${how}, while the other cluster may be empty and ${what}`, async (t) => {
+      const { repair } = await nodesWith(t, (id) => (id === 1 ? own : stateOf(id)))
+      await assert.rejects(repair({ hasProcess }), {
+        message: /^Cluster c may be empty: no node of it shows a write yet\. raft-node1 keeps its/,
+        next: [{ do: 'inspect', node: 'raft-node1' }],
+      })
+    })
+  }
+
+  test(`a foreign disk is repaired once one node shows a write, in a cluster that ${what}`, async (t) => {
+    const { repair } = await nodesWith(t, (id) =>
+      id === 1 ? APPLIED : { ...stateOf(id), ...(id === 3 && { stateHash: 'ab' }) },
+    )
+    const { actions, losses } = await repair()
+    assert.match(actions.join(), /gets an empty disk of cluster c\./)
+    assert.match(losses.join(), /^raft-node1 holds data of cluster/)
+  })
+
+  test(`a disk without writes is repaired while the cluster may be empty and ${what}`, async (t) => {
+    const { repair, directory } = await nodesWith(t, stateOf)
+    await rm(directory, { recursive: true })
+    await oldDisk(directory, { entries: exampleLog().slice(0, 2) })
+    const { actions, losses } = await repair({ hasProcess: false })
+    assert.match(actions.join(), /gets an empty disk of cluster c\./)
+    assert.deepEqual(losses, [])
+  })
+}
+
+test('doctor calls a cluster that may be empty neither in use nor empty, and advises no repair for it', async (t) => {
+  const { diagnose } = await nodesWith(t, (id) =>
+    id === 1 ? APPLIED : { ...(id === 5 ? RESTARTED : EMPTY), ...WITHOUT_FIVE },
+  )
+  const found = await diagnose()
+  const said = found.map(({ text }) => text).join('\n')
+  assert.match(said, /raft-node5; content not known yet\)/)
+  assert.doesNotMatch(said, /in use|empty|no leader/)
+  assert(found.every(({ next }) => next.every((step) => step.do !== 'repair')))
+})
+
+test('once the other cluster is known to be empty, repair goes on with the songs', async (t) => {
+  const { repair } = await nodesWith(t, (id) => (id === 1 ? APPLIED : EMPTY))
+  assert.match((await repair()).actions.join(), /^raft-node1 becomes the only member/)
+})
