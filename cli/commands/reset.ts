@@ -53,7 +53,7 @@ export async function reset(data: string, { names, dryRun }: ResetOptions): Prom
     if (found?.nodes || !(await listens(members))) continue
     const where =
       whereItRuns(control, found) ||
-      `If it runs in containers, this deletes them: ${composeErase(control.cluster)}`
+      `If it runs in containers, this deletes them and their data: ${composeErase(control.cluster)}`
     console.log(`${control.cluster} still runs, with other data. ${where}`)
   }
 }

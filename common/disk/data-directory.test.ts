@@ -85,7 +85,8 @@ test('openDataDirectory: a directory in the obsolete on-disk format is left unto
   const path = join(root, 'first-format')
   await mkdir(path)
   await writeFile(join(path, 'identity.json'), '{\n  "nodeId": 1,\n  "lostDisk": false\n}')
-  const message = /older format.*Commit 520a455 can read them: .*recover\.js --copy-of/
+  const message =
+    /older format.*Commit 520a455 can read them: .*recover\.js --copy-of \S+ > music-migrated-\$\(date .*restore --check .*then empty the disks/
   await assert.rejects(openDataDirectory(path, 'node-1'), { name: 'ConfigError', message })
   assert.deepEqual(await readdir(path), ['identity.json'])
 })

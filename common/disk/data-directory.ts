@@ -88,7 +88,7 @@ async function refuseLegacyFormat(directory: string): Promise<void> {
   const text = await readFile(join(directory, 'identity.json'), 'utf8').catch(() => '')
   if (!text.includes('"nodeId":')) return
   throw new ConfigError([
-    `DATA_DIR is ${JSON.stringify(directory)}: its data have an older format, which this build cannot read. Nothing was changed. Commit 520a455 can read them: start it again. While it runs, "node dist/music-raft/server/recover.js --copy-of HOST:PORT > music.gz" of this build saves the queue of a node. Then empty the disks, and begin a new cluster: votelab restore music.gz`,
+    `DATA_DIR is ${JSON.stringify(directory)}: its data have an older format, which this build cannot read. Nothing was changed. Commit 520a455 can read them: start it again. While it runs, "node dist/music-raft/server/recover.js --copy-of HOST:PORT > music-migrated-$(date +%F-%H%M%S).gz" of this build saves the queue of a node. Check that file with "votelab restore --check FILE". Only then empty the disks, and begin a new cluster: votelab restore FILE`,
   ])
 }
 

@@ -115,10 +115,14 @@ export class Compose {
     return (await whenPortsAreFree(() => run(program, all, options))).stdout
   }
 
-  /** Runs a line of a shell, in which `docker compose` means this project. Resolves with its output, trimmed. */
+  /** These lines, in which `docker compose` then means this project. */
+  own(lines: string): string {
+    return lines.replaceAll('docker compose', [...this.#program, '-p', this.project].join(' '))
+  }
+
+  /** Runs a line of a shell on this project. Resolves with its output, trimmed. */
   shell(line: string): Promise<string> {
-    const own = [...this.#program, '-p', this.project].join(' ')
-    return whenPortsAreFree(() => command('sh', '-c', line.replaceAll('docker compose', own)))
+    return whenPortsAreFree(() => command('sh', '-c', this.own(line)))
   }
 
   async down(): Promise<void> {

@@ -1,7 +1,6 @@
 // Nodes start before their disks are mounted, and begin empty. Then the disks come.
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { mkdir, readdir, readFile, rename } from 'node:fs/promises'
+import { mkdir, readdir, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -13,6 +12,7 @@ import { executable } from '../../picture-2pc/operator/execute.ts'
 import { planRepair } from '../../picture-2pc/operator/plan.ts'
 import * as pictures from '../../picture-2pc/operator/survey.ts'
 import { eventually } from '../child.ts'
+import { filesBelow } from '../files-below.ts'
 import { needsLinux } from '../needs.ts'
 import { MUSIC_NODES, PICTURE_NODES } from '../situations.ts'
 import { needsThorough } from '../thorough.ts'
@@ -22,6 +22,7 @@ import { Installation } from './installation.ts'
 import { Operator } from './operator.ts'
 import { inventoryOf } from './survey-check.ts'
 import { missing, write } from './users.ts'
+import { pasteWayBack } from './way-back.ts'
 
 const CLUSTERS = ['2pc', 'raft'] as const
 const NAMES = ['one', 'two', 'three']
@@ -171,12 +172,14 @@ test('if nodes took writes before their real disks were mounted, the repair comm
   }
   await at.stop()
 
-  const page = await readFile(join(import.meta.dirname, '../../../docs/DISKS.md'), 'utf8')
-  const [, wayBack = ''] = /### The way back[^#]*?```\n(.*?)```/s.exec(page) ?? []
   for (const node of ALL) {
     const cwd = join(at.data, node)
     const kept = (await readdir(cwd)).find((name) => name.startsWith('before-'))
-    if (kept) execFileSync('sh', ['-ec', wayBack.replaceAll('before-repair-1', kept)], { cwd })
+    if (kept === undefined) continue
+    assert.equal(pasteWayBack(cwd, kept), 0)
+    const files = filesBelow(cwd)
+    assert.notEqual(pasteWayBack(cwd, kept), 0)
+    assert.deepEqual(filesBelow(cwd), files)
   }
   await at.start()
   await assertWhole(at)

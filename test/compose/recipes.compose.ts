@@ -1,0 +1,148 @@
+// The backups and restores of DISKS.md under Compose, pasted into a copy of the project whose .env turns on TLS.
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, before, test } from 'node:test'
+import { makeCertificates } from '../../cli/tls/certificate-authority.ts'
+import { eventually } from '../child.ts'
+import { temporaryFolder } from '../leftovers.ts'
+import { Compose, command, docker } from './engine.ts'
+
+const ROOT = join(import.meta.dirname, '../../..')
+const manual = readFileSync(join(ROOT, 'docs/DISKS.md'), 'utf8')
+const [, section = ''] = manual.split('### Under Compose\n')
+const [savePictures = '', saveMusic = '', restorePictures = '', restoreMusic = ''] = section
+  .split('```')
+  .filter((_, at) => at % 2 === 1)
+
+const folder = temporaryFolder('recipes-')
+const curl = `. ./certificates/token.env && curl --noproxy '*' -fsS --cacert certificates/ca.pem -u :$API_TOKEN`
+const client = 'docker compose exec -T raft-node1 music-queue'
+const HALVES = {
+  pictures: {
+    containers: ['http-node1', 'grpc-node1', 'grpc-node2', 'grpc-node3'],
+    save: savePictures,
+    restore: restorePictures,
+    write: (name: string) =>
+      `${curl} -F 'file=@README.md;filename=${name}' https://localhost:5001/upload`,
+    list: `${curl} https://localhost:5001/list`,
+    recording: 'https://localhost:5001/recording',
+  },
+  music: {
+    containers: [1, 2, 3, 4, 5].map((id) => `raft-node${id}`).concat('nginx-grpc'),
+    save: saveMusic,
+    restore: restoreMusic,
+    write: (name: string) => `${client} add --id ${name} --title T --artist A --duration 9`,
+    list: `${client} queue`,
+    recording: 'https://localhost:18081/recording',
+  },
+}
+type Kind = keyof typeof HALVES
+const KINDS = ['pictures', 'music'] as const
+const otherThan = (kind: Kind): Kind => (kind === 'music' ? 'pictures' : 'music')
+const SHELLS = ['sh', 'bash', 'zsh'].filter((name) => spawnSync(name, ['-c', ':']).status === 0)
+
+let compose: Compose
+let pastes = 0
+const backups = { pictures: '', music: '' }
+
+/** Runs lines in the copy, each time in the next shell. */
+function paste(lines: string, shell = SHELLS[pastes++ % SHELLS.length]): Promise<string> {
+  writeFileSync(join(folder, 'lines'), compose.own(lines))
+  return compose.shell(`cd '${folder}' && ${shell} ./lines < /dev/null`)
+}
+
+const run = (line: string) => paste(line, 'sh')
+const restore = (kind: Kind, file: string, shell?: string) =>
+  paste(HALVES[kind].restore.replace(/(?<=file=)\S+/, file), shell)
+/** A container that was restarted or made again has another start. */
+const startsOf = (kind: Kind) =>
+  docker('inspect', '--format', '{{.State.StartedAt}}', ...HALVES[kind].containers)
+
+async function healthy(kind: Kind): Promise<void> {
+  const doctor = `docker compose exec -T ${HALVES[kind].containers[0]} votelab doctor || true`
+  await eventually(
+    `doctor finds the ${kind} healthy`,
+    async (see) => /: healthy/.test(see(await run(doctor))),
+    120_000,
+  )
+}
+
+before(async () => {
+  const files = await command('git', 'ls-files', '--cached', '--others', '--exclude-standard')
+  for (const file of files.split('\n')) cpSync(join(ROOT, file), join(folder, file))
+  await makeCertificates(join(folder, 'certificates'), [])
+  const settings = readFileSync(join(folder, '.env'), 'utf8')
+  const withTls = settings.replace(/^COMPOSE_FILE=.*/m, '$&:docker-compose.tls.yml')
+  writeFileSync(join(folder, '.env'), `${withTls}RECORD=lecture\n`)
+  const all = KINDS.flatMap((kind) => HALVES[kind].containers)
+  compose = await Compose.prepare('', 'recipes-test', all, folder)
+  await compose.run(['build'])
+})
+
+after(() => compose?.down())
+
+test('each backup line works while only its cluster runs, and a later backup replaces no file', async () => {
+  for (const kind of KINDS) {
+    const { containers, save, write, recording } = HALVES[kind]
+    const saved = () => readdirSync(folder).filter((name) => name.startsWith(`${kind}-2`))
+    await compose.run(['up', '-d', ...containers])
+    await healthy(kind)
+    await run(write('saved'))
+    await paste(save)
+    backups[kind] = saved()[0] ?? assert.fail()
+    await run(`sleep 1 && ${write('later')}`)
+    await paste(save)
+    await run(`${curl} -o ${kind}.recording ${recording}`)
+    await compose.run(['stop', ...containers])
+    await assert.rejects(paste(save))
+    assert.equal(saved().length, 2)
+  }
+  await compose.run(['up', '-d'])
+  for (const kind of KINDS) await healthy(kind)
+})
+
+for (const kind of KINDS) {
+  test(`the restore of the ${kind} refuses a recording, the other backup, a cut file and no file, and the cluster serves on`, async () => {
+    const bytes = readFileSync(join(folder, backups[kind]))
+    writeFileSync(join(folder, 'cut.gz'), bytes.subarray(0, -10))
+    const starts = await startsOf(kind)
+    for (const [file, why] of [
+      [`${kind}.recording`, /is no backup/],
+      [backups[otherThan(kind)], new RegExp(`not of the ${kind}`)],
+      ['cut.gz', /damaged or cut off/],
+      ['missing.gz', /no such file/i],
+    ] as const) {
+      await assert.rejects(restore(kind, file), why)
+      assert.equal(await startsOf(kind), starts)
+      assert.match(await run(HALVES[kind].list), /later/)
+    }
+  })
+}
+
+for (const [kind, file, shell] of [
+  ['pictures', 'its backup', 'sh'],
+  ['music', 'its backup', SHELLS.at(-1)],
+  ['pictures', 'monday.tar', 'bash'],
+  ['music', 'monday.tar', 'sh'],
+] as const) {
+  test(`in ${shell}, the ${kind} cluster is restored from ${file}, with TLS, and the other cluster is left alone`, async () => {
+    const other = otherThan(kind)
+    await run(`cp ${backups.pictures} pictures.tar.gz && cp ${backups.music} music.gz &&
+      tar -cf monday.tar pictures.tar.gz music.gz`)
+    const unsaved = `unsaved-${randomUUID().slice(0, 8)}`
+    for (const each of KINDS) await run(HALVES[each].write(unsaved))
+    const starts = await startsOf(other)
+    await restore(kind, file === 'its backup' ? backups[kind] : file, shell)
+    await healthy(kind)
+    const listed = await run(HALVES[kind].list)
+    assert.match(listed, /\bsaved/)
+    assert.doesNotMatch(listed, /later|unsaved/)
+    const settings = await docker('inspect', '--format', '{{.Config}}', ...HALVES[kind].containers)
+    for (const line of settings.split('\n')) assert.match(line, /TLS_CERT=|nginx\.tls\.conf/)
+    assert.equal(await startsOf(other), starts)
+    assert.match(await run(HALVES[other].list), new RegExp(unsaved))
+  })
+}
