@@ -21,6 +21,7 @@ const RELEASES = [
   '52524cc8',
   'c39aae8a',
   '0a00acbc',
+  '23e26810',
   NEWEST,
 ]
 const skip = RELEASES.map(build).find(Boolean) ?? false

@@ -33,6 +33,7 @@ const RELEASED = [
   'c39aae8a',
   '0a00acbc',
   '23e26810',
+  '821d9d20',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
