@@ -150,6 +150,18 @@ for (const [what, stateOf] of [
   })
 }
 
+test('a disk of the cluster itself is refilled while that cluster may be empty', async (t) => {
+  const { repair, directory } = await nodesWith(t, (id) => ({
+    ...(id === 1 ? RESTARTED : EMPTY),
+    clusterId: OLD_CLUSTER,
+    members: members.slice(1),
+  }))
+  await rm(directory, { recursive: true })
+  await oldDisk(directory, { entries: exampleLog().slice(0, 3) })
+  const { actions } = await repair()
+  assert.match(actions.join(), new RegExp(`gets an empty disk of cluster ${OLD_CLUSTER}\\.`))
+})
+
 test('doctor calls a cluster that may be empty neither in use nor empty, and advises no repair for it', async (t) => {
   const { diagnose } = await nodesWith(t, (id) =>
     id === 1 ? APPLIED : { ...(id === 5 ? RESTARTED : EMPTY), ...WITHOUT_FIVE },

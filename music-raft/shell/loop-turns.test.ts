@@ -24,7 +24,7 @@ class SlowMachine extends ListMachine {
 /** A cluster of one node after a restart. It does not know yet that the entries of its log are committed. */
 function restarted(): RaftNode {
   const entries = Array.from({ length: COUNT }, (_, place) => {
-    const entry = { term: 1, index: place + 1, command: 'NOOP', data: new Uint8Array() }
+    const entry = { term: 1, index: place + 1, command: 'ADD', data: new Uint8Array() }
     return { ...entry, encoded: encodeEntry(entry) }
   })
   return new RaftNode(
@@ -41,12 +41,8 @@ function restarted(): RaftNode {
 test('applying a long log yields to the event loop between batches', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'loop-'))
   const { storage } = await RaftStorage.open({ directory, segmentBytes: 64 * 1024 })
-  const { loop } = openLoop(t, {
-    core: restarted(),
-    tickMs: 1000,
-    storage,
-    machine: new SlowMachine(),
-  })
+  const machine = new SlowMachine()
+  const { loop } = openLoop(t, { core: restarted(), tickMs: 1000, storage, machine })
   loop.start()
   try {
     loop.submit({ kind: 'campaign' })
@@ -57,6 +53,7 @@ test('applying a long log yields to the event loop between batches', async (t) =
       seen.add(loop.status.lastApplied)
       await nextTurn()
     }
+    assert.equal(machine.list.length, COUNT)
     assert(seen.size > 2, `others saw it at ${[...seen]}`)
   } finally {
     await loop.stop()

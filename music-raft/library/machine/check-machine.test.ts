@@ -105,6 +105,22 @@ test('the snapshot check takes a date of fake timers for an ordinary one, but no
   assert.throws(loading(new Day(5)), /save and load/)
 })
 
+test('the snapshot check compares the values of a Map whose keys are objects', () => {
+  const loading = (count: number) => () => {
+    const mapOf = (value: number) => new Map([[{ id: 1 }, { count: value }]])
+    const load = ([row]: State[]) => ({
+      ...row,
+      items: new Map([...(row?.items ?? [])].map(([key]) => [key, mapOf(count)])),
+    })
+    const save = ({ items, count }: State) => [
+      { items: [...items.keys()].map((key) => [key]), count },
+    ]
+    check(() => mapOf(1), { save, load })
+  }
+  loading(1)()
+  assert.throws(loading(2), /save and load .* state\.items\.get\('k0'\)/)
+})
+
 test('the test helper for users’ state machines detects a field left out of snapshots, even if no command’s result depends on it', () => {
   const save = ({ items }: State) => [{ items: [...items] }]
   assert.throws(() => check(() => 1, { save }), /state\.count is 0 in place of 1/)
