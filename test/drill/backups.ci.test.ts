@@ -10,6 +10,7 @@ import { after, before, test } from 'node:test'
 import { NO_VOTE_TIMEOUT } from '../../picture-2pc/test/cluster.ts'
 import { eventually } from '../child.ts'
 import { mountDisk, whyNoDisks } from '../disk-mount.ts'
+import { needsShell } from '../needs.ts'
 import { Installation, MAIN } from './installation.ts'
 import { missing, write } from './users.ts'
 
@@ -36,6 +37,17 @@ async function redirected(path: string, ...words: readonly string[]) {
   assert(child.stderr)
   const [said, [code]] = await Promise.all([text(child.stderr), once(child, 'close')])
   return { code, text: said }
+}
+
+/** Runs `backup -` in a shell, followed by these words and redirections. Resolves with the exit code. */
+async function inShell(rest: string): Promise<number> {
+  const words = [process.execPath, MAIN, 'backup', '-', '--data', at.data]
+  const child = spawn('sh', ['-c', `"$@" ${rest}`, 'sh', ...words], {
+    cwd: at.folder,
+    stdio: 'ignore',
+  })
+  const [code] = await once(child, 'close')
+  return code
 }
 
 /** A backup that has begun its file, and waits for the paused coordinator. */
@@ -66,6 +78,47 @@ test('a backup file with npm’s console output in front of it can be restored i
   assert.match(await restore('--dry-run'), /can take the backup, which holds 2 pictures/)
   assert.match(await restore(), /restored 2 pictures.*restored 1 queued.*use the same ports/s)
   assert.deepEqual(await missing(at, 'raft', ['one']), [])
+})
+
+for (const [index, [words, restored]] of (
+  [
+    ['', /restored 2 pictures.*restored 1 queued/s],
+    ['--cluster 2pc', /restored 2 pictures/],
+    ['--cluster raft', /restored 1 queued/],
+  ] as const
+).entries()) {
+  test(`"backup - ${words}" can be restored if standard error goes to the same file or pipe`, {
+    skip: needsShell,
+  }, async () => {
+    for (const [way, redirection] of ['> mixed 2>&1', '2>&1 | cat > mixed'].entries()) {
+      assert.equal(await inShell(`${words} ${redirection}`), 0)
+      // A tar file can be restored with text after its end.
+      assert.doesNotMatch(await readFile(file('mixed'), 'latin1'), /verified|restore --check/)
+      const practice = file(`mixed-${index}-${way}`)
+      await mkdir(practice)
+      await cp(join(at.data, 'ports.json'), join(practice, 'ports.json'))
+      assert.match(await at.succeed('restore', 'mixed', '--data', practice), restored)
+    }
+  })
+
+  test(`"backup - ${words}" tells a separate standard error that only restore --check can verify the file`, {
+    skip: needsShell,
+  }, async () => {
+    for (const redirection of ['> apart 2> said', '2>&1 > apart | cat > said']) {
+      assert.equal(await inShell(`${words} ${redirection}`), 0)
+      assert.match(
+        await readFile(file('said'), 'utf8'),
+        /It holds .*\nOnly restore --check can verify/,
+      )
+    }
+  })
+}
+
+test('a backup works with both outputs discarded, and one to a named file needs no further check', {
+  skip: needsShell,
+}, async () => {
+  assert.equal(await inShell('> /dev/null 2>&1'), 0)
+  assert.doesNotMatch(await at.succeed('backup', 'named.tar'), /restore --check/)
 })
 
 test('a backup needs no disk space beyond its own size, and on a full target disk reports lack of space, not a cluster fault', {
@@ -141,6 +194,10 @@ test('backup reports a picture that has no intact copy, and prints a command tha
   assert.ok(!existsSync(file('rest.tar')))
   assert.match((await redirected(file('cut'), '--cluster', '2pc')).text, /"large".*--skip-damaged/s)
   assert.match((await at.run(['restore', 'cut', '--dry-run'])).text, /cut off|is empty/)
+  if (!needsShell) {
+    assert.equal(await inShell('> failed 2>&1'), 1)
+    assert.match(await readFile(file('failed'), 'utf8'), /No backup was made.*"large"/)
+  }
   const said = await at.succeed('backup', 'rest.tar', '--skip-damaged')
   assert.match(said, /holds 2 pictures.*Not in the backup: "large"/s)
 })
