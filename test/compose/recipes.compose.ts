@@ -1,8 +1,8 @@
-// The backups and restores of DISKS.md under Compose, pasted into a copy of the project whose .env turns on TLS.
+// The backups and restores of DISKS.md, and the lock-out of CERTIFICATES.md, pasted into a copy of the project whose .env turns on TLS.
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { makeCertificates } from '../../cli/tls/certificate-authority.ts'
@@ -16,6 +16,10 @@ const [, section = ''] = manual.split('### Under Compose\n')
 const [savePictures = '', saveMusic = '', restorePictures = '', restoreMusic = ''] = section
   .split('```')
   .filter((_, at) => at % 2 === 1)
+const [, lockOut = ''] =
+  /## Lock everybody out\n.*?```(.*?)```/s.exec(
+    readFileSync(join(ROOT, 'docs/CERTIFICATES.md'), 'utf8'),
+  ) ?? []
 
 const folder = temporaryFolder('recipes-')
 const curl = `. ./certificates/token.env && curl --noproxy '*' -fsS --cacert certificates/ca.pem -u :$API_TOKEN`
@@ -57,6 +61,7 @@ function paste(lines: string, shell = SHELLS[pastes++ % SHELLS.length]): Promise
 const run = (line: string) => paste(line, 'sh')
 const restore = (kind: Kind, file: string, shell?: string) =>
   paste(HALVES[kind].restore.replace(/(?<=file=)\S+/, file), shell)
+const savedOf = (kind: Kind) => readdirSync(folder).filter((name) => name.startsWith(`${kind}-2`))
 /** A container that was restarted or made again has another start. */
 const startsOf = (kind: Kind) =>
   docker('inspect', '--format', '{{.State.StartedAt}}', ...HALVES[kind].containers)
@@ -87,24 +92,33 @@ after(() => compose?.down())
 test('each backup line works while only its cluster runs, and a later backup replaces no file', async () => {
   for (const kind of KINDS) {
     const { containers, save, write, recording } = HALVES[kind]
-    const saved = () => readdirSync(folder).filter((name) => name.startsWith(`${kind}-2`))
     await compose.run(['up', '-d', ...containers])
     await healthy(kind)
     await run(write('saved'))
     await paste(save)
-    backups[kind] = saved()[0] ?? assert.fail()
+    backups[kind] = savedOf(kind)[0] ?? assert.fail()
     await run(`sleep 1 && ${write('later')}`)
     await paste(save)
     await run(`${curl} -o ${kind}.recording ${recording}`)
     await compose.run(['stop', ...containers])
     await assert.rejects(paste(save))
-    assert.equal(saved().length, 2)
+    assert.equal(savedOf(kind).length, 2)
   }
   await compose.run(['up', '-d'])
   for (const kind of KINDS) await healthy(kind)
 })
 
 for (const kind of KINDS) {
+  test(`a backup of the ${kind} gets no name if its messages have gone into the file`, async () => {
+    const saved = savedOf(kind)
+    const mixed = HALVES[kind].save.replace(/backup > \S+/, '$& 2>&1')
+    for (const shell of SHELLS) {
+      await assert.rejects(paste(mixed, shell), /damaged or cut off|is no backup/)
+      assert.match(readFileSync(join(folder, `new-${kind}.gz`), 'latin1'), /Only restore --check/)
+      assert.deepEqual(savedOf(kind), saved)
+    }
+  })
+
   test(`the restore of the ${kind} refuses a recording, the other backup, a cut file and no file, and the cluster serves on`, async () => {
     const bytes = readFileSync(join(folder, backups[kind]))
     writeFileSync(join(folder, 'cut.gz'), bytes.subarray(0, -10))
@@ -146,3 +160,31 @@ for (const [kind, file, shell] of [
     assert.match(await run(HALVES[other].list), new RegExp(unsaved))
   })
 }
+
+test('after the lock-out, the old token is refused and the new one works, also at the gateway and at node 6', async () => {
+  const token = () => run('. ./certificates/token.env && echo $API_TOKEN')
+  const sixth = 'docker compose up -d raft-node6 raft-node6-joins'
+  async function assertStatus(password: string, status: string): Promise<void> {
+    for (const port of [5001, 18080, 18081, 18082, 18083, 18084, 18085, 18086]) {
+      const ask = `curl --noproxy '*' -s -m 10 -o /dev/null -w '%{http_code}' --cacert certificates/ca.pem -u :${password} https://localhost:${port}/about || true`
+      await eventually(
+        `port ${port} answers ${status}`,
+        async (see) => see(await run(ask)) === status,
+      )
+    }
+  }
+  await run(`${sixth} && docker wait raft-node6-joins`)
+  const old = await token()
+  await assertStatus(old, '200')
+
+  rmSync(join(folder, 'certificates'), { recursive: true })
+  await makeCertificates(join(folder, 'certificates'), [])
+  await paste(lockOut)
+  await paste(`${lockOut.trim()} raft-node6`)
+  await assertStatus(await token(), '200')
+  await assertStatus(old, '401')
+  for (const kind of KINDS) {
+    await healthy(kind)
+    assert.match(await run(HALVES[kind].list), /\bsaved/)
+  }
+})

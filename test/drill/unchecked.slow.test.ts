@@ -116,7 +116,7 @@ test('even without a full checksum scan, doctor reports picture files that are m
   assert.deepEqual(await missing(at, '2pc', ['one']), [])
 })
 
-test('if TLS certificates are created or deleted while nodes run, doctor reports that the nodes have not loaded the change', async () => {
+test('if TLS certificates are created, replaced or deleted while nodes run, doctor reports that the nodes have not loaded the change', async () => {
   await at.succeed('certificates')
   const { clusters } = await at.doctor()
   assert.deepEqual(
@@ -126,6 +126,21 @@ test('if TLS certificates are created or deleted while nodes run, doctor reports
   await at.stop()
   await at.start()
   await eventually('the clusters are healthy', async (see) => see(await at.doctor()).healthy)
+
+  await rm(join(at.data, 'certificates'), { recursive: true })
+  await at.succeed('certificates')
+  await at.succeed('nodes', 'stop', ...ALL)
+  await at.succeed('nodes', 'start', ...ALL)
+  const [finding, ...others] = (await at.doctor('--cluster', '2pc')).clusters[0]?.findings ?? []
+  assert.deepEqual(
+    [finding?.code, finding?.nodes, others],
+    ['certificates-not-read', ['http-node1'], []],
+  )
+  assert.match(JSON.stringify(finding?.next), /End the command that runs the nodes.*npm start/)
+  await at.stop()
+  await at.start()
+  await eventually('the new token works', async (see) => see(await at.doctor()).healthy)
+
   await rm(join(at.data, 'certificates'), { recursive: true })
   assert.match(
     `${await faults()}`,
