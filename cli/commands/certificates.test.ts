@@ -34,7 +34,7 @@ test('certificates says which names it has dropped, and the command that it prin
     [['192.168.0.7'], 'lab1.office, fd00::7'],
   ] as const) {
     const { error } = await run(t, folder, ...given)
-    assert(error.includes(`no longer valid for ${dropped}. `), error)
+    assert(error.includes(`Dropped names: ${dropped}. `), error)
     assert(!namesIn(folder).includes('DNS:lab1.office'))
     const [, words = ''] = error.split(': votelab certificates ')
     assert.equal((await run(t, folder, ...words.split(' '))).error, '')
