@@ -48,6 +48,7 @@ test('a name in another spelling is not dropped, and a damaged certificate is re
   assert.equal((await run(t, folder, 'fd00::7', 'lab1.office', 'more')).error, '')
   writeFileSync(join(folder, 'http-node1.pem'), 'damaged')
   assert.equal((await run(t, folder, 'fd00::7', 'lab1.office', 'more')).error, '')
+  assert(new X509Certificate(readFileSync(join(folder, 'http-node1.pem'))).checkHost('more'))
 })
 
 test('certificates asks for a new start after a new authority or a new token, and not after a renewal', async (t) => {
