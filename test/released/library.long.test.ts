@@ -22,6 +22,7 @@ const RELEASES = [
   'c39aae8a',
   '0a00acbc',
   '23e26810',
+  '821d9d20',
   NEWEST,
 ]
 const skip = RELEASES.map(build).find(Boolean) ?? false

@@ -34,6 +34,7 @@ const RELEASED = [
   '0a00acbc',
   '23e26810',
   '821d9d20',
+  'b2ec18bc',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
