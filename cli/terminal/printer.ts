@@ -15,7 +15,7 @@ export interface Printer {
 /**
  * Node.js writes synchronously to a terminal, and on Windows also to a pipe. A terminal that holds its output, as during
  * a selection on Windows, would freeze the gateway. So another process writes there: Windows has no non-blocking write
- * to a console, and a blocked thread would keep this process from exiting. `gone`: nobody reads any more.
+ * to a console, and a blocked thread would keep this process from exiting. `gone`: the output has failed.
  */
 export function openPrinter(stdout: NodeJS.WriteStream, gone: () => void): Printer {
   stdout.on('error', gone)
