@@ -15,7 +15,7 @@ import {
   type Terminal,
   UsageError,
 } from './terminal.ts'
-import { refuseOptionsTakenByNpm } from './under-npm.ts'
+import { optionsOf, refuseOptionsTakenByNpm } from './under-npm.ts'
 
 /** The longest response that is printed. A track with the longest texts is shorter. */
 const MAX_SHOWN = 4000
@@ -54,7 +54,7 @@ export async function run(
   try {
     refuseOptionsTakenByNpm(program, words, environment, (rest) => `${name} ${rest}`)
     try {
-      await program.parseAsync(words, { from: 'user' })
+      await program.parseAsync(withWholeValues(program, words), { from: 'user' })
       return exit
     } catch (error) {
       if (!(error instanceof CommanderError)) throw error
@@ -70,6 +70,25 @@ export async function run(
     )
     return fromSystem ? EXIT.refused : EXIT.usage
   }
+}
+
+/**
+ * Commander looks for -q and -v in every word before a command gets its values, so `--id -vX3` would become `--id -X3`.
+ * This joins such a value to its option. Global options may stand between the two.
+ */
+function withWholeValues(program: Command, words: readonly string[]): string[] {
+  const withValue = optionsOf(program).flatMap(({ long, required }) => (required ? long : []))
+  const kept: string[] = []
+  let waiting: number | null = null // the place of the option whose value comes next
+  for (const [at, word] of words.entries()) {
+    const isPartOf = ({ long, required }: Option) =>
+      long === word.split('=')[0] || (required && long === words[at - 1])
+    const isGlobal = /^-[qv]+$/.test(word) || program.options.some(isPartOf)
+    if (!isGlobal && waiting !== null && /^-[qv]/.test(word)) kept[waiting] += `=${word}`
+    else kept.push(word)
+    if (!isGlobal) waiting = waiting === null && withValue.includes(word) ? kept.length - 1 : null
+  }
+  return kept
 }
 
 /** For a message of several lines that may quote the command line. */

@@ -101,7 +101,7 @@ function keptByNpm(option: string, environment: Environment): string {
   return option === '--timeout' && Number(value) >= 1000 ? '' : value
 }
 
-const optionsOf = (command: Command): readonly Option[] => [
+export const optionsOf = (command: Command): readonly Option[] => [
   ...command.options,
   ...command.commands.flatMap(optionsOf),
 ]
