@@ -9,7 +9,7 @@ import { type Failure, failureOf, isSessionExpired, NO_LEADER } from './verdict.
  * An attempt takes at most this long, and at most half of the whole time. So a single paused node cannot use up all of
  * the time.
  */
-const ATTEMPT_TIMEOUT_MS = 3000
+export const ATTEMPT_TIMEOUT_MS = 3000
 /**
  * If there is no connection after this time, the next node is tried. The kernel accepts connections for a
  * paused process, so no error comes.

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { escapeControls } from '../../../common/escape-controls.ts'
 import type { QueueList__Output } from '../../../protos/types/queue/QueueList.ts'
+import { ATTEMPT_TIMEOUT_MS } from '../retry.ts'
 import { printJson, type Session } from '../session.ts'
 import { diverged, fetchStatus, type NodeStatus, statusTable } from '../status.ts'
 import { table } from '../table.ts'
@@ -14,14 +15,16 @@ export interface WatchOptions {
   readonly count: number
 }
 
-/** The cluster and the queue at one moment. */
+/** The nodes as they are now, and the queue that was read last. */
 interface View {
   readonly nodes: readonly NodeStatus[]
-  /** null: no node responded. */
+  /** null: it cannot be read. */
   readonly queue: QueueList__Output | null
 }
 
 const STATUS_TIMEOUT_MS = 1000
+/** A view waits at least this long for its queue, however short the interval is. */
+const MIN_WAIT_MS = 1000
 const PIPE_TRACKS = 20
 /** Lines on the screen besides nodes and tracks: headings, empty lines, the prompt. */
 const OTHER_LINES = 6
@@ -33,8 +36,17 @@ const OTHER_LINES = 6
 export async function watch(session: Session, options: WatchOptions): Promise<number> {
   const { terminal, json } = session
   let before = ''
+  let queue: View['queue'] = null
+  let reading: Promise<View['queue']> | null = null
   for (let shown = 0; !terminal.signal.aborted; ) {
-    const view = await fetchView(session, limitOf(session, options))
+    // Without a leader, a read is retried until --timeout. Meanwhile the nodes are shown with the last queue, unless
+    // the views are counted. The first view has no last queue, so it waits as long as a slow leader may take.
+    reading ??= readQueue(session, limitOf(session, options))
+    const waitMs = Math.max(options.intervalMs, shown === 0 ? ATTEMPT_TIMEOUT_MS : MIN_WAIT_MS)
+    const late = options.count === 0 ? [sleep(waitMs, 'late' as const, { ref: false })] : []
+    const read: View['queue'] | 'late' = await Promise.race([reading, ...late])
+    if (read !== 'late') [queue, reading] = [read, null]
+    const view = { nodes: await fetchStatus(session.client.cluster, STATUS_TIMEOUT_MS), queue }
     const text = json ? escapeControls(JSON.stringify(view)) : draw(view)
     if (terminal.outIsTerminal && !json) {
       await terminal.out(`\u001b[H\u001b[2J${text}`)
@@ -45,6 +57,7 @@ export async function watch(session: Session, options: WatchOptions): Promise<nu
     }
     shown += 1
     if (shown === options.count) break
+    if (read === 'late') continue
     const { signal } = terminal
     await sleep(options.intervalMs, undefined, { signal }).catch(() => undefined)
   }
@@ -57,16 +70,12 @@ function limitOf({ terminal, client }: Session, { limit }: WatchOptions): number
   return Math.max(1, terminal.rows() - client.cluster.nodes.length - OTHER_LINES)
 }
 
-async function fetchView({ client }: Session, limit: number): Promise<View> {
-  const [nodes, queue] = await Promise.all([
-    fetchStatus(client.cluster, STATUS_TIMEOUT_MS),
-    // Without a leader this fails. The status then shows what is wrong.
-    client.getQueue({ limit }).then(
-      ({ answer }) => answer,
-      () => null,
-    ),
-  ])
-  return { nodes, queue }
+function readQueue({ client }: Session, limit: number): Promise<View['queue']> {
+  // Without a leader this fails. The status then shows what is wrong.
+  return client.getQueue({ limit }).then(
+    ({ answer }) => answer,
+    () => null,
+  )
 }
 
 function draw({ nodes, queue }: View): string {

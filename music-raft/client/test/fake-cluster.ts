@@ -44,6 +44,8 @@ export class FakeCluster {
   leader = 1
   maxTracks = Number.POSITIVE_INFINITY
   behave: (seen: Seen) => Behaviour = () => 'serve'
+  /** These nodes handle every call only after so many milliseconds. */
+  readonly delays = new Map<number, number>()
   readonly #sessions = new Map<string, { requestId: number; answer: unknown }>()
   readonly #servers: grpc.Server[] = []
 
@@ -73,6 +75,10 @@ export class FakeCluster {
     this.#servers[node - 1]?.tryShutdown(() => undefined)
   }
 
+  kill(node: number): void {
+    this.#servers[node - 1]?.forceShutdown()
+  }
+
   stop(): void {
     for (const server of this.#servers) server.forceShutdown()
   }
@@ -81,8 +87,11 @@ export class FakeCluster {
     return Object.fromEntries(
       Object.keys(definition).map((rpc) => [
         rpc,
-        (call: grpc.ServerUnaryCall<Record<string, unknown>, unknown>, reply: Reply) =>
-          this.#handle(node, rpc, call, reply),
+        (call: grpc.ServerUnaryCall<Record<string, unknown>, unknown>, reply: Reply) => {
+          const handle = () => this.#handle(node, rpc, call, reply)
+          if (this.delays.has(node)) setTimeout(handle, this.delays.get(node))
+          else handle()
+        },
       ]),
     )
   }
