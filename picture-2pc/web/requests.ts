@@ -185,8 +185,9 @@ async function upload(request: PictureRequest): Promise<Ended | null> {
 }
 
 async function attempt(before: PictureRequest): Promise<Ended> {
-  // The coordinator would repeat an abort for its key. In every other case, the key keeps a change from being made twice.
-  const request = before.last?.kind === 'aborted' ? { ...before, key: newKey() } : before
+  // An abort spends its key, also one that is shown as `present`. Otherwise the key keeps a change from being made twice.
+  const isSpent = before.last?.kind === 'aborted' || before.last?.kind === 'present'
+  const request = isSpent ? { ...before, key: newKey() } : before
   markBegun(request)
   const result =
     (await obstacleTo(request)) ??

@@ -3,6 +3,7 @@ import { after, before, test } from 'node:test'
 import type { Browser } from 'playwright-core'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import { eventually } from '../child.ts'
+import { SIDEWAYS } from './in-page.ts'
 import { PARTICIPANTS, PATIENT, PicturesPage, type Shown } from './pictures-page.ts'
 import { openBrowser } from './tab.ts'
 
@@ -100,13 +101,76 @@ test('the page asks for confirmation before replacing a picture, and says so if 
   await pictures.upload('image.jpg', [], Buffer.from('This is a text.'))
   const request = pictures.page.getByTestId('request').first()
   await request.getByText('There is a picture of this name already').waitFor()
-  await request.getByRole('button', { name: 'Replace it' }).click()
+  await request.getByRole('button', { name: 'Replace it, reset likes' }).click()
   await request.getByText('It is no picture that can be shown').waitFor()
   const stored = await fetch(`${cluster.url}/download/image.jpg`)
   assert.equal(await stored.text(), 'This is a text.')
   await cluster.deleteEverywhere('image.jpg')
   await pictures.tab.assertSound()
 })
+
+test('a picture that one node has with the same bytes can be replaced on all nodes, which resets its likes', async () => {
+  await using pictures = await PicturesPage.open(browser, cluster.url)
+  const { page } = pictures
+  pictures.tab.expect(/status of 412/)
+  const request = page.getByTestId('request').first()
+  const replace = async () => {
+    await pictures.upload('twice.png')
+    await request.getByText('Already there, with the same bytes').waitFor()
+    const button = request.getByRole('button', { name: 'Replace it, reset likes' })
+    const fits = await button.evaluate((each) => {
+      const [own, row] = [each, each.parentElement].map((box) => box.getBoundingClientRect())
+      return own.right <= row.right && each.scrollWidth <= each.clientWidth
+    })
+    assert.deepEqual([fits, await page.evaluate(SIDEWAYS)], [true, 0])
+    await button.click()
+    await request.and(page.locator('[data-state=committed]')).waitFor()
+  }
+  const likes = async () => {
+    const found = await fetch(`${cluster.url}/search/twice.png`)
+    return ((await found.json()) as { likes: number }).likes
+  }
+  await pictures.upload('twice.png', ['grpc-node2'])
+  await page.setViewportSize({ width: 320, height: 640 })
+  await replace()
+  assert.deepEqual(await cluster.holders('twice.png'), PARTICIPANTS)
+  await fetch(`${cluster.url}/like/twice.png`, { method: 'POST' })
+  assert.equal(await likes(), 1)
+  await replace()
+  assert.equal(await likes(), 0)
+  await cluster.deleteEverywhere('twice.png')
+  await pictures.tab.assertSound()
+})
+
+for (const [how, size] of [
+  ['click', 'desktop'],
+  ['tap', 'phone'],
+] as const) {
+  test(`a ${how} on Go on releases the list of transactions while the focus holds it, and one on Pause holds it`, async () => {
+    await using pictures = await PicturesPage.open(browser, cluster.url, { size })
+    const { page } = pictures
+    const name = `held-${how}.png`
+    const like = () => fetch(`${cluster.url}/like/${name}`, { method: 'POST' })
+    const list = page.getByTestId('transactions')
+    const button = (name: string) => list.getByRole('button', { name, exact: true })
+    await pictures.upload(name)
+    await button(`Details of ${await pictures.ended('upload', name, 'committed')}`)[how]()
+    await page.getByRole('dialog').waitFor()
+    await page.keyboard.press('Escape')
+    await like()
+    await button('1 newer transaction').waitFor()
+    await button('Go on')[how]()
+    await button('Pause').and(page.locator(':focus')).waitFor()
+    await pictures.ended('like', name, 'committed')
+    await button('Pause')[how]()
+    await like()
+    await button('1 newer transaction').waitFor()
+    await page.keyboard.press('Enter')
+    await button('Pause').waitFor()
+    await cluster.deleteEverywhere(name)
+    await pictures.tab.assertSound()
+  })
+}
 
 test('gallery: an aborted delete shows which participants voted no and why, and the picture remains', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)

@@ -111,6 +111,26 @@ test('at 1280×720, the election timeline shows all five nodes without scrolling
   assert.ok(box !== null && box.y + box.height < 720, JSON.stringify(box))
 })
 
+test('Skip to the content moves the focus there and keeps the view, and an address still chooses one', async () => {
+  const { shown } = await cast()
+  await using raft = await RaftPage.open(browser, shown)
+  const { page } = raft
+  const chosen = page.getByRole('tab', { selected: true })
+  // The page has drawn what its own listener has changed before the next frame ends.
+  await page.evaluate(`addEventListener('hashchange', () =>
+    requestAnimationFrame(() => setTimeout(() => (window.drawn = location.hash))))`)
+  for (const view of ['Queue', 'Members', 'Cluster']) {
+    await page.evaluate(`location.hash = '#${view.toLowerCase()}'`)
+    await raft.tab.until('the view is drawn', `window.drawn === '#${view.toLowerCase()}'`)
+    assert.equal(await chosen.innerText(), view)
+    await page.getByRole('link', { name: 'Skip to the content' }).press('Enter')
+    await raft.tab.until('the link is followed', `window.drawn === '#main'`)
+    assert.equal(await chosen.innerText(), view)
+    assert.equal(await page.evaluate('document.activeElement.id'), 'main')
+  }
+  await raft.tab.assertSound()
+})
+
 test('if the node that serves the page hangs, the page reports missing updates, not a lost majority', async (t) => {
   const { shown } = await cast()
   await using raft = await RaftPage.open(browser, shown)

@@ -1,4 +1,4 @@
-import type { ComponentChildren } from 'preact'
+import type { ComponentChildren, TargetedMouseEvent } from 'preact'
 import { useId } from 'preact/hooks'
 import { Icon, type IconName } from './Icon.tsx'
 
@@ -15,7 +15,8 @@ interface ButtonProps {
   readonly disabled?: boolean
   readonly pressed?: boolean
   readonly testId?: string
-  onClick?(): void
+  onClick?(event: TargetedMouseEvent<HTMLButtonElement>): void
+  onMouseDown?(event: MouseEvent): void
 }
 
 export function Button(props: ButtonProps) {
@@ -31,6 +32,7 @@ export function Button(props: ButtonProps) {
       disabled={disabled}
       data-testid={props.testId}
       onClick={props.onClick}
+      onMouseDown={props.onMouseDown}
     >
       {icon !== undefined && <Icon name={icon} />}
       {children}

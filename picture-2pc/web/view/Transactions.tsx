@@ -38,7 +38,13 @@ export function Transactions() {
       <Button
         icon={hold.frozen === null ? 'pause' : 'play'}
         pressed={hold.frozen !== null}
-        onClick={() => (hold.frozen === null ? hold.set('button', true) : hold.release())}
+        // The focus may hold the list. If the press took it away, the click would find the button saying Pause.
+        onMouseDown={(event) => event.preventDefault()}
+        onClick={({ currentTarget }) => {
+          if (hold.frozen === null) hold.set('button', true)
+          else hold.release()
+          currentTarget.focus()
+        }}
       >
         {hold.frozen === null ? 'Pause' : 'Go on'}
       </Button>
