@@ -82,6 +82,14 @@ export class Room implements AsyncDisposable {
     await this.#start.end()
     this.#start.start()
     await this.ready()
+    // A read has worked on one node. But the gateway may give the next call to another, which knows no leader yet.
+    for (const id of [1, 2, 3, 4, 5]) {
+      const node = new Caller(`http://localhost:${18080 + id}`, this.teacher.agent)
+      await eventually(
+        `node ${id} is ready`,
+        async (see) => see(await node.ask('/readyz')).status === 200,
+      )
+    }
   }
 
   /** The command `votelab` on the laptop. */
