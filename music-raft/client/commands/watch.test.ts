@@ -51,7 +51,7 @@ async function watched(t: TestContext) {
 }
 
 describe('music-queue watch', { concurrency: true }, () => {
-  test('without a leader it shows each node that dies, and keeps the queue until the next is elected', async (t) => {
+  test('without a leader it shows each node that dies, and keeps the queue until a leader is elected', async (t) => {
     const { cluster, watch, shows, views, loseLeader, elect, add } = await watched(t)
     void watch(...NEVER)
     await shows('12345 a')

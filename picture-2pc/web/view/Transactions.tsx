@@ -38,7 +38,7 @@ export function Transactions() {
       <Button
         icon={hold.frozen === null ? 'pause' : 'play'}
         pressed={hold.frozen !== null}
-        // The focus may hold the list. If the press took it away, the click would find the button saying Pause.
+        // The focus may hold the list, so it moves only after the click. Otherwise the press would turn Go on into Pause.
         onMouseDown={(event) => event.preventDefault()}
         onClick={({ currentTarget }) => {
           if (hold.frozen === null) hold.set('button', true)
