@@ -35,6 +35,7 @@ const RELEASED = [
   '23e26810',
   '821d9d20',
   'b2ec18bc',
+  '444d87cb',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
