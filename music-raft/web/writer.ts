@@ -3,10 +3,9 @@ import { anySignal } from '../../common/web/model/any-signal.ts'
 import { backOffMs } from '../../common/web/model/back-off.ts'
 import { toast } from '../../common/web/view/Toasts.tsx'
 import { waited } from '../../common/web/waited.ts'
-import { readList, sendChange } from './api.ts'
+import { sendChange } from './api.ts'
 import { untilMoved } from './failover.ts'
 import { type Change, isOpen, Outbox, type Write } from './model/outbox.ts'
-import { playAttempts } from './model/play.ts'
 
 const outbox = new Outbox()
 const BACK_OFF = { firstMs: 250, mostMs: 4000 }
@@ -67,16 +66,11 @@ async function settle({ rpc, body, requestId }: Write): Promise<void> {
   abandonCurrent = (id) => {
     if (id === requestId) stop.abort()
   }
-  const send = (method: string, request: object) =>
-    sendChange(method, request, requestId, stop.signal)
-  const read = () => readList('GetQueue', 0, 1, stop.signal)
-  const attempt =
-    rpc === 'PlayTrack' ? playAttempts(String(body['id']), { send, read }) : () => send(rpc, body)
   for (let attempts = 1; isNext(requestId); attempts += 1) {
     outbox.sent(requestId)
     show()
     const moved = untilMoved()
-    const outcome = await attempt()
+    const outcome = await sendChange(rpc, body, requestId, stop.signal)
     outbox.ended(requestId, outcome)
     show()
     if (!isNext(requestId)) break

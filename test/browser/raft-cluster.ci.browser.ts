@@ -124,7 +124,7 @@ test('Skip to the content moves the focus there and keeps the view, and an addre
     await raft.tab.until('the view is drawn', `window.drawn === '#${view.toLowerCase()}'`)
     assert.equal(await chosen.innerText(), view)
     await page.getByRole('link', { name: 'Skip to the content' }).press('Enter')
-    await raft.tab.until('the link is followed', `window.drawn === '#main'`)
+    assert.equal(await page.evaluate('location.hash'), `#${view.toLowerCase()}`)
     assert.equal(await chosen.innerText(), view)
     assert.equal(await page.evaluate('document.activeElement.id'), 'main')
   }

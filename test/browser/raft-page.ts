@@ -79,6 +79,11 @@ export class RaftPage implements AsyncDisposable {
     return this.page.locator(`[data-testid=track][data-track=${attribute(id)}]`)
   }
 
+  /** Waits as long as a person needs to see that rows have moved. An earlier click counts for the row that was there. */
+  async noticed(): Promise<void> {
+    await this.page.waitForTimeout(450)
+  }
+
   /** The ids of the queue in the order shown. */
   async queue(): Promise<readonly string[]> {
     return this.page
@@ -101,6 +106,7 @@ export class RaftPage implements AsyncDisposable {
   }
 
   async remove(id: string): Promise<void> {
+    await this.noticed()
     await this.track(id).getByRole('button', { name: 'Remove' }).click()
     await this.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click()
   }

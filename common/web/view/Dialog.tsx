@@ -67,7 +67,7 @@ export function Confirm({ title, children, act, danger, onConfirm, onClose }: Co
   const foot = (
     <>
       <Button onClick={onClose}>Cancel</Button>
-      <Button kind={danger === true ? 'danger' : 'primary'} onClick={confirm}>
+      <Button kind={danger === true ? 'danger' : 'primary'} subject={title} onClick={confirm}>
         {act}
       </Button>
     </>

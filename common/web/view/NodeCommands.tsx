@@ -1,8 +1,11 @@
 import { useSignal } from '@preact/signals'
+import { useEffect, useRef } from 'preact/hooks'
+import { type Cuts, cutOffFrom, cutsToSet } from '../model/cuts.ts'
 import { processes, server } from '../server.ts'
 import { Dialog } from './Dialog.tsx'
 import { Button } from './parts.tsx'
-import { toast } from './Toasts.tsx'
+import { toast, withdrawToasts } from './Toasts.tsx'
+import { useKeptFocus } from './use-kept-focus.ts'
 
 interface NodeCommandsProps {
   /** The name of the node in the path of a command. */
@@ -20,25 +23,35 @@ interface NodeCommandsProps {
   readonly canElect?: boolean
   /** The other nodes, by their names in paths. */
   readonly others: readonly string[]
-  /** The nodes that it is partitioned from. */
-  readonly cutOff: readonly string[]
+  readonly cuts: Cuts
 }
 
 /** The buttons that inject faults into a node and restart it. */
 export function NodeCommands(props: NodeCommandsProps) {
-  const { node, name, answers, canStart, canCut, canElect, cutOff } = props
+  const { node, name, answers, canStart, canCut, canElect, cuts } = props
   const state = processes.value?.get(node)
   const disabled = state === undefined && props.disabled
   const choosing = useSignal(false)
   const button = (words: string, command: string, label = `${words} ${name}`) => (
-    <Button label={label} disabled={disabled} onClick={() => void sendCommand(node, command)}>
+    <Button
+      key={words}
+      subject={label}
+      label={label}
+      disabled={disabled}
+      onClick={() => void sendCommand(node, command)}
+    >
       {words}
     </Button>
   )
   // While the page's own node does not answer, the page cannot know whether this one is dead.
   const isDead = state === undefined ? !answers && !disabled : state === 'dead'
+  const box = useRef<HTMLDivElement>(null)
+  useKeptFocus(box)
+  useEffect(() => {
+    if (answers) withdrawToasts(node)
+  }, [answers, node])
   return (
-    <div class="node-commands" data-testid={`commands-${node}`}>
+    <div ref={box} tabIndex={-1} class="node-commands" data-testid={`commands-${node}`}>
       {!isDead && (
         <>
           {button('Kill', 'kill')}
@@ -49,7 +62,7 @@ export function NodeCommands(props: NodeCommandsProps) {
             <Button
               label={`Cut off ${name}`}
               disabled={disabled || !answers}
-              pressed={cutOff.length > 0}
+              pressed={cutOffFrom(cuts, node).length > 0}
               onClick={() => {
                 choosing.value = true
               }}
@@ -77,18 +90,26 @@ export function NodeCommands(props: NodeCommandsProps) {
 type CutDialogProps = NodeCommandsProps & { onClose(): void }
 
 /** A dialog to choose from which nodes it is partitioned. */
-function CutDialog({ node, name, others, cutOff, onClose }: CutDialogProps) {
-  const chosen = useSignal<readonly string[]>(cutOff.length === 0 ? others : cutOff)
+function CutDialog({ node, name, others, cuts, onClose }: CutDialogProps) {
+  const cutOff = cutOffFrom(cuts, node)
+  const chosen = useSignal<readonly string[]>(cuts.get(node)?.length ? cutOff : others)
   const cut = (from: readonly string[]) => {
     onClose()
-    void sendCommand(node, `cut?from=${from.map(encodeURIComponent).join(',')}`)
+    for (const [end, its] of cutsToSet(cuts, node, from)) {
+      void sendCommand(end, `cut?from=${its.map(encodeURIComponent).join(',')}`)
+    }
   }
   const foot = (
     <>
-      <Button disabled={cutOff.length === 0} onClick={() => cut([])}>
+      <Button subject={node} disabled={cutOff.length === 0} onClick={() => cut([])}>
         Join again
       </Button>
-      <Button kind="primary" disabled={chosen.value.length === 0} onClick={() => cut(chosen.value)}>
+      <Button
+        kind="primary"
+        subject={node}
+        disabled={chosen.value.length === 0}
+        onClick={() => cut(chosen.value)}
+      >
         Cut off
       </Button>
     </>
@@ -115,15 +136,26 @@ function CutDialog({ node, name, others, cutOff, onClose }: CutDialogProps) {
   )
 }
 
+/** The page learns this late at most that a node is dead or paused. */
+const LEARNS_MS = 1000
+let last = { node: '', command: '', at: 0 }
+
 export async function sendCommand(node: string, command: string): Promise<void> {
+  const at = performance.now()
+  // The second half of a double click would only find that the node is dead, paused or running already.
+  const isRepeated = last.node === node && last.command === command && at - last.at < LEARNS_MS
+  if (isRepeated && ['kill', 'pause', 'start'].includes(command)) return
+  last = { node, command, at }
+  withdrawToasts(node)
   const url = `./nodes/${encodeURIComponent(node)}/${command}`
   const answer = await fetch(url, { method: 'POST' }).catch(() => null)
   // The node of this page may die before its answer arrives. The supervisor does not.
-  if (answer === null && server.peek().isSupervisor) toast('bad', 'No answer came to the command.')
+  if (answer === null && server.peek().isSupervisor)
+    toast('bad', 'No answer came to the command.', node)
   if (answer === null || answer.ok) return
   const body = (await answer.json().catch(() => null)) as {
     message?: string
     error?: string
   } | null
-  toast('bad', body?.message ?? body?.error ?? `The node answered ${answer.status}`)
+  toast('bad', body?.message ?? body?.error ?? `The node answered ${answer.status}`, node)
 }

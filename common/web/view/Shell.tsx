@@ -29,7 +29,8 @@ export function Shell(props: ShellProps) {
   const { title, icon, tabs, intro, connection, trouble, records, now, children } = props
   return (
     <div class="shell">
-      <a class="skip-link" href="#main">
+      {/* biome-ignore lint/a11y/useValidAnchor: it leads to a part of the page */}
+      <a class="skip-link" href="#main" onClick={skip}>
         Skip to the content
       </a>
       <header class="top">
@@ -61,6 +62,12 @@ export function Shell(props: ShellProps) {
       <LaneShapes />
     </div>
   )
+}
+
+/** The address names the view, so the link must not change it. */
+function skip(event: Event): void {
+  event.preventDefault()
+  document.getElementById('main')?.focus()
 }
 
 type ConnectionBadgeProps = Pick<ShellProps, 'connection' | 'trouble' | 'now'>

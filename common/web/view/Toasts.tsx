@@ -6,6 +6,7 @@ interface Toast {
   readonly id: number
   readonly tone: Exclude<Tone, 'accent'>
   readonly text: string
+  readonly topic: string | undefined
 }
 
 const SHOWN_MS = 6000
@@ -21,12 +22,18 @@ let lastId = 0
  * Shows a message in the corner, also for screen readers. Bad news stays until the viewer closes it. Good news
  * disappears by itself.
  */
-export function toast(tone: Toast['tone'], text: string): void {
+export function toast(tone: Toast['tone'], text: string, topic?: string): void {
   lastId += 1
   const id = lastId
   const others = toasts.value.filter((each) => tone !== 'good' || each.tone !== 'good')
-  toasts.value = [...others, { id, tone, text }].slice(-MAX_TOASTS)
+  toasts.value = [...others, { id, tone, text, topic }].slice(-MAX_TOASTS)
   if (tone !== 'bad') setTimeout(() => close(id), tone === 'good' ? GOOD_MS : SHOWN_MS)
+}
+
+/** Closes the messages of this topic, because they no longer hold. */
+export function withdrawToasts(topic: string): void {
+  const others = toasts.peek().filter((each) => each.topic !== topic)
+  if (others.length < toasts.peek().length) toasts.value = others
 }
 
 function close(id: number): void {

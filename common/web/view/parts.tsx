@@ -1,11 +1,12 @@
-import type { ComponentChildren, TargetedMouseEvent } from 'preact'
-import { useId } from 'preact/hooks'
+import type { ComponentChildren } from 'preact'
+import { useId, useRef } from 'preact/hooks'
+import { type Guard, useClickGuard } from './click-guard.ts'
 import { Icon, type IconName } from './Icon.tsx'
 
 /** The meaning of a colour: good, needs care, wrong, neutral, or only highlighted. */
 export type Tone = 'good' | 'warn' | 'bad' | 'off' | 'accent'
 
-interface ButtonProps {
+interface ButtonProps extends Guard {
   readonly children?: ComponentChildren
   readonly icon?: IconName
   /** The tooltip. It is also the name for screen readers if the button has only an icon. */
@@ -15,15 +16,18 @@ interface ButtonProps {
   readonly disabled?: boolean
   readonly pressed?: boolean
   readonly testId?: string
-  onClick?(event: TargetedMouseEvent<HTMLButtonElement>): void
+  onClick?(event: MouseEvent): void
   onMouseDown?(event: MouseEvent): void
 }
 
 export function Button(props: ButtonProps) {
   const { children, icon, label, kind = 'plain', type = 'button', disabled, pressed } = props
   const classes = ['button', kind, children === undefined ? 'icon-only' : '']
+  const button = useRef<HTMLButtonElement>(null)
+  const onClick = useClickGuard(button, props, (event) => props.onClick?.(event))
   return (
     <button
+      ref={button}
       type={type}
       class={classes.join(' ')}
       aria-label={label}
@@ -31,7 +35,7 @@ export function Button(props: ButtonProps) {
       aria-pressed={pressed}
       disabled={disabled}
       data-testid={props.testId}
-      onClick={props.onClick}
+      onClick={onClick}
       onMouseDown={props.onMouseDown}
     >
       {icon !== undefined && <Icon name={icon} />}

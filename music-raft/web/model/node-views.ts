@@ -1,3 +1,4 @@
+import type { Cuts } from '../../../common/web/model/cuts.ts'
 import type { RaftNodeState } from '../../server/event-stream/types.ts'
 import type { MemberStatus } from '../../shell/status.ts'
 import type { ClusterModel } from './cluster-model.ts'
@@ -50,6 +51,7 @@ export type Leadership =
 export interface ClusterView {
   readonly nodes: readonly NodeView[]
   readonly leadership: Leadership
+  readonly cuts: Cuts
   /** How many voters the leader hears, itself included. Without a leader: how many answer this page. */
   readonly votersHeard: number
   /** How many there are in the last known configuration. */
@@ -86,6 +88,7 @@ export function clusterView(
   return {
     nodes,
     leadership,
+    cuts: new Map(live.map(({ name, state }) => [name, state?.cutOff ?? []])),
     voters: voters.length,
     votersHeard: voters.filter((node) => isHeard(node, leader ?? null)).length,
     commitIndex: Math.max(0, ...commits) || null,

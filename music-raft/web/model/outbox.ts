@@ -32,8 +32,6 @@ interface Codes {
   readonly code?: string
   /** Of AddTracks: one for each track. */
   readonly codes?: readonly string[]
-  /** Of PlayNext: the id of the track. */
-  readonly played?: string
 }
 
 export interface Write extends Change, Codes {
@@ -185,18 +183,13 @@ export function outcomeOf(status: number, body: unknown): Outcome {
     // The cluster has forgotten its answer to this request, which may have been "done".
     if (code === 'STALE_REQUEST') return { kind: 'abandoned', message: FORGOTTEN }
     const codes = Array.isArray(said['codes']) ? said['codes'].map(textOf) : []
-    // PlayNext answers with the track itself, and with an empty one if the queue is empty.
-    const played = textOf(said['id'])
-    if (code === 'APPLIED' || played !== '')
-      return { kind: 'done', message: '', code, codes, played }
-    const message = said['id'] === '' ? 'the queue is empty' : WORDS.get(code)
-    return { kind: 'noEffect', message: message ?? 'nothing changed', code }
+    if (code === 'APPLIED') return { kind: 'done', message: '', code, codes }
+    return { kind: 'noEffect', message: WORDS.get(code) ?? 'nothing changed', code }
   }
   const explained = code === 'INVALID_ARGUMENT' ? textOf(said['message']) : WORDS.get(code)
   const message = explained || `the node answered with status ${status}`
   if (outcome === 'refused' && retryable === true) return { kind: 'later', message }
-  // A node that does not know the method cannot say more than NO_ROUTE.
-  if (outcome === 'refused' || code === 'NO_ROUTE') return { kind: 'refused', message, code }
+  if (outcome === 'refused') return { kind: 'refused', message, code }
   const isFinal = code === 'OUTCOME_UNKNOWN' && retryable === false
   return isFinal ? { kind: 'abandoned', message: FORGOTTEN } : { kind: 'unknown', message }
 }

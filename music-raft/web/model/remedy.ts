@@ -23,9 +23,13 @@ export function remedyOf(
 }
 
 function choice(ids: readonly string[], wanted: number): string {
-  if (wanted === ids.length) return `${ids.length === 1 ? 'node' : 'nodes'} ${listed(ids, 'and')}`
+  if (wanted === ids.length) return nodesText(ids)
   if (wanted === 1) return `node ${listed(ids, 'or')}`
   return `${wanted} of the nodes ${listed(ids, 'and')}`
+}
+
+export function nodesText(ids: readonly string[]): string {
+  return `${ids.length === 1 ? 'node' : 'nodes'} ${listed(ids, 'and')}`
 }
 
 function listed(words: readonly string[], last: 'and' | 'or'): string {

@@ -1,3 +1,4 @@
+import { cutOffFrom } from '../../../common/web/model/cuts.ts'
 import { ageText, countText, durationText } from '../../../common/web/model/time-format.ts'
 import { server } from '../../../common/web/server.ts'
 import { NodeCommands } from '../../../common/web/view/NodeCommands.tsx'
@@ -6,6 +7,7 @@ import { now } from '../../../common/web/view/use-now.ts'
 import { about, pageOf, throughGateway } from '../about.ts'
 import { ownAnswers, route } from '../failover.ts'
 import type { NodeView } from '../model/node-views.ts'
+import { nodesText } from '../model/remedy.ts'
 import { connection, model, view } from '../store.ts'
 import { NodeName, RoleBadge } from './role.tsx'
 
@@ -28,6 +30,7 @@ function NodeCard({ node }: { readonly node: NodeView }) {
   const leads = knowledge === 'live' && state?.role === 'leader'
   const { faults = false, control = false } = about.value ?? {}
   const { isSupervisor, isGuest } = server.value
+  const cutOff = cutOffFrom(view.value.cuts, node.name)
   return (
     <li
       class={`node-card ${knowledge} ${leads ? 'leads' : ''}`}
@@ -57,11 +60,12 @@ function NodeCard({ node }: { readonly node: NodeView }) {
           canCut={faults}
           canElect={faults && !leads}
           others={view.value.nodes.map(({ name }) => name).filter((name) => name !== node.name)}
-          cutOff={state?.cutOff ?? []}
+          cuts={view.value.cuts}
         />
       )}
       <div class="node-foot">
         {knowledge !== 'live' && <NotHeard node={node} />}
+        {cutOff.length > 0 && <Trouble words={`Cut off from ${nodesText(cutOff)}`} />}
         <Warnings node={node} />
       </div>
     </li>

@@ -25,6 +25,7 @@ export function NowPlaying() {
         <Button
           kind="primary"
           icon="next"
+          subject={next?.id ?? ''}
           disabled={next === undefined}
           onClick={() => next && play(next)}
         >

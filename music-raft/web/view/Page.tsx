@@ -41,7 +41,7 @@ const chosen = computed(
 /** Starts what the page needs. Call it once. */
 export function initPage(): void {
   addEventListener('hashchange', () => {
-    if (location.hash !== '#main') hash.value = location.hash // the skip link names no view
+    hash.value = location.hash
   })
   effect(() => {
     const isDue = connection.value.kind === 'live' || about.peek() === null

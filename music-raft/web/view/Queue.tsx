@@ -4,6 +4,8 @@ import { server } from '../../../common/web/server.ts'
 import { throttled } from '../../../common/web/throttled.ts'
 import { Button, Card, UserText } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
+import { useHeldRows } from '../../../common/web/view/use-held-rows.ts'
+import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
 import type { Track } from '../../queue/track.ts'
 import { base } from '../failover.ts'
 import { history, queue } from '../lists.ts'
@@ -27,7 +29,6 @@ import {
   searching,
   searchNow,
 } from './Search.tsx'
-import { useKeptFocus } from './use-kept-focus.ts'
 
 /** How often the lists are read again while the cluster applies entries. */
 const REFRESH_MS = 1000
@@ -76,7 +77,8 @@ function QueueCard() {
   const count = found === null ? (total ?? 0) : found.length
   const freshness = found === null ? queue.freshness.value : searchFreshness.value
   const box = useRef<HTMLDivElement>(null)
-  useKeptFocus(box)
+  useKeptFocus(box, '.long-list')
+  const held = useHeldRows(rows.slice(0, shown), ({ track }) => track.id)
   const below = found === null ? newSongBelow.value : null
   const note = total === null ? '' : `${countText(total)} ${total === 1 ? 'track' : 'tracks'}`
   return (
@@ -92,7 +94,7 @@ function QueueCard() {
         <span>Votes</span>
         <span>Length</span>
       </div>
-      <div ref={box}>
+      <div ref={box} {...held.pointer}>
         <Scroll class="long-list" label="Queue, in order" testId="queue-list">
           {count === 0 ? (
             <div class="empty">
@@ -109,8 +111,8 @@ function QueueCard() {
             </div>
           ) : (
             <ol>
-              {rows.slice(0, shown).map(({ track, position }) => (
-                <QueueRow key={track.id} track={track} position={position} />
+              {held.rows.map(({ row: { track, position }, isGone }) => (
+                <QueueRow key={track.id} track={track} position={isGone ? null : position} />
               ))}
             </ol>
           )}
@@ -176,6 +178,8 @@ function QueueRow({ track, position }: RowProps) {
         <Button
           kind="quiet"
           icon="up"
+          subject={id}
+          column="up"
           label={`Upvote ${name}`}
           pressed={mine > 0}
           onClick={() => vote(track, 1)}
@@ -186,6 +190,8 @@ function QueueRow({ track, position }: RowProps) {
         <Button
           kind="quiet"
           icon="down"
+          subject={id}
+          column="down"
           label={`Downvote ${name}`}
           pressed={mine < 0}
           onClick={() => vote(track, -1)}
@@ -196,6 +202,8 @@ function QueueRow({ track, position }: RowProps) {
         <Button
           kind="quiet"
           icon="trash"
+          subject={id}
+          column="remove"
           label={`Remove ${name}`}
           onClick={() => askToRemove(track)}
         />

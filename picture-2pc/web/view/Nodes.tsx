@@ -1,4 +1,5 @@
 import { useSignal } from '@preact/signals'
+import { type Cuts, cutOffFrom } from '../../../common/web/model/cuts.ts'
 import { ageText, clockText, countText } from '../../../common/web/model/time-format.ts'
 import { server } from '../../../common/web/server.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
@@ -63,11 +64,17 @@ function NodeCard({ name, place, coordinator = false }: NodeCardProps) {
           canStart={facts.value.control}
           canCut={facts.value.faults}
           others={[board.source, ...participantNames()].filter((other) => other !== name)}
-          cutOff={node?.cutOff ?? []}
+          cuts={cuts()}
         />
       )}
     </article>
   )
+}
+
+/** A node that has died has forgotten its cuts. */
+function cuts(): Cuts {
+  const nodes = [...heard.value.board.nodes].filter(([, { reachable }]) => reachable !== false)
+  return new Map(nodes.map(([name, { cutOff }]) => [name, cutOff]))
 }
 
 interface Heard {
@@ -235,10 +242,11 @@ function lineOf(
   }
   if (node === undefined || node.lastTime === 0) return yes ? otherwise : ''
   if (!yes) return `Last heard at ${clockText(lastHeardAt(node))}`
-  const { cutOff, restarts, missed } = node
-  if (cutOff.length > 0) {
-    return `Cut off from ${cutOff.length === 1 ? cutOff[0] : `${cutOff.length} nodes`}`
-  }
+  const { restarts, missed } = node
+  const cutOff = cutOffFrom(cuts(), node.node)
+  if (cutOff.length > 1 && cutOff.length === participantNames().length)
+    return 'Cut off from all others'
+  if (cutOff.length > 0) return `Cut off from ${cutOff.join(', ')}`
   const said: string[] = []
   if (restarts > 0) said.push(`Restarted ${restarts === 1 ? 'once' : `${restarts} times`}`)
   if (missed > 0) said.push(`${countText(missed)} events not heard`)

@@ -43,7 +43,7 @@ export function Transactions() {
         onClick={({ currentTarget }) => {
           if (hold.frozen === null) hold.set('button', true)
           else hold.release()
-          currentTarget.focus()
+          if (currentTarget instanceof HTMLElement) currentTarget.focus()
         }}
       >
         {hold.frozen === null ? 'Pause' : 'Go on'}

@@ -10,8 +10,12 @@ const originals = new WeakMap<Node, string>()
 /** The elements that have such children. */
 const translated = new WeakSet<Node>()
 
-/** Call it once. `drawFirst` draws the page into `root`. */
-export function keepTextCurrent(root: Element, drawFirst: () => void): void {
+/** Call it once. `drawFirst` draws the page into `root`, and `redraw` runs each later drawing. */
+export function keepTextCurrent(
+  root: Element,
+  drawFirst: () => void,
+  redraw: (draw: () => void) => void,
+): void {
   const byTranslator = (records: readonly MutationRecord[]) => {
     // A signal writes to its text node without a render. No translator writes to an empty one.
     const bySignals = records.filter(({ target }) => originals.has(target))
@@ -27,7 +31,7 @@ export function keepTextCurrent(root: Element, drawFirst: () => void): void {
   options.debounceRendering = (draw) =>
     queueMicrotask(() => {
       byTranslator(observer.takeRecords())
-      draw()
+      redraw(draw)
       byPreact(observer.takeRecords())
       observer.takeRecords()
     })

@@ -101,8 +101,6 @@ test('queue page: HTTP responses are interpreted as docs/HTTP.md specifies', () 
   const kind = (status: number, body: unknown) => outcomeOf(status, body).kind
   assert.equal(kind(200, { code: 'APPLIED', message: 'Queued by Leader' }), 'done')
   assert.equal(kind(200, { code: 'ALREADY_QUEUED', message: 'there' }), 'noEffect')
-  assert.equal(kind(200, { id: 'a', title: 't' }), 'done', 'PlayNext answers with the track')
-  assert.equal(kind(200, { id: '' }), 'noEffect', 'and with none where the queue is empty')
   assert.equal(kind(503, { code: 'NO_LEADER', outcome: 'refused', retryable: true }), 'later')
   assert.equal(
     kind(400, { code: 'INVALID_ARGUMENT', outcome: 'refused', retryable: false }),
@@ -161,7 +159,6 @@ test('queue page: the message that tells the user a write’s result omits the i
   assert.equal(words({ code: 'APPLIED', message: 'track "0c3" has votes: 4' }), '')
   assert.equal(words({ code: 'ALREADY_QUEUED', message: 'track "0c3"' }), 'it is already queued')
   assert.equal(words({ code: 'REQUEST_ID_REUSED', message: 'request 7' }), 'nothing changed')
-  assert.equal(words({ id: '' }), 'the queue is empty')
 })
 
 test('queue page: error messages shown to the user contain no IP address or raw socket error', () => {

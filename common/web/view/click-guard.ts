@@ -1,0 +1,113 @@
+// A click counts for what the user saw. People need a moment to notice that the page has moved a control, shown a new
+// one, or given one another subject. In that moment a click never acts on the new subject.
+import type { RefObject } from 'preact'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+
+const NOTICE_MS = 400
+/** Less than the gap between two controls. */
+const STILL_PX = 2
+
+export interface Guard {
+  /** What a click acts on, such as the id of a song. A control without a subject is not guarded. */
+  readonly subject?: string | undefined
+  /**
+   * Names the controls that do the same in every row of a list. A click on one that has only just come to its place
+   * counts for the one that was there. Other controls are `aria-disabled` for that moment.
+   */
+  readonly column?: string | undefined
+}
+
+interface Control extends Guard {
+  readonly element: HTMLElement
+  act(event: MouseEvent): void
+  /** Its latest change, until the user has had the time to notice it. */
+  readonly change: Change | null
+}
+
+interface Change {
+  readonly at: number
+  readonly hasNewSubject: boolean
+  /** The control of the same column that was at its place before. */
+  readonly before: Control | undefined
+}
+
+const controls = new Map<HTMLElement, Control>()
+
+/** Guards the control. Returns its handler of clicks, which calls `act`, the `act` of another row, or nothing. */
+export function useClickGuard(
+  ref: RefObject<HTMLElement | null>,
+  { subject, column }: Guard,
+  act: (event: MouseEvent) => void,
+): (event: MouseEvent) => void {
+  const known = useRef<HTMLElement | null>(null)
+  useLayoutEffect(() => {
+    const element = subject === undefined ? null : ref.current
+    if (known.current !== null && known.current !== element) controls.delete(known.current)
+    known.current = element
+    if (element === null) return
+    const change = controls.get(element)?.change ?? null
+    controls.set(element, { element, subject, column, act, change })
+  })
+  useLayoutEffect(() => () => void (known.current && controls.delete(known.current)), [])
+  return (event) => {
+    const control = known.current === null ? undefined : controls.get(known.current)
+    const meant = control === undefined ? { act } : meantBy(event, control)
+    if (meant === undefined) event.preventDefault()
+    else meant.act(event)
+  }
+}
+
+function meantBy({ detail, timeStamp }: MouseEvent, control: Control): Control | undefined {
+  // The focus moves with its control, so a key can only be misled by a new subject.
+  if (detail === 0 && control.change?.hasNewSubject !== true) return control
+  let seen: Control | undefined = control
+  while (seen?.change && timeStamp - seen.change.at < NOTICE_MS) seen = seen.change.before
+  return seen
+}
+
+/** Runs something that draws or scrolls the page, and notes what it does to the guarded controls. */
+export function guardingClicks(draw: () => void): void {
+  const before = new Map(controls)
+  const places = placesInSight()
+  const was = [...places].map(([element, place]) => ({ control: before.get(element), place }))
+  draw()
+  const changed = [...placesInSight()].flatMap(([element, to]) => {
+    const [control, from] = [controls.get(element), places.get(element)]
+    if (control === undefined) return []
+    const hasNewSubject = (before.get(element) ?? control).subject !== control.subject
+    const hasMoved = from === undefined || Math.hypot(to.x - from.x, to.y - from.y) > STILL_PX
+    if (!hasNewSubject && !hasMoved) return []
+    const { column } = control
+    const there = was.find((each) => each.control?.column === column && overlap(each.place, to))
+    return { control, hasNewSubject, before: column === undefined ? undefined : there?.control }
+  })
+  const at = performance.now()
+  for (const { control, hasNewSubject, before } of changed) {
+    const isNew = hasNewSubject || control.change?.hasNewSubject === true
+    const change = { at, hasNewSubject: isNew, before }
+    note(control.element, change)
+    setTimeout(() => {
+      if (controls.get(control.element)?.change === change) note(control.element, null)
+    }, NOTICE_MS)
+  }
+}
+
+function note(element: HTMLElement, change: Change | null): void {
+  const control = controls.get(element)
+  if (control !== undefined) controls.set(element, { ...control, change })
+  if (change === null || change.before !== undefined) element.removeAttribute('aria-disabled')
+  else element.setAttribute('aria-disabled', 'true')
+}
+
+function placesInSight(): ReadonlyMap<HTMLElement, DOMRect> {
+  // The row is asked first, because a browser lays out what is in a distant row only if it must.
+  const inSight = [...controls.keys()].filter((element) => {
+    const { top, bottom } = (element.closest('li') ?? element).getBoundingClientRect()
+    return bottom > 0 && top < innerHeight
+  })
+  return new Map(inSight.map((element) => [element, element.getBoundingClientRect()]))
+}
+
+function overlap(a: DOMRect, b: DOMRect): boolean {
+  return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom
+}
