@@ -14,8 +14,8 @@ export const KIND_NAME = /^[A-Z]{1,16}$/
 
 /**
  * Every kind of log entry that a node knows, with the version of the log that brought it. Whoever adds a kind gives it
- * the next version. A node tells its version with every message to another one. The leader takes an entry of a new kind
- * only when all members know that kind. This allows rolling upgrades.
+ * a version above all others, and above that of OLDEST_PEER. A node tells its version with every message to another one.
+ * The leader takes an entry of a new kind only when all members know that kind. This allows rolling upgrades.
  */
 export type EntryKinds = ReadonlyMap<string, number>
 

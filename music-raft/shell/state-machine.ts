@@ -31,8 +31,8 @@ export interface StateMachine<Outcome> {
   /** Checks a write that another node has forwarded to this leader. Throws CodedError INVALID_ARGUMENT. */
   check(write: Proposal): void
   /**
-   * The entry of a retry, which must say since when the write was tried (raft/sessions.ts). Without this method, or
-   * while a member does not know the kind of that entry, a retry is proposed like a first attempt.
+   * The entry of a retry, which must say since when the write was tried (raft/sessions.ts). Without this method, a
+   * retry is proposed like a first attempt.
    */
   asRetry?(data: Uint8Array, triedFrom: LogIndex): Command
   /** Applies the next committed entry of one of `kinds`. If it throws, the node fails. */

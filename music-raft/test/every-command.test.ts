@@ -5,6 +5,7 @@ import { Readable } from 'node:stream'
 import { test } from 'node:test'
 import { Metadata, type MethodDefinition } from '@grpc/grpc-js'
 import { Command } from 'commander'
+import { OLDEST_PEER } from '../../common/oldest-peer.ts'
 import type { RequestOf } from '../../common/rpc/proto.ts'
 import { addQueueCommands } from '../client/commands/queue.ts'
 import { COMMAND_NAMES, COMMANDS, type CommandName, ENTRY_KINDS } from '../queue/command.ts'
@@ -121,7 +122,7 @@ function assertDocumented(page: string, words: string): void {
 }
 
 for (const name of COMMAND_NAMES) {
-  const { method, reply, version } = COMMANDS[name]
+  const { method, reply } = COMMANDS[name]
   const { response, queue, subject, subcommand } = EXAMPLES[name]
 
   test(`${name} takes effect once, and a retry after a snapshot gets the same response`, async () => {
@@ -146,12 +147,10 @@ for (const name of COMMAND_NAMES) {
     assert.equal(text, subject)
   })
 
-  if (version > 1) {
-    test(`${name} fails with UPGRADE_UNFINISHED if the leader does not know it`, async () => {
-      const older = (proposal: Proposal) => commit(new Replica(), { ...proposal, method: '?' })
-      await assert.rejects(call(name, older), { code: 'UPGRADE_UNFINISHED' })
-    })
-  }
+  test(`${name} fails with UPGRADE_UNFINISHED if the leader does not know it`, async () => {
+    const older = (proposal: Proposal) => commit(new Replica(), { ...proposal, method: '?' })
+    await assert.rejects(call(name, older), { code: 'UPGRADE_UNFINISHED' })
+  })
 
   test(`${name} is in queue.proto, the command line and the manual`, () => {
     const returned = queueService.definition[method].responseType.type as { name: string }
@@ -171,6 +170,7 @@ for (const name of COMMAND_NAMES) {
 test('a new command has a valid name, and a higher version than those that older nodes know', () => {
   const released = { ADD: 1, ADDS: 1, REMOVE: 1, VOTE: 1, PLAY: 1, REPEAT: 2, PLAYTRACK: 3 }
   const newest = Math.max(...Object.values(released))
+  assert(OLDEST_PEER.logVersion <= newest)
   assert.doesNotThrow(() => entryKinds(ENTRY_KINDS))
   assert.deepEqual(
     Object.fromEntries(Object.entries(ENTRY_KINDS).filter(([, version]) => version <= newest)),

@@ -1,3 +1,4 @@
+import { OLDEST_PEER } from '../../../common/oldest-peer.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import { isMember, NO_CONFIGURATION } from '../../raft/configuration.ts'
 import type { Configuration, Member, NodeId } from '../../raft/messages.ts'
@@ -37,7 +38,7 @@ export class KnownMembers implements ClusterMembership {
    * The version that all of these members know, as the last leader said. Followers do not talk to each other, so without
    * it a new leader would refuse newer kinds of entries for as long as another follower is down.
    */
-  #vouched = { logVersion: 1, configuration: NO_CONFIGURATION }
+  #vouched = { logVersion: 0, configuration: NO_CONFIGURATION }
 
   constructor(
     { id, members }: Pick<NodeSettings, 'id' | 'members'>,
@@ -95,18 +96,18 @@ export class KnownMembers implements ClusterMembership {
   }
 
   noteCommonLogVersion(logVersion: number): void {
-    this.#vouched = { logVersion: Math.max(1, logVersion), configuration: this.configuration }
+    this.#vouched = { logVersion, configuration: this.configuration }
   }
 
-  /** The newest version of the log that every member knows. A member of which nothing is known counts as version 1. */
+  /** The newest version of the log that every member knows. A member that was not heard is at least the oldest supported peer. */
   get commonLogVersion(): number {
     const { voters, learners } = this.configuration
     const { configuration, logVersion: vouched } = this.#vouched
     let common = this.logVersion
     for (const { id } of [...voters, ...learners]) {
       if (id === this.id) continue
-      const version = this.#logVersions.get(id) ?? (isMember(configuration, id) ? vouched : 1)
-      common = Math.min(common, version)
+      const assumed = Math.max(OLDEST_PEER.logVersion, isMember(configuration, id) ? vouched : 0)
+      common = Math.min(common, this.#logVersions.get(id) ?? assumed)
     }
     return common
   }
@@ -114,7 +115,7 @@ export class KnownMembers implements ClusterMembership {
   /** Whether every member can read entries of this kind. */
   allSupport(kind: string): boolean {
     const needed = this.kinds.get(kind) ?? Number.POSITIVE_INFINITY
-    return needed === 1 || this.commonLogVersion >= needed
+    return needed <= OLDEST_PEER.logVersion || this.commonLogVersion >= needed
   }
 
   /** A leader sends its cluster id. */

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { silent } from '../test/open-node.ts'
 import { Proposer } from './proposer.ts'
 
-const KINDS: Record<string, number> = { OLD: 1, RETRY: 2, NEW: 3 }
+const KINDS: Record<string, number> = { OLD: 1, RETRY: 1, NEW: 2 }
 
 /** The kind of the entry that a leader writes, if the oldest member has this version. */
 async function entryOf(command: string, triedFrom: number, oldest: number): Promise<string> {
@@ -36,10 +36,10 @@ async function entryOf(command: string, triedFrom: number, oldest: number): Prom
 
 test('rolling upgrade: a write that needs a new log entry type, first attempt or retry, is refused until all members support that type', async () => {
   const byVersion = (command: string, triedFrom: number) =>
-    Promise.all([1, 2, 3].map((oldest) => entryOf(command, triedFrom, oldest)))
+    Promise.all([1, 2].map((oldest) => entryOf(command, triedFrom, oldest)))
   const WAITS = 'UPGRADE_UNFINISHED'
-  assert.deepEqual(await byVersion('OLD', 0), ['OLD', 'OLD', 'OLD'])
-  assert.deepEqual(await byVersion('OLD', 7), ['OLD', 'RETRY', 'RETRY'])
-  assert.deepEqual(await byVersion('NEW', 0), [WAITS, WAITS, 'NEW'])
-  assert.deepEqual(await byVersion('NEW', 7), [WAITS, WAITS, 'RETRY'])
+  assert.deepEqual(await byVersion('OLD', 0), ['OLD', 'OLD'])
+  assert.deepEqual(await byVersion('OLD', 7), ['RETRY', 'RETRY'])
+  assert.deepEqual(await byVersion('NEW', 0), [WAITS, 'NEW'])
+  assert.deepEqual(await byVersion('NEW', 7), [WAITS, 'RETRY'])
 })

@@ -37,7 +37,7 @@ export class Proposer<Outcome> {
     // No write is acknowledged before the cluster has an id. discover-cluster.ts relies on that.
     if (membership.clusterId() === '') throw new Refused('starting', null)
     const retry = write.triedFrom > 0 ? machine.asRetry?.(write.data, write.triedFrom) : undefined
-    const chosen = retry && membership.allSupport(retry.command) ? retry : write
+    const chosen = retry ?? write
     const [command, data] = [chosen.command, keptBytes(chosen.data)]
     if (!Object.hasOwn(machine.kinds, command)) {
       throw new CodedError('INVALID_ARGUMENT', 'the command cannot be read')

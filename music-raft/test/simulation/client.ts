@@ -136,9 +136,7 @@ export class Client {
     const reads = this.#world.workload.isRead(call.input)
     if (answer.kind === 'unknown' && !reads) asking.isDoubtful = true
     const mayRepeat = reads || call.identity !== null || !asking.isDoubtful
-    const isAnyGone = this.#world.reachable.some(({ goneSince }) => goneSince !== null)
-    const isInVain = answer.kind === 'refused' && answer.needsAll === true && isAnyGone
-    const patient = (this.#world.isHealed && !isInVain) || asking.attempts < MAX_ATTEMPTS
+    const patient = this.#world.isHealed || asking.attempts < MAX_ATTEMPTS
     if (mayRepeat && patient && asking.only === undefined) {
       this.#world.count('attempts repeated')
       this.#world.scheduler.after(this.#random.between(0, RETRY_MS), () => this.#attempt(asking))

@@ -186,7 +186,8 @@ function decode(method: WriteMethod, response: Buffer): QueueOutput {
 function answerOf(error: unknown): Exclude<Answer, { kind: 'done' }> {
   if (error instanceof Refused) return { kind: 'refused' }
   if (!(error instanceof CodedError)) throw error
-  if (error.code === 'UPGRADE_UNFINISHED') return { kind: 'refused', needsAll: true }
+  // All nodes run this build, so no command waits for an upgrade.
+  if (error.code === 'UPGRADE_UNFINISHED') throw error
   const unknown = error.code === 'OUTCOME_UNKNOWN' || error.code === 'INTERNAL'
   return { kind: unknown ? 'unknown' : 'refused' }
 }

@@ -14,8 +14,7 @@ import type { ClientModel } from './plan.ts'
 /** How an attempt ended. `refused`: it has no effect and never will have one. `unknown`: it may have one. */
 export type Answer<Output = unknown> =
   | { readonly kind: 'done'; readonly output: Output }
-  /** `needsAll`: it is refused until the leader has heard the version of every member (shell/entry-kinds.ts). */
-  | { readonly kind: 'refused'; readonly needsAll?: boolean }
+  | { readonly kind: 'refused' }
   | { readonly kind: 'unknown' }
 
 export interface Call<Input = unknown> {
