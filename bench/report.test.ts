@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { removeFolder, temporaryFolder } from '../test/leftovers.ts'
@@ -7,8 +7,24 @@ import { needsLinux } from '../test/needs.ts'
 import { cpuMicrosOf } from './load/load.ts'
 import { report, reportCommand } from './report.ts'
 
-test('docs/PERFORMANCE.md matches the report generated from the committed benchmark results', () => {
-  assert(!report(join(import.meta.dirname, '../..'), { check: true }))
+test('docs/PERFORMANCE.md and the README match the report generated from the committed benchmark results', () => {
+  assert.deepEqual(report(join(import.meta.dirname, '../..'), { check: true }), [])
+})
+
+test('bench: report notices each of the README’s four ratios, and corrects it', (t) => {
+  const root = temporaryFolder('report-')
+  t.after(() => removeFolder(root))
+  cpSync(join(import.meta.dirname, '../../docs/results'), join(root, 'docs/results'), {
+    recursive: true,
+  })
+  const right = readFileSync(join(import.meta.dirname, '../../README.md'), 'utf8')
+  const ratios = right.match(/\d\.\d\d(?= times)/g) ?? []
+  assert.equal(ratios.length, 4)
+  for (const ratio of ratios) {
+    writeFileSync(join(root, 'README.md'), right.replace(`${ratio} times`, '9.99 times'))
+    assert.deepEqual(report(root, { check: false }), ['README.md'])
+    assert.equal(readFileSync(join(root, 'README.md'), 'utf8'), right)
+  }
 })
 
 test('bench: report --check changes nothing, and exits with 1 while docs/PERFORMANCE.md is out of date', (t) => {

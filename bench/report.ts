@@ -5,6 +5,15 @@ import type { Measured } from './raft.ts'
 import type { Spread } from './rows.ts'
 
 const DOCUMENT = 'docs/PERFORMANCE.md'
+const README = 'README.md'
+
+/** The ratios that the README repeats: the words before each, its result file, and its row. */
+const HEADLINES = [
+  ['Raft commits ', 'raft-node24', 'writes to the leader, 64 at a time'],
+  ['etcd for 64 callers, and ', 'raft-node24', 'writes to the leader, 1 at a time'],
+  ['Two-phase commit makes ', '2pc-node24', 'deletes, 32 at a time'],
+  ['PostgreSQL for 32 callers, and ', '2pc-node24', 'deletes, 1 at a time'],
+] as const
 
 /** What a bench has found: the last line that it prints, and the file of `--out`. */
 export interface Result extends Measured {
@@ -60,25 +69,51 @@ export function textOf(result: Result): string {
   ].join('\n')
 }
 
-/** Puts the text of each result between its marks in the document. Returns whether something was different. */
-export function report(root: string, { check }: { readonly check: boolean }): boolean {
-  const path = join(root, DOCUMENT)
-  if (!existsSync(path)) return false
-  const before = readFileSync(path, 'utf8')
-  const after = before.replace(
+/** Brings the documents up to date with the results. Returns those that were different. */
+export function report(root: string, { check }: { readonly check: boolean }): readonly string[] {
+  const writers = [
+    [DOCUMENT, withTables],
+    [README, withHeadlines],
+  ] as const
+  return writers.flatMap(([document, rewrite]) => {
+    const path = join(root, document)
+    if (!existsSync(path)) return []
+    const before = readFileSync(path, 'utf8')
+    const after = rewrite(before, root)
+    if (after === before) return []
+    if (!check) writeFileSync(path, after)
+    return [document]
+  })
+}
+
+function resultIn(root: string, file: string): Result {
+  return JSON.parse(readFileSync(join(root, file), 'utf8'))
+}
+
+/** Puts the text of each result between its marks. */
+function withTables(text: string, root: string): string {
+  return text.replace(
     /(<!-- (\S+\.json) -->\n)[\s\S]*?(<!-- end -->)/g,
     (block, mark, file, end) => {
       // A new table stays empty until its first run.
       if (block === mark + end && !existsSync(join(root, file))) return block
-      const result = JSON.parse(readFileSync(join(root, file), 'utf8')) as Result
-      return `${mark}\n${textOf(forDocument(result))}\n\n${end}`
+      return `${mark}\n${textOf(forDocument(resultIn(root, file)))}\n\n${end}`
     },
   )
-  if (!check && after !== before) writeFileSync(path, after)
-  return after !== before
 }
 
-/** The figures of an earlier build stay in the result file. */
+function withHeadlines(text: string, root: string): string {
+  return HEADLINES.reduce((page, [words, name, what]) => {
+    const { rows } = resultIn(root, `docs/results/${name}.json`)
+    const ratio = rows.find((row) => row.what === what)?.ratio
+    const place = new RegExp(`(?<=${words})\\d+\\.\\d+`)
+    if (!ratio || !place.test(page))
+      throw new Error(`${README} or ${name} lacks the ratio of ${what}`)
+    return page.replace(place, ratio.mean.toFixed(2))
+  }, text)
+}
+
+/** The figures of `--before` stay in the result file. */
 function forDocument({ versions, rows, facts, ...rest }: Result): Result {
   const current = <T>({ before: _, ...others }: Readonly<Record<string, T>>) => others
   return {
@@ -99,8 +134,9 @@ export function reportCommand(
   say: (line: string) => void,
 ): number {
   const check = words.includes('--check')
-  if (!report(root, { check }) || !check) return 0
-  say(`${DOCUMENT} is not what the results say`)
+  const different = report(root, { check })
+  if (different.length === 0 || !check) return 0
+  for (const document of different) say(`${document} is not what the results say`)
   return 1
 }
 
