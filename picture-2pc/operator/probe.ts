@@ -2,7 +2,7 @@ import { connect } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isInUse } from '../../common/disk/in-use.ts'
 import { catalogue } from '../../common/errors.ts'
-import { type InventoryNode, isLocal } from '../../common/operator/maintenance.ts'
+import { type InventoryNode, isLocal, Refusal } from '../../common/operator/maintenance.ts'
 import { reasonOf } from '../shell/reason.ts'
 import type { ProcessState } from './description.ts'
 import { directoryOf } from './local-disk.ts'
@@ -23,7 +23,7 @@ export interface Silence {
   readonly isStalled?: true
 }
 
-/** Asks a node until it answers, or until it is clear why it does not. */
+/** Asks a node until it answers, or until it is clear why it does not. A Refusal of `ask` is passed on. */
 export async function probe<Answer>(
   node: InventoryNode,
   ask: (deadlineMs: number) => Promise<Answer>,
@@ -40,6 +40,7 @@ export async function probe<Answer>(
     try {
       return { answer: await ask(Math.max(WAITED_MS + 100, ANSWER_TIMEOUT_MS - (asked - began))) }
     } catch (error) {
+      if (error instanceof Refusal) throw error
       silence = reasonOf(error)
     }
     if (silence.startsWith(catalogue.DISK_STALLED.message)) {

@@ -8,14 +8,27 @@ import { Installation } from '../drill/installation.ts'
 import { missing, write } from '../drill/users.ts'
 import { sampleOf } from '../thorough.ts'
 import { build, older } from './builds.ts'
+import { NEWEST } from './releases.ts'
 
 const HALVES = [
   ['2pc', 'http-node1'],
   ['raft', 'raft-node1'],
 ] as const
 
-for (const release of sampleOf(['d9225b2', '83386c0', '970b523b'], 3)) {
-  test(`doctor flags a cluster that is only partly upgraded from release ${release}, and backups made by that release can be restored`, {
+async function assertRefused(at: Installation): Promise<void> {
+  const refusal = /(-node\d) runs a version that is older than 1\.5\.2\. Stop all nodes/g
+  const doctor = await at.run(['doctor'])
+  assert.deepEqual([doctor.code, doctor.text.match(refusal)?.length], [1, 2], doctor.text)
+  for (const node of ['grpc-node2', 'raft-node2']) {
+    const repair = await at.run(['repair', node, '--yes'])
+    assert.deepEqual([repair.code, repair.text.match(refusal)?.length], [1, 1], repair.text)
+  }
+}
+
+for (const release of [NEWEST, 'b2ec18bc', ...sampleOf(['d9225b2', '83386c0', '970b523b'], 3)]) {
+  const verdict =
+    release === NEWEST ? 'flags an unfinished upgrade from' : 'and repair stop at nodes of'
+  test(`doctor ${verdict} ${release}, and backups made by that release can be restored`, {
     skip: build(release),
   }, async () => {
     await using at = await Installation.create()
@@ -33,15 +46,18 @@ for (const release of sampleOf(['d9225b2', '83386c0', '970b523b'], 3)) {
         assert.equal(response.status, 200)
         await writeFile(join(at.folder, cluster), Buffer.from(await response.arrayBuffer()))
       }
-      for (const { old, current } of nodes.filter(({ name }) => name.endsWith('node2'))) {
-        await old.end()
-        current.start()
+      if (release !== NEWEST) await assertRefused(at)
+      else {
+        for (const { old, current } of nodes.filter(({ name }) => name.endsWith('node2'))) {
+          await old.end()
+          current.start()
+        }
+        await eventually('doctor names the versions of both halves', async (see) => {
+          const { text } = see(await at.run(['doctor']))
+          const fault = `FAULT .*commit ${release}\\) on .*\\n +Finish the upgrade`
+          return text.match(new RegExp(fault, 'g'))?.length === 2
+        })
       }
-      await eventually('doctor names the versions of both halves', async (see) => {
-        const { text } = see(await at.run(['doctor']))
-        const fault = `FAULT .*(an earlier release|commit ${release}\\)) on .*\\n +Finish the upgrade`
-        return text.match(new RegExp(fault, 'g'))?.length === 2
-      })
     } finally {
       const all = nodes.flatMap(({ old, current }) => [old, current])
       await Promise.all(all.filter(({ running }) => running).map((child) => child.end()))
