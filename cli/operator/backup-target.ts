@@ -11,7 +11,7 @@ import { bytesBelow, megabytes } from './sizes.ts'
 
 const READ_BYTES = 256 * 1024
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-/** Earlier releases left folders of such a name. */
+/** What a killed backup leaves: a file or a folder. */
 const PARTIAL = /\.partial-[A-Za-z0-9]{6}$/
 
 /** The file of a backup that is not verified yet. It is removed unless it is published. */

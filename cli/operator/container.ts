@@ -70,13 +70,8 @@ export function containerDeployment(
         case 'certificates':
           // A swarm needs the names of the machines, and new stacks.
           return docker.engine === 'compose' ? ['npm run certificates'] : []
-        case 'client': {
-          // The first stack files did not set the variable.
-          const endpoints = environment['QUEUE_ENDPOINTS']
-            ? []
-            : ['--endpoints', nodes.map(({ grpc }) => grpc).join()]
-          return docker.run(own, ['client', ...endpoints, ...step.words].join(' '))
-        }
+        case 'client':
+          return docker.run(own, ['client', ...step.words].join(' '))
         default:
           return docker.run(own, 'doctor')
       }

@@ -30,7 +30,7 @@ export function locationHeader({ folder, secretFile }: RunLocation): Record<stri
   return { [HEADER]: String(new URLSearchParams({ folder, ...secretFile })) }
 }
 
-/** Null: an earlier release, or another program, has answered. */
+/** Null: another program has answered. */
 export function locationIn(headers: IncomingHttpHeaders): RunLocation | null {
   const value = headers[HEADER]
   if (typeof value !== 'string') return null

@@ -141,7 +141,7 @@ export class LogFiles {
   }
 }
 
-/** Version 1.2.0 let all users read its files. What a link leads to is not ours to change. */
+/** A file that exists already may be open to all users. What a link leads to is not ours to change. */
 async function makePrivate(path: string): Promise<void> {
   if ((await lstat(path)).isFile()) await chmod(path, OWNER_ONLY)
 }

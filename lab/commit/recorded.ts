@@ -66,8 +66,8 @@ function decoded(part: Part): Part {
 }
 
 /**
- * Older releases took the answer "commit" also from an incarnation that they had not accepted. This core does so only
- * if the answer names no incarnation.
+ * A recording may show that a core took the answer "commit" from an incarnation that it had not accepted. This core does
+ * so only if the answer names no incarnation.
  */
 function asTaken(turn: Turn): Turn {
   const [now, inputs, numbers, outputs] = turn as Turn<CoordinatorInput | ParticipantInput>

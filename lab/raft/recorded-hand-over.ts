@@ -2,10 +2,7 @@ import type { Input } from '../../music-raft/raft/ready.ts'
 import type { Facts } from '../../music-raft/shell/health/facts.ts'
 import { handOver } from '../../music-raft/shell/health/hand-over.ts'
 
-/**
- * The cores of older releases decided a hand-over by themselves, so their recordings lack that input. It is inferred
- * from the `outputs` of the turn.
- */
+/** A recording may show a hand-over and lack its input. Then that is inferred from the `outputs` of the turn. */
 export function recordedHandOver(
   facts: Facts,
   savingTicks: number,

@@ -26,7 +26,7 @@ export const NO_LEADER = 'No Leader Elected Yet'
 
 /**
  * The client session has expired: the cluster cannot tell whether an earlier attempt took effect, and will not apply
- * this one. Nodes of all releases say that with these words.
+ * this one. Nodes say that with these words.
  */
 export function isSessionExpired({ code, message }: Failure): boolean {
   return code === 'OUTCOME_UNKNOWN' && message.includes('its answer is forgotten')

@@ -156,7 +156,7 @@ test('each of two winners is a new leader with its own commit, which claims no m
       { kind: 'committed', term: 2, index: 2, storedOn: [id, id + 1] },
     ]
     const events = bodies.map((body, time) => ({ ...body, node: `${id}`, time, sequence: time }))
-    return { key: '2', events }
+    return { key: '2', beganAt: 0, events }
   })
   const found = findElection({ nodes: [], records, faults: [] }, '')
   assert.ok(!('missing' in found))

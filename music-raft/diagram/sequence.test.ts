@@ -34,7 +34,11 @@ test('an election names the old leader, although it is dead and a term had no wi
     ['2', { kind: 'electionTimeout', term: 2 }],
     ['2', { kind: 'becameLeader', term: 4, index: 2 }],
   ])
-  const records = events.map((event, at) => ({ key: `${at + 1}`, events: [event] }))
+  const records = events.map((event, at) => ({
+    key: `${at + 1}`,
+    beganAt: event.time,
+    events: [event],
+  }))
   const draw = (kept: typeof records) => {
     const nodes = [{ node: '1', absence: 'silent', startedAt: 0, aheadMs: 0 }] as const
     const found = findElection({ nodes, records: kept, faults: [] }, '')

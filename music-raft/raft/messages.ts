@@ -124,7 +124,7 @@ export interface AppendEntriesResponse extends Envelope {
   readonly cutOff?: boolean
   /** Another node has lately asked this one for a pre-vote. */
   readonly hearsCandidate?: boolean
-  /** It has no configuration, or runs a release that does not say (recovery.ts). */
+  /** It has no configuration (recovery.ts). */
   readonly mayLackMembers?: boolean
 }
 

@@ -32,8 +32,8 @@
  *   node votes a second time in C's term.
  *
  * A joiner has also lost the initial configuration, which is in no entry. So unless the log names the members already,
- * the barrier is a CONFIG entry that repeats them. It changes no majority, and so is as safe as a no-op. A follower that
- * an older release has left without members gets the same entry.
+ * the barrier is a CONFIG entry that repeats them. It changes no majority, and so is as safe as a no-op. A follower whose
+ * disk names no members gets the same entry.
  */
 
 import { encodeConfiguration } from './configuration.ts'

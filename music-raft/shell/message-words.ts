@@ -5,8 +5,8 @@ import type { RoleReason, VoteReason } from '../raft/ready.ts'
 // take them from here. This file is also part of the pages, so it may import only types.
 
 /**
- * What is known of a message. A message of the core fits, and so does its event. What is missing, as in the event of an
- * older node, is left out of the words.
+ * What is known of a message. A message of the core fits, and so does its event. What is missing, as in a
+ * recorded event, is left out of the words.
  */
 export interface MessageFields {
   readonly type: Message['type']

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import * as grpc from '@grpc/grpc-js'
+import { service as health } from 'grpc-health-check'
 import pino from 'pino'
 import { loadService } from '../../common/rpc/proto.ts'
 import { ownCertificates } from '../../common/tls/own.ts'
@@ -17,7 +18,7 @@ import { RelayMesh } from '../../test/proof/relay-mesh.ts'
 const queueService = loadService<QueueServiceDefinition>('queue.proto', 'queue.QueueService')
 const adminService = loadService<AdminServiceDefinition>('admin.proto', 'admin.AdminService')
 const silent = pino({ level: 'silent' })
-const services = { queue: queueService.definition, admin: adminService.definition }
+const services = { queue: queueService.definition, admin: adminService.definition, health }
 
 export interface ClusterOptions {
   readonly size?: number
@@ -78,7 +79,7 @@ export class Node {
     return join(this.dataDir, 'data-1')
   }
 
-  /** A call of QueueService or AdminService; `trailer` is filled in, if given. */
+  /** A call of a service on the port for clients; `trailer` is filled in, if given. */
   call<T>(
     service: keyof typeof services,
     method: string,

@@ -29,6 +29,7 @@ export function commandLine(
 }
 
 /** Whether grpc.health.v1 answers SERVING on the node's port for clients. */
-export async function isServing({ port }: Node): Promise<boolean> {
-  return (await runProgram('../../common/healthcheck.js', ['grpc', String(port)])).code === 0
+export async function isServing(node: Node): Promise<boolean> {
+  const answer = await node.call<{ status: string }>('health', 'Check').catch(() => null)
+  return answer?.reply.status === 'SERVING'
 }

@@ -39,7 +39,6 @@ export async function backup(
   return Readable.from(bytes(), { objectMode: false })
 }
 
-/** The coordinator of an earlier release sends no trailer. */
 function* omissionsOf({ trailers }: IncomingMessage): Generator<Omission> {
   const trailer = trailers[OMISSIONS_TRAILER]
   if (trailer === undefined) return

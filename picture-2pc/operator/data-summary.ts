@@ -13,7 +13,7 @@ export function summarizeContent(
 ): DataSummary {
   const { history, lacksPictures, pictures, state } = content
   const commits = history?.commits ?? 0
-  const cluster = history === null ? 'a cluster of an earlier release' : `cluster ${history.id}`
+  const cluster = history === null ? 'a cluster without an id' : `cluster ${history.id}`
   // Without a commit, only its log tells it from another disk. One that began empty counts its commits from there.
   const own = history?.id === '' ? `log ${state.lineage.log}` : cluster
   const name = lacksPictures ? `${own}, begun empty` : own

@@ -7,7 +7,7 @@ export interface DeliveryTiming {
   /**
    * How long a working participant may take for a round trip with a forced write: the vote timeout. An Ack takes the
    * same work as a vote. With less time, a participant could vote for every commit and acknowledge none.
-   * Recordings of older releases lack it.
+   * A recording may lack it.
    */
   readonly maxRoundTrip?: number
   /** The initial backoff; it doubles up to `most`, the maximum. */

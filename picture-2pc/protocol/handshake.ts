@@ -70,7 +70,7 @@
  * participant whose yes has decided a commit still has that vote, or stops (P1 to P3), or has a new disk, which never
  * claims to know what the old one did. If `known` grows while a Hello is in flight, the coordinator sends another one.
  *
- * An older release does not say which reply it has judged, so for its Hello, P6 sees only a newer acceptance.
+ * A Hello in a recording may not say which reply was judged. Then P6 sees only a newer acceptance.
  *
  * The argument assumes that n keeps its disk: n is the witness whose acceptance vouches for the log of X. If n is the only
  * one that has committed T, and comes back on an empty or stale disk while X runs on a copy without T, then X is accepted
@@ -159,7 +159,7 @@ export function judgeHello(own: ParticipantKnowledge, hello: Hello): Participant
   if (supersedes === null) return 'report' // P4
   if (accepted?.incarnation === hello.log.incarnation) return 'report' // P5
   if (supersedes !== (accepted?.incarnation ?? '')) return 'report' // P6
-  if (judged === undefined) return 'accept' // P7, for a coordinator that does not name the reply
+  if (judged === undefined) return 'accept' // P7, for a recorded Hello that does not name the reply
   const isLatest = judged.incarnation === lineage.incarnation && judged.position >= changedAt
   return isLatest ? 'accept' : 'report' // P7, P6
 }

@@ -36,7 +36,7 @@ export type ParticipantRecord =
       readonly transactionId: TransactionId
       /** The coordinator's log position when the accepted incarnation sent the decision; 0 if unknown. */
       readonly position: number
-      /** Only in the logs of older releases: the position of an incarnation that was not accepted, and told the commit. */
+      /** Read from stored logs, and never written: the position of an incarnation that was not accepted, and told the commit. */
       readonly by?: LogPosition
     }
   | { readonly type: 'abort'; readonly transactionId: TransactionId }

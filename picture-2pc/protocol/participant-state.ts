@@ -13,14 +13,14 @@ export interface ParticipantSnapshot {
   readonly pictures: readonly (readonly [string, Picture])[]
   readonly prepared: readonly Prepared[]
   readonly committed: readonly (readonly [TransactionId, Origin | null])[]
-  /** `committed` is missing if the first release wrote this. It did not tell the two log positions apart. */
+  /** A stored checkpoint may lack `committed`. Then one log position stands for both. */
   readonly coordinators: readonly (readonly [
     NodeName,
     LogPosition & Partial<AcceptedCoordinator>,
   ])[]
   readonly heuristicDecisions: readonly (readonly [TransactionId, Decision])[]
   readonly lacksPictures: boolean
-  /** Missing if a release wrote this that did not count commits. */
+  /** Missing in a stored checkpoint whose commits were not counted. */
   readonly history?: CommitHistory
 }
 
@@ -139,7 +139,7 @@ export class ParticipantState {
   /** The record with which this participant accepts the sender. */
   acceptanceOf({ coordinatorId, log, known, hasHistory }: Hello): RecordOf<'accept'> {
     const replaces = known !== null && known.log !== this.lineage.log && { replaces: known }
-    // An older coordinator does not send `hasHistory`. The first commit of the cluster may still be in doubt here.
+    // A recorded Hello may lack `hasHistory`. The first commit of the cluster may still be in doubt here.
     const lacksPictures = hasHistory
       ? this.history?.id === '' && this.prepared.size === 0
       : replaces && this.pictures.size === 0

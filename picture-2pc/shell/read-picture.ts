@@ -70,8 +70,7 @@ export async function* readPicture(
       // A slow reader needs longer for a large picture than one call may take.
       if (done > doneBefore && hasStatus(error, status.DEADLINE_EXCEEDED)) toAsk.unshift(source)
       failure = new CodedError(code, `${filename} on ${name}${detail === '' ? '' : `: ${detail}`}`)
-      // A participant of an older version notices corruption only at the end. Then the bytes before it may be wrong
-      // too.
+      // Corruption may show only in the hash at the end. Then the bytes before it may be wrong too.
       if (last === null && (signal.aborted || (done > 0 && code === 'DAMAGED_PICTURE'))) break
     }
     if (last !== null) {

@@ -6,10 +6,12 @@ import * as current from '../../music-raft/library/index.ts'
 import { eventually } from '../child.ts'
 import { temporaryFolder } from '../leftovers.ts'
 import { freePorts } from '../ports.ts'
+import { sampleOf } from '../thorough.ts'
 import { build, folderOf } from './builds.ts'
 import { NEWEST } from './releases.ts'
 
-const RELEASES = [
+/** Their disks and backups must open. */
+const EARLIER = [
   '4277d271',
   'c5c72d9b',
   '2521509a',
@@ -23,9 +25,10 @@ const RELEASES = [
   '0a00acbc',
   '23e26810',
   '821d9d20',
-  NEWEST,
+  'b2ec18bc',
 ]
-const skip = RELEASES.map(build).find(Boolean) ?? false
+const SAMPLE = [...sampleOf(EARLIER, 5)]
+const skip = [...new Set([NEWEST, 'c5c72d9b', ...SAMPLE])].map(build).find(Boolean) ?? false
 const IDS = [1, 2, 3]
 
 const machine = current.defineMachine({
@@ -90,80 +93,97 @@ async function mixedCluster(context: TestContext, release: string) {
   return { released, folder, peers, nodes, node, lines, start, open, work, snapshots, closeAll }
 }
 
-for (const release of RELEASES) {
-  test(`votelab/raft is upgraded from ${release} and downgraded node by node, and each build reads the other’s data`, {
-    skip,
-  }, async (context) => {
+test(`votelab/raft is upgraded from ${NEWEST} and downgraded node by node, and each build reads the other’s data`, {
+  skip,
+}, async (context) => {
+  const { released, folder, peers, nodes, node, open, work, snapshots, closeAll } =
+    await mixedCluster(context, NEWEST)
+  await Promise.all(IDS.map((id) => open(id, released)))
+  await work()
+  await snapshots()
+  await open(1, current)
+  await work()
+  // The nodes compare their hashes every 1,024 entries.
+  while (node(1).status().appliedIndex < 1100) await node(2).write('repeat', 1)
+  await open(2, current, 'an empty disk')
+  await work()
+  await snapshots()
+  assert.deepEqual(
+    IDS.map((id) => node(id).status().diverged),
+    [false, false, false],
+  )
+  await node(3).backup(join(folder, 'released.gz'))
+  await open(3, current)
+  await node(3).backup(join(folder, 'current.gz'))
+  const backedUp = await node(3).read((items) => items.length)
+  await work()
+  await open(1, released)
+  await open(3, released, 'another empty disk')
+  await work()
+  await closeAll()
+
+  for (const [library, file] of [
+    [current, 'released.gz'],
+    [released, 'current.gz'],
+  ] as const) {
+    const options = {
+      id: 1,
+      peers: { 1: peers[1] ?? '' },
+      dataDir: join(folder, `${file}.data`),
+      machine,
+    }
+    await library.restoreBackup(join(folder, file), options)
+    nodes.set(1, await library.openRaft(options))
+    assert.equal(await node(1).read((items) => items.length), backedUp)
+    await node(1).close()
+  }
+})
+
+for (const release of SAMPLE) {
+  test(`votelab/raft opens the disks and a backup of ${release}`, { skip }, async (context) => {
     const { released, folder, peers, nodes, node, open, work, snapshots, closeAll } =
       await mixedCluster(context, release)
     await Promise.all(IDS.map((id) => open(id, released)))
     await work()
     await snapshots()
-    await open(1, current)
+    await node(1).backup(join(folder, 'backup.gz'))
     await work()
-    // The nodes compare their hashes every 1,024 entries.
-    while (node(1).status().appliedIndex < 1100) await node(2).write('repeat', 1)
-    await open(2, current, 'an empty disk')
-    await work()
-    await snapshots()
-    assert.deepEqual(
-      IDS.map((id) => node(id).status().diverged),
-      [false, false, false],
-    )
-    await node(3).backup(join(folder, 'released.gz'))
-    await open(3, current)
-    await node(3).backup(join(folder, 'current.gz'))
-    const backedUp = await node(3).read((items) => items.length)
-    await work()
-    await open(1, released)
-    await open(3, released, 'another empty disk')
+    await closeAll()
+    await Promise.all(IDS.map((id) => open(id, current)))
     await work()
     await closeAll()
 
-    for (const [library, file] of [
-      [current, 'released.gz'],
-      [released, 'current.gz'],
-    ] as const) {
-      const options = {
-        id: 1,
-        peers: { 1: peers[1] ?? '' },
-        dataDir: join(folder, `${file}.data`),
-        machine,
-      }
-      await library.restoreBackup(join(folder, file), options)
-      nodes.set(1, await library.openRaft(options))
-      assert.equal(await node(1).read((items) => items.length), backedUp)
-      await node(1).close()
-    }
+    const dataDir = join(folder, 'restored')
+    const options = { id: 1, peers: { 1: peers[1] ?? '' }, dataDir, machine }
+    await current.restoreBackup(join(folder, 'backup.gz'), options)
+    nodes.set(1, await current.openRaft(options))
+    assert.deepEqual(await node(1).read((items) => items), [0, 1, 2])
   })
 }
 
-for (const isUpgraded of [false, true]) {
-  for (const hasSnapshots of [false, true]) {
-    test(`a node that lost its membership list to an old release’s bug rejoins: ${isUpgraded ? 'upgraded' : 'not upgraded'}, ${hasSnapshots ? 'after' : 'before'} a snapshot`, {
-      skip,
-      timeout: 300_000,
-    }, async (context) => {
-      const { released, nodes, node, lines, start, open, work, snapshots } = await mixedCluster(
-        context,
-        'c5c72d9b',
-      )
-      await Promise.all(IDS.map((id) => open(id, released)))
-      await work()
-      lines.length = 0
-      await start(3, released, 'empty', true)
-      await eventually('it votes', (see) =>
-        see(lines).some((line) => /Node 3 hears that Node 3 caught up/.test(line)),
-      )
-      if (hasSnapshots) await snapshots()
-      assert.deepEqual(node(3).status().members, [])
-      if (isUpgraded) await start(3, current, 'empty', true)
-      for (const id of [1, 2]) await open(id, current)
-      await node(3).ready()
-      const leader = node(3).status().leader ?? 1
-      await node(leader).close()
-      nodes.delete(leader)
-      await work()
-    })
-  }
+for (const hasSnapshots of [false, true]) {
+  test(`a node whose disk of c5c72d9b names no members rejoins, ${hasSnapshots ? 'after' : 'before'} a snapshot`, {
+    skip,
+    timeout: 300_000,
+  }, async (context) => {
+    const { released, nodes, node, lines, start, open, work, snapshots, closeAll } =
+      await mixedCluster(context, 'c5c72d9b')
+    await Promise.all(IDS.map((id) => open(id, released)))
+    await work()
+    lines.length = 0
+    await start(3, released, 'empty', true)
+    await eventually('it votes', (see) =>
+      see(lines).some((line) => /Node 3 hears that Node 3 caught up/.test(line)),
+    )
+    if (hasSnapshots) await snapshots()
+    assert.deepEqual(node(3).status().members, [])
+    await closeAll()
+    await start(3, current, 'empty', true)
+    await Promise.all([1, 2].map((id) => open(id, current)))
+    await node(3).ready()
+    const leader = node(3).status().leader ?? 1
+    await node(leader).close()
+    nodes.delete(leader)
+    await work()
+  })
 }

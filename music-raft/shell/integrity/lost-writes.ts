@@ -95,8 +95,7 @@ export class LostWriteDetector implements Observer {
 
   /** Every message of the core passes here before it is sent. */
   outgoing(message: Message): Message {
-    // The response to a repeated request may be the one to its first copy. An older request can come between the
-    // copies: one by which an older release announces a term waits for the disk.
+    // The response to a repeated request may be the one to its first copy. An older request can come between the copies.
     if (message.type === 'ReadIndex' && message.sequence > this.#read.sequence) {
       this.#read = { sequence: message.sequence, committedIndex: this.#committed.index }
     }

@@ -13,7 +13,7 @@ import type { KnownMembers } from './known-members.ts'
 export const NO_MEMBER =
   'This node is no member of the cluster: it was removed, or has not learned yet that it was added. Ask another node.'
 
-/** The request took no effect. The code is NO_LEADER, because after that one clients of all releases ask another node. */
+/** The request took no effect. The code is NO_LEADER, because after that one clients ask another node. */
 export class NoMember extends CodedError {
   constructor() {
     super('NO_LEADER')

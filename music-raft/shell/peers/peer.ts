@@ -188,7 +188,6 @@ export class Peer {
     })
     const { from, clusterId, logVersion, machine } = checkEnvelope(received)
     const { membership } = this.#options
-    // A release that knows no names answers every machine.
     if (machine !== membership.machine) throw new CodedError('WRONG_CLUSTER')
     if (clusterId !== '' && clusterId === membership.clusterId())
       membership.noteLogVersion(from, logVersion)

@@ -174,7 +174,7 @@ export function writeRequest(message: StreamedRequest, sender: Sender): object {
 
 /** A reply has the same fields in the core and in raft.proto. The encoder leaves out those of the core's envelope. */
 export function writeReply(response: Response, sender: Sender): object {
-  // Only this one is inverted, because a release that does not send it may lack the members.
+  // Only this field is inverted on the wire.
   const knowsMembers = response.type === 'AppendEntriesResponse' && !response.mayLackMembers
   return { envelope: wireEnvelope(response, sender), knowsMembers, ...response }
 }

@@ -1,7 +1,11 @@
-// A program that compiles against release c5c72d9b. Never edit it: every later build must compile it too.
+// A program that follows the manual of the newest release. This build must compile it, with declarations.
 import {
+  type Commands,
   checkMachine,
   defineMachine,
+  type FirstOf,
+  type InputOf,
+  type Inputs,
   type Machine,
   type NodeOf,
   openRaft,
@@ -124,3 +128,32 @@ export const wrapper: NodeOf<typeof machine> = {
   read: (query, given) => node.read(query, { ...given, stale: given?.stale ?? true }),
   backup: (file: string, given: ReadOptions | undefined) => node.backup(file, given),
 }
+
+export const commands = {
+  push: (items, item: string) => items.push(item),
+} satisfies Commands<string[]>
+export const pushed: InputOf<typeof commands.push> = ['a']
+export const first: FirstOf<[string, number]> = ['a']
+export const known: Inputs<[string]>['known'] = ['a']
+
+// The declarations must be able to name the types that are inferred here.
+export const list = defineMachine({
+  name: 'list',
+  initial: (): string[] => [],
+  commands: { ...commands, pop: (items) => items.pop() },
+  save: (items) => items,
+  load: (rows) => rows,
+})
+export const other = await openRaft({ ...options, machine: list })
+export const methods = [other.read.bind(other), other.write.bind(other), other.backup.bind(other)]
+export const members = { ...other }
+export const library = { checkMachine, defineMachine, openRaft, restoreBackup, RaftError }
+export const bound = [
+  checkMachine.bind(null),
+  openRaft.bind(null),
+  restoreBackup.bind(null),
+] as const
+export const inputsOf = <Name extends 'push' | 'pop'>(
+  ...all: Parameters<typeof other.write<Name>>
+) => all
+export const optionsOf = (...[, given]: Parameters<typeof other.read>) => given

@@ -6,9 +6,9 @@ import { test } from 'node:test'
 import { temporaryFolder } from '../leftovers.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
-const PROGRAMS = join(ROOT, 'test/released/programs')
+const PROGRAM = 'program.mts'
 
-test('TypeScript programs written for each earlier release still compile against the Raft library’s current types, with declarations', () => {
+test('a TypeScript program for the newest release still compiles against the Raft library’s current types, with declarations', () => {
   const folder = temporaryFolder('programs-')
   const compile = (...words: string[]): void => {
     const compiler = join(ROOT, 'node_modules/typescript/bin/tsc')
@@ -24,7 +24,7 @@ test('TypeScript programs written for each earlier release still compile against
   )
   cpSync(join(ROOT, 'package.json'), join(installed, 'package.json'))
   symlinkSync(join(ROOT, 'node_modules/@types'), join(folder, 'node_modules/@types'), 'junction')
-  cpSync(PROGRAMS, folder, { recursive: true })
+  cpSync(join(ROOT, 'test/released', PROGRAM), join(folder, PROGRAM))
   compile(
     '--strict',
     '--declaration',
@@ -34,7 +34,7 @@ test('TypeScript programs written for each earlier release still compile against
     'nodenext',
     '--target',
     'es2022',
-    ...readdirSync(PROGRAMS),
+    PROGRAM,
   )
   // The declarations of a program may name only `votelab/raft`, because the paths of files are no part of a release.
   for (const name of readdirSync(join(folder, 'out'))) {
