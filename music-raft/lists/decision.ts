@@ -40,6 +40,8 @@ export interface Advice {
   readonly reason: string
   /** Each of them settles it, when it is added to the options. The first is safe to follow. */
   readonly fixes: readonly ListOptions[]
+  /** For each fix, some lines of the list as they read with it. */
+  readonly readings?: readonly (readonly string[])[]
 }
 
 /** How a list is read. */
@@ -80,6 +82,7 @@ export class ListRefused extends Error implements Advice {
   override readonly name = 'ListRefused'
   readonly reason: string
   readonly fixes: readonly ListOptions[]
+  readonly readings: readonly (readonly string[])[]
   /** As in Decision, if the list is a table. So the user can choose among them. */
   readonly headings: readonly string[]
 
@@ -87,29 +90,22 @@ export class ListRefused extends Error implements Advice {
     reason: string,
     fixes: readonly ListOptions[] = [],
     headings: readonly string[] = [],
+    readings: readonly (readonly string[])[] = [],
   ) {
-    super(adviceText({ reason, fixes }))
+    super(adviceText({ reason, fixes, readings }))
+    this.readings = readings
     this.reason = reason
     this.fixes = fixes
     this.headings = headings
   }
 }
 
-/** A warning names at most this many lines. */
-const MAX_SHOWN = 5
-
-/** One warning that names the lines of these rows, if there are any. */
-export function warningAt(rows: readonly Pick<Row, 'line'>[], what: string): Advice[] {
-  const lines = rows.map(({ line }) => line)
-  if (lines.length === 0) return []
-  const more = lines.length > MAX_SHOWN ? ` and ${lines.length - MAX_SHOWN} more` : ''
-  const where = `${lines.length === 1 ? 'line' : 'lines'} ${lines.slice(0, MAX_SHOWN).join(', ')}${more}`
-  return [{ reason: `in ${where}, ${what}`, fixes: [] }]
-}
-
 /** The reason, and its fixes as options of `load`. */
-export function adviceText({ reason, fixes }: Advice): string {
+export function adviceText({ reason, fixes, readings = [] }: Advice): string {
   if (fixes.length === 0) return reason
+  const withLines = (fix: ListOptions, at: number) =>
+    [optionsText(fix), ...(readings[at] ?? [])].join('\n    ')
+  if (readings.length > 0) return [`${reason}:`, ...fixes.map(withLines)].join('\n')
   return `${reason}${reason.endsWith('?') ? '' : '.'} Say ${fixes.map(optionsText).join(' or ')}`
 }
 

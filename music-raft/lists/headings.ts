@@ -57,7 +57,7 @@ const HINTS: Readonly<Record<Field, RegExp>> = {
 const SONG_WISH = /song(?!writer)|\b(?:track|tune|music|musik|lied|request|wish)|wunsch/
 const NO_SONG_WISH = /album|genre|playlist|\b(?:sort|by|ids?|number|type|status|notes?|comments?)\b/
 
-/** Headings in more languages. Only advice uses them, because the readings of lists never change. */
+/** Headings in more languages. Only advice uses them. */
 const FOREIGN_NAMES: Readonly<Partial<Record<Field, readonly string[]>>> = {
   title: listed('piosenka, tytuł, utwór, kappale, skladba, şarkı, песня, 곡명, 제목, 曲名, 歌名'),
   artist: listed('wykonawca, esittäjä, laulaja, sanatçı, 가수, 아티스트, 歌手, アーティスト'),

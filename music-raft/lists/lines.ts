@@ -1,7 +1,7 @@
 // Lists that have `Artist - Title` on each line.
 import { most } from './content.ts'
 import { type ListOptions, type Order, short } from './decision.ts'
-import { durationsLike, startTimesIn } from './duration.ts'
+import { checkNoStartTimes, checkNotPlayedAt, durationsLike } from './duration.ts'
 import { matchOf } from './headings.ts'
 import {
   addressesInNames,
@@ -51,6 +51,11 @@ export function readLines(text: ListText, options: ListOptions): Reading {
   const order = said ?? 'artist-title'
   const lengths = parts.map(({ duration }) => duration)
   const durations = durationsLike(lengths, options.durations ?? null, null)
+  if (!durations.isNamed) {
+    const times = lengths.filter(Boolean)
+    checkNoStartTimes(times, { durations: 'seconds' })
+    if (times.length > 3) checkNotPlayedAt(times)
+  }
   async function* songLines() {
     let line = 0
     for await (const each of linesOf(text.chunks)) {
@@ -62,9 +67,10 @@ export function readLines(text: ListText, options: ListOptions): Reading {
     const unnumbered = numberRemover(written, OF_LINE)
     for await (const [{ line, duration, ...entry }, next] of withNext(songLines())) {
       const name = unnumbered(entry.name, next?.name ?? '')
-      const song = hasDash(name)
-        ? { ...divided(name, order), duration }
-        : 'it has no " - " between artist and title'
+      const song =
+        hasDash(name) || name.includes('\ufffd')
+          ? { ...divided(name, order), duration }
+          : 'it has no " - " between artist and title'
       yield { line, song }
     }
   }
@@ -73,12 +79,7 @@ export function readLines(text: ListText, options: ListOptions): Reading {
   return {
     decision: {
       format: 'lines',
-      encoding: text.encoding,
-      headings: [],
-      columns: {},
-      countsRows: false,
       order,
-      durations: durations.unit,
       summary: [
         `${text.encoding}, ${orderText(order)} on each line`,
         ...(above.length === 0 ? [] : [`left out above the songs: ${short(above.join(', '))}`]),
@@ -87,7 +88,6 @@ export function readLines(text: ListText, options: ListOptions): Reading {
         ...(isSure ? [] : [doubtAboutOrder(hinted)]),
         ...doubtsAboutNumbers(written, names),
         ...addressesInNames(names.map((name) => divided(name, order))),
-        ...(durations.isNamed ? [] : startTimesIn(lengths)),
       ],
     },
     durations,

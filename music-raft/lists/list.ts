@@ -11,7 +11,7 @@ import {
 import { filled, type Layout, layoutOf } from './layout.ts'
 import { areNameLines, readLines } from './lines.ts'
 import { isM3u, readPlaylist } from './m3u.ts'
-import { readTable } from './table.ts'
+import { readTable, type TableOptions } from './table.ts'
 import { type ListText, openText, sampleLines } from './text.ts'
 import { type Entry, type Reading, trackOf } from './track.ts'
 
@@ -22,6 +22,8 @@ export interface SongList {
   readonly rows: AsyncGenerator<Row>
   close(): void
 }
+
+const NO_COLUMNS = { headings: [], columns: {}, countsRows: false }
 
 /** Decides how a list is read, from its beginning. Rejects with ListRefused, or with the error of the source. */
 export async function openList(source: ListSource, options: ListOptions = {}): Promise<SongList> {
@@ -38,25 +40,28 @@ export async function openList(source: ListSource, options: ListOptions = {}): P
         yield { number, line, bytes: text.bytes, ...trackOf(song, durations) }
       }
     }
-    return { decision, rows: rows(entries), close }
+    const read = { ...NO_COLUMNS, encoding: text.encoding, durations: durations.unit, ...decision }
+    return { decision: read, rows: rows(entries), close }
   } catch (error) {
     close()
     throw error
   }
 }
 
-/** `Track Names` heads the titles only in a list that is refused otherwise, because the readings of lists never change. */
+/** `Track Names` heads the titles only in a list that is refused otherwise. */
 function readAnyText(name: string, text: ListText, options: ListOptions): Promise<Reading> {
   const title = 'Track Names'
   return readText(name, text, options).catch((first: unknown) => {
     if (!(first instanceof ListRefused) || options.title !== undefined) throw first
-    return readText(name, text, { ...options, title }).catch((next: unknown) => {
-      throw next instanceof ListRefused && findHeading(next.headings, title) < 0 ? first : next
-    })
+    return readText(name, text, { ...options, title, isTitleGuessed: true }).catch(
+      (next: unknown) => {
+        throw next instanceof ListRefused && findHeading(next.headings, title) < 0 ? first : next
+      },
+    )
   })
 }
 
-async function readText(name: string, text: ListText, options: ListOptions): Promise<Reading> {
+async function readText(name: string, text: ListText, options: TableOptions): Promise<Reading> {
   const namesColumns = FIELDS.some((field) => options[field])
   if (isM3u(name, text)) {
     if (!namesColumns) return readPlaylist(text, options)

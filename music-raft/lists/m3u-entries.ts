@@ -1,4 +1,6 @@
 // The syntax of M3U playlists.
+import { hexToBytes } from '@noble/hashes/utils.js'
+import { decoderOf } from './encodings.ts'
 import { hasDash } from './names.ts'
 import { type Chunks, linesOf } from './text.ts'
 
@@ -36,7 +38,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
 }
 
 /** The entries of a playlist, one a path. `#EXTINF:225,Artist - Title` stands before the path of its song. */
-export async function* m3uEntries(chunks: Chunks): AsyncGenerator<M3uEntry> {
+export async function* m3uEntries(chunks: Chunks, encoding = 'utf-8'): AsyncGenerator<M3uEntry> {
   let before: Directives = {}
   let line = 0
   for await (const untrimmed of linesOf(chunks)) {
@@ -48,28 +50,28 @@ export async function* m3uEntries(chunks: Chunks): AsyncGenerator<M3uEntry> {
     else if (directive === 'EXTINF' || directive === 'EXTVDJ') {
       // The queue needs no path, so a song that lacks one counts too.
       if (before[directive] !== undefined) {
-        yield entryOf(before, '', line)
+        yield entryOf(before, '', line, encoding)
         before = { EXTART: before.EXTART ?? '' }
       }
       before[directive] = value
       before.line ??= line
     } else if (text !== '' && !text.startsWith('#')) {
-      yield entryOf(before, text, line)
+      yield entryOf(before, text, line, encoding)
       before = {}
     }
   }
-  if (before.line !== undefined) yield entryOf(before, '', line)
+  if (before.line !== undefined) yield entryOf(before, '', line, encoding)
 }
 
-function entryOf(before: Directives, location: string, line: number): M3uEntry {
+function entryOf(before: Directives, location: string, line: number, encoding: string): M3uEntry {
   // The attributes between the duration and the comma may hold commas in quotes.
   const [, length = '', written = ''] =
     /^([^\s,]*)(?:\s+[^\s,=]+="[^"]*")*[^,]*,?\s*(.*)$/.exec(before.EXTINF ?? '') ?? []
   const folders = location.includes('://')
-    ? decoded(location.replace(/\?.*/, '')).split(/[/\\]/)
-    : location.split(/[/\\]/).map(readable)
+    ? decoded(location.replace(/\?.*/, ''), encoding).split(/[/\\]/)
+    : location.split(/[/\\]/).map((name) => readable(name, encoding))
   const file = (folders.pop() ?? '').replace(/\.\w{2,5}$/, '')
-  const called = written === location ? '' : readable(written)
+  const called = written === location ? '' : readable(written, encoding)
   const tags = virtualDjTags(before.EXTVDJ ?? '')
   const isTagged = called === '' && tags.title !== '' && (tags.artist !== '' || !hasDash(file))
   return {
@@ -112,20 +114,21 @@ function virtualDjTags(text: string): { artist: string; title: string; duration:
 }
 
 /** Some players write `%20` also in a plain path. The sign in `100% Pure` stays. */
-function readable(name: string): string {
+function readable(name: string, encoding: string): string {
   return /%(?:20|[c-f][\da-f]%[89ab][\da-f])/i.test(name) ||
     /^\S*%(?:2[1-9a-f]|5[bd])\S*$/i.test(name)
-    ? decoded(name)
+    ? decoded(name, encoding)
     : name
 }
 
-function decoded(name: string): string {
+/** Escapes are UTF-8, but old players write those of their code page. */
+function decoded(name: string, encoding: string): string {
   return name.replace(/(?:%[\da-f]{2})+/gi, (codes) => {
     try {
       return decodeURIComponent(codes)
     } catch {
-      // Old players encode Latin-1.
-      return codes.replace(/%(..)/g, (_, code) => String.fromCharCode(Number.parseInt(code, 16)))
+      const { decode } = decoderOf(encoding)
+      return decode(hexToBytes(codes.replaceAll('%', ''))) + decode()
     }
   })
 }

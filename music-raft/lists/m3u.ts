@@ -24,8 +24,9 @@ const NUMBERINGS = [
 
 /** Whether the text is an M3U playlist. Some have nothing but paths. */
 export function isM3u(name: string, text: ListText): boolean {
-  if (/^\s*#EXT(M3U|INF|VDJ)/i.test(text.sample) || /\.m3u8?$/i.test(name)) return true
-  const lines = sampleLines(text).filter((line) => line !== '' && !line.startsWith('#'))
+  const all = sampleLines(text).filter(Boolean)
+  if (/^#EXT(M3U|INF|VDJ)/i.test(all[0] ?? '') || /\.m3u8?$/i.test(name)) return true
+  const lines = all.filter((line) => !line.startsWith('#'))
   const isPath = (line = '') => AUDIO.test(line) && !/[\t;|]|,\S/.test(line)
   return isPath(lines[0]) && most(lines, isPath)
 }
@@ -35,7 +36,7 @@ export async function readPlaylist(text: ListText, options: ListOptions): Promis
     throw new ListRefused('this playlist names the parts of a stream, and no songs')
   }
   const sample: M3uEntry[] = []
-  for await (const entry of m3uEntries([text.sample])) sample.push(entry)
+  for await (const entry of m3uEntries([text.sample], options.encoding)) sample.push(entry)
   // They should be seconds, but some programs write milliseconds.
   const lengths = sample.map(({ duration }) => duration)
   const durations = durationsLike(lengths, options.durations ?? null, null)
@@ -51,7 +52,7 @@ export async function readPlaylist(text: ListText, options: ListOptions): Promis
   }
   async function* entries(): AsyncGenerator<Entry> {
     const unnumbered = withoutNumbers(sample)
-    for await (const [entry, next] of withNext(m3uEntries(text.chunks))) {
+    for await (const [entry, next] of withNext(m3uEntries(text.chunks, options.encoding))) {
       const { line, duration } = entry
       yield { line, song: { ...songOf(unnumbered(entry, next)), duration } }
     }
@@ -63,12 +64,7 @@ export async function readPlaylist(text: ListText, options: ListOptions): Promis
   return {
     decision: {
       format: 'm3u',
-      encoding: text.encoding,
-      headings: [],
-      columns: {},
-      countsRows: false,
       order,
-      durations: durations.unit,
       summary: [
         `M3U playlist, ${text.encoding}, durations in ${durations.unit}, names are ${orderText(order)}${exception}`,
         ...(bare === 0

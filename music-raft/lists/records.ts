@@ -1,5 +1,5 @@
 import { CsvError, type Options, parse } from 'csv-parse/browser/esm/sync'
-import { type Chunks, LINE_END, linesOf } from './text.ts'
+import { type Chunks, COLOUR, LINE_END, linesOf } from './text.ts'
 
 /** One row of a list, as its separators and quotes divide it. */
 export interface CsvRecord {
@@ -33,7 +33,7 @@ export async function* recordsOf(chunks: Chunks, separator: string): AsyncGenera
   let line = 0
   for await (const chunk of withEnd(chunks)) {
     const isLast = chunk === null
-    const block = isLast ? rest : rest + chunk
+    const block = (isLast ? rest : rest + chunk).replace(COLOUR, '')
     const end = isLast ? block.length : endOfLastLine(block)
     let at = 0
     // After a bad row, the parser gets little at first. So a list of bad rows is not parsed again for each of them.

@@ -1,8 +1,7 @@
 // Tells the songs of a table from its other rows.
 
-import { type Advice, type Field, warningAt } from './decision.ts'
+import type { Advice, Field } from './decision.ts'
 import type { CsvRecord } from './records.ts'
-import { isRowInOneCell } from './row-in-one-cell.ts'
 import type { Indexes } from './sample.ts'
 import type { Entry, Texts } from './track.ts'
 
@@ -11,12 +10,28 @@ const SUM =
   /\b(?:(?:grand |sub)?total[es]?|sum(?:me|a)?|(?:ins)?gesamt\w*|somme|average|\d (?:songs|tracks|titel))\b/i
 const COUNTED = /\b(?:time|duration|length|playtime|songs?|tracks?|titel|lieder|dauer|min)\b/gi
 
+/** A warning names at most this many lines. */
+const MAX_SHOWN = 5
+
 /** An empty row, a ruled line, the mark with which DOS ends a file, or the heading of a list that was appended. */
 export function isNothing(fields: readonly string[], heading: readonly string[]): boolean {
   return (
     fields.every((field) => /^(?:[-=:+]{3,}|\p{Cc})?$/u.test(field)) ||
     (heading.some(Boolean) && heading.every((name, at) => fields[at]?.trim() === name))
   )
+}
+
+/** A spreadsheet saves a row that it could not split in the first cell. A comma before a space is punctuation. */
+export function isRowInOneCell(fields: readonly string[], heading: readonly string[]): boolean {
+  const named = namedColumns(heading)
+  if (named < 2 || fields.some((field, at) => at > 0 && field !== '')) return false
+  return [/,(?! )/, /;(?! )/, /\t/, /\|/].some(
+    (mark) => (fields[0] ?? '').split(mark).length >= named,
+  )
+}
+
+function namedColumns(heading: readonly string[]): number {
+  return heading.findLastIndex((name) => name !== '') + 1 || heading.length
 }
 
 export function songOf(
@@ -33,7 +48,7 @@ export function songOf(
     return `it has ${fields.length} fields, and the heading has ${heading.length}`
   }
   // One field alone is a remark. A number at the end of a short row may have slipped into another column.
-  const named = heading.findLastIndex((name) => name !== '') + 1 || heading.length
+  const named = namedColumns(heading)
   const last = fields.length - 1
   if (fields.length < named) {
     const hasSlipped =
@@ -42,7 +57,9 @@ export function songOf(
       /^\d+([:.,]\d+)*$/.test(fields[last] ?? '')
     if (last === 0 || hasSlipped) return `it has only ${fields.length} of ${named} fields`
   }
-  const song = { title: text('title'), artist: text('artist'), duration: text('duration') }
+  // Exportify escapes a comma in the name of an artist.
+  const artist = text('artist').replaceAll('\\,', ',')
+  const song = { title: text('title'), artist, duration: text('duration') }
   // With ="007", Excel keeps the zeros.
   const id = text('id').replace(/^="(.*)"$/, '$1')
   if (isSum(id, song)) return 'it is a sum, and no song'
@@ -50,26 +67,13 @@ export function songOf(
   return indexes.id === undefined ? song : { ...song, id }
 }
 
-/** Exportify escapes a comma in an artist, and writes some songs without their names. Readings are frozen, so this only warns. */
-export function oddNames(
-  rows: readonly CsvRecord[],
-  heading: readonly string[],
-  indexes: Indexes,
-  usualWidth: number,
-): Advice[] {
-  const songs = rows.flatMap((row) => {
-    const song = songOf(row, heading, indexes, usualWidth)
-    return typeof song === 'string' || isRowInOneCell(row.fields, heading)
-      ? []
-      : { ...row, ...song }
-  })
-  const escaped = songs.filter(({ artist }) => artist?.includes('\\,'))
-  const hasTitles = songs.some(({ title }) => title)
-  const nameless = songs.filter(({ id, title, artist }) => hasTitles && id && !title && !artist)
-  return [
-    ...warningAt(escaped, 'the artist keeps a backslash before its comma'),
-    ...warningAt(nameless, 'the song has neither title nor artist'),
-  ]
+/** One warning that names the lines of these rows, if there are any. */
+export function warningAt(rows: readonly CsvRecord[], { reason, fixes }: Advice): Advice[] {
+  const lines = rows.map(({ line }) => line)
+  if (lines.length === 0) return []
+  const more = lines.length > MAX_SHOWN ? ` and ${lines.length - MAX_SHOWN} more` : ''
+  const where = `${lines.length === 1 ? 'line' : 'lines'} ${lines.slice(0, MAX_SHOWN).join(', ')}${more}`
+  return [{ reason: `in ${where}, ${reason}`, fixes }]
 }
 
 function isSum(id: string, { title = '', artist = '' }: Texts): boolean {

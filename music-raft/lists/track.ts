@@ -15,7 +15,7 @@ export interface Entry {
 
 /** What the reader of a format makes of a list. */
 export interface Reading {
-  readonly decision: Decision
+  readonly decision: Pick<Decision, 'format' | 'order' | 'summary' | 'warnings'> & Partial<Decision>
   readonly durations: Durations
   readonly entries: AsyncIterable<Entry>
 }
@@ -25,10 +25,12 @@ type Outcome = Pick<Row, 'track' | 'problem'>
 /** Without an id, it is made of artist and title, so that a song that is loaded twice is queued once. */
 export function trackOf(song: Entry['song'], durations: Durations): Outcome {
   if (typeof song === 'string') return refused(song)
-  const { title = '', artist = '', duration = '' } = song
+  // macOS writes an accent as a character of its own.
+  const [title = '', artist = ''] = [song.title?.normalize(), song.artist?.normalize()]
+  const { duration = '' } = song
   const name = artist === '' ? title : `${artist} - ${title}`
-  const id = song.id ?? (utf8Length(name) <= MAX_ID_BYTES ? name : shortId(name))
-  if ([id, title, artist].some((text) => text.includes('\ufffd'))) {
+  const id = song.id?.normalize() ?? (utf8Length(name) <= MAX_ID_BYTES ? name : shortId(name))
+  if ([id, title, artist, duration].some((text) => text.includes('\ufffd'))) {
     return refused(
       'a character is damaged. If the list has another encoding, name it with --encoding',
     )

@@ -54,7 +54,7 @@ for (const screen of SCREENS) {
     await raft.assertLooksRight('the result')
   })
 
-  test(`${size}: playlist import asks for the unit of ambiguous song lengths, and rejects a binary file`, async () => {
+  test(`${size}: playlist import asks for the unit of ambiguous song lengths and for an encoding, and rejects a binary file`, async () => {
     await using raft = await RaftPage.open(browser, leader, screen)
     const { page } = raft
     await raft.show('Queue')
@@ -73,6 +73,18 @@ for (const screen of SCREENS) {
     await dialog.getByRole('row', { name: 'One A 3:00' }).waitFor()
     await page.keyboard.press('Escape')
     await dialog.waitFor({ state: 'detached' })
+    await choose(
+      'polish.csv',
+      Buffer.from('Title,Artist\nJeste\x9c tu,Me\nG\xf3ra,Ma\xb3gorzata\n', 'latin1'),
+    )
+    await dialog.getByText('Jesteś tu,Me').waitFor()
+    assert.ok(await dialog.getByRole('button', { name: 'Add songs' }).isDisabled())
+    await raft.assertLooksRight('the encodings')
+    await dialog.getByRole('button', { name: 'windows-1250' }).press('Enter')
+    await dialog.getByRole('row', { name: 'Góra Małgorzata' }).waitFor()
+    await page.keyboard.press('Escape')
+    await dialog.waitFor({ state: 'detached' })
+
     await choose('noise.bin', Buffer.from([7, 7, 7, 7, 0, 1, 2, 3]))
     await dialog.getByText(/This is no text/).waitFor()
     await dialog.getByRole('button', { name: 'Cancel' }).click()
@@ -81,7 +93,7 @@ for (const screen of SCREENS) {
   })
 }
 
-test('each button of a warning about durations silences it, and keeps or drops the lengths', async () => {
+test('each button of a refusal about durations settles it, and keeps or drops the lengths', async () => {
   await using raft = await RaftPage.open(browser, leader, { size: 'small' })
   const dialog = raft.page.getByRole('dialog', { name: 'Load a playlist' })
   const warning = dialog.getByTestId('playlist-doubt').filter({ hasText: 'The durations' })
@@ -91,8 +103,11 @@ test('each button of a warning about durations silences it, and keeps or drops t
   for (const [list, lengths] of [
     [table('07:41', '06:18'), { 'Length: Time': '6:18', 'Length: none': '0:00' }],
     [table('23:51:00', '00:02:00'), { 'Length: none': '0:00', 'Length: Time': '0:02' }],
-    [table(...starts), { 'Length: none': '0:00' }],
-    [starts.map((time, at) => `Me - Song ${at} ${time}\n`).join(''), { 'Length: none': '0:00' }],
+    [table(...starts), { 'Length: none': '0:00', 'Length: Time': '3:56' }],
+    [
+      starts.map((time, at) => `Me - Song ${at} ${time}\n`).join(''),
+      { 'Length: none': '0:00', 'Lengths in seconds': '3:56' },
+    ],
   ] as const) {
     for (const [name, length] of Object.entries(lengths)) {
       await raft.drop('times.txt', list)

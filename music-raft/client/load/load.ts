@@ -47,7 +47,7 @@ interface LoadResult {
   refused: number
   /** The refused rows whose id belongs to another song in the queue. */
   idTaken: number
-  /** The exit code is 0. An id that is taken does not change that, unless the ids only count the rows. */
+  /** Every row is in the queue, so the exit code is 0. */
   ok: boolean
   /** null: it did not end before the end of the file. */
   stopped: Stopped | null
@@ -74,7 +74,9 @@ export async function load(
   const { file, from, dryRun } = options
   const size = await sizeOf(file)
   const list = await openList(fileSource(file), options).catch((error: unknown) => {
-    throw error instanceof ListRefused ? new UsageError(visible(error.message)) : error
+    if (!(error instanceof ListRefused)) throw error
+    // Only readings come on lines of their own, and each of these is made visible when it is printed.
+    throw new UsageError(error.readings.length > 0 ? error.message : visible(error.message))
   })
   try {
     const first: Row[] = []
@@ -255,7 +257,7 @@ class Load {
       const reason = 'The ids only count the rows, and other songs in the queue have the same ids'
       this.#bar.say(adviceText({ reason, fixes: [{ id: 0 }] }))
     }
-    return { ...this.#result, ok: stopped === null && refused === idTaken && !lostToNumbers }
+    return { ...this.#result, ok: stopped === null && refused === 0 }
   }
 
   #name({ number, line }: Row, what: string): void {

@@ -141,7 +141,7 @@ test('music-queue load: the detected file format is printed first, and a dry run
 test('music-queue load: a row is skipped with a message if its id already belongs to a different song in the queue', async () => {
   await writeFile(file, 'id,title,artist\na1,Blue,Me\na1,Red,You\na1,Blue,Me\n')
   const { code, stdout, stderr } = await load()
-  assert.deepEqual([code, stdout], [0, '3 rows: 1 added, 1 already queued, 1 refused\n'])
+  assert.deepEqual([code, stdout], [1, '3 rows: 1 added, 1 already queued, 1 refused\n'])
   const names = [...stderr.matchAll(/^row .*$/gm)].map(([line]) => line)
   assert.deepEqual(names, ['row 2 (line 3) left out: its id a1 is already queued as Blue / Me'])
 })
@@ -192,6 +192,15 @@ test('music-queue load: a CSV without a header row is rejected with exit code 2,
   assert.equal(code, 2)
   assert.match(stderr, /no line of the file names its columns/)
   assert.equal(cluster.seen.length, 0)
+})
+
+test('music-queue load: a list that is not UTF-8 is refused with exit code 2 and its readings, and the right one loads it', async () => {
+  await writeFile(file, Buffer.from('id,title\na,Jeste\x9c tu\x1b[2J\n', 'latin1'))
+  const { code, stderr } = await load()
+  assert.deepEqual([code, cluster.seen.length], [2, 0])
+  assert.match(stderr, /^--encoding windows-1250\n {4}a,Jesteś tu\ufffd\[2J$/m)
+  assert.equal((await load('--encoding', 'windows-1250')).code, 0)
+  assert.match(cluster.tracks[0]?.title ?? '', /^Jesteś tu/)
 })
 
 test('music-queue load: a malformed quote late in a file rejects only its row', async () => {

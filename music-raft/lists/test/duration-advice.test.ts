@@ -1,14 +1,10 @@
-// Warnings and refusals about durations, and what comes of following their advice.
+// Refusals about durations, and what comes of following their advice.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ListOptions } from '../decision.ts'
-import { airTimesIn } from '../duration.ts'
-import { open, read, songs } from './read.ts'
+import { open, read, refusalOf, songs } from './read.ts'
 
-const START_TIMES = {
-  reason: 'the durations rise from 0:00, so they may be start times',
-  fixes: [{ duration: 0 }],
-}
+const START_TIMES = 'the durations rise from 0:00, so they may be start times'
 const MIX = '0:00:00 0:03:56 0:07:19 0:11:40 0:15:02 0:19:31 0:24:10'
 
 const lines = (times: string) =>
@@ -22,9 +18,9 @@ const table = (times: string, heading = 'Time') =>
   )
 const lasting = (...seconds: number[]) => seconds.map((each, at) => `Song ${at} / Me / ${each}`)
 
-async function warnings(list: string, options: ListOptions = {}) {
-  const { decision } = await open(list, options)
-  return decision.warnings.filter(({ reason }) => reason.startsWith('the durations'))
+/** '': the list is accepted. */
+async function doubt(list: string, options: ListOptions = {}): Promise<string> {
+  return (await refusalOf(list, options))?.reason ?? ''
 }
 
 test('long tracks of rekordbox: the first fix keeps the durations, and the second drops them', async () => {
@@ -37,44 +33,41 @@ test('long tracks of rekordbox: the first fix keeps the durations, and the secon
   ] as const) {
     const list = [`#\tArtwork\tTrack Title\tArtist\tBPM\t${heading}`, ...rows].join('\n')
     const [keep, drop] = [{ duration: column }, { duration: 0 }]
-    assert.deepEqual(
-      (await warnings(list)).map(({ fixes }) => fixes),
-      [[keep, drop]],
-    )
-    for (const options of [{}, keep])
-      assert.deepEqual(await songs(list, options), lasting(461, 378, 485))
+    assert.deepEqual((await refusalOf(list))?.fixes, [keep, drop])
+    assert.deepEqual(await songs(list, keep), lasting(461, 378, 485))
     assert.deepEqual(await songs(list, drop), lasting(0, 0, 0))
-    for (const fix of [keep, drop]) assert.deepEqual(await warnings(list, fix), [])
   }
 })
 
-test('air times: the quoted value decides the order of the fixes, and the column is optional', () => {
-  assert.deepEqual(airTimesIn(['1:02:03', '07:41'], 2)[0]?.fixes, [
-    { duration: 2 },
-    { duration: 0 },
-  ])
-  assert.deepEqual(airTimesIn(['3:45', '23:51:00'], 2)[0]?.fixes, [
-    { duration: 0 },
-    { duration: 2 },
-  ])
-  assert.deepEqual(airTimesIn(['07:41'])[0]?.fixes, [{ duration: 0 }])
+test('air times: the quoted value decides the order of the fixes', async () => {
+  const [keep, drop] = [{ duration: 'Time' }, { duration: 0 }]
+  assert.deepEqual((await refusalOf(table('1:02:03 07:41')))?.fixes, [keep, drop])
+  assert.deepEqual((await refusalOf(table('3:45 23:51:00')))?.fixes, [drop, keep])
+})
+
+test('lines that end in four times of day in their order are refused, and those of long songs are not', async () => {
+  const list = lines('14:05 14:09 14:12 14:20')
+  const [drop, keep] = (await refusalOf(list))?.fixes ?? []
+  assert.deepEqual(await songs(list, keep), lasting(845, 849, 852, 860))
+  assert.deepEqual(await songs(list, drop), lasting(0, 0, 0, 0))
+  for (const times of ['14:05 14:09 14:12', '14:05 23:31 11:12 17:04'])
+    assert.equal(await doubt(lines(times)), '')
 })
 
 for (const [format, listOf] of Object.entries({ lines, table })) {
-  test(`a mix (${format}): start times are read with a warning, whose fix drops only the durations`, async () => {
+  test(`a mix (${format}) is refused; one fix drops only the durations, and the other keeps them`, async () => {
     const list = listOf(MIX)
-    assert.deepEqual(await songs(list), lasting(0, 236, 439, 700, 902, 1171, 1450))
-    assert.deepEqual(await warnings(list), [START_TIMES])
-    const without = (await read(list)).map((song) => song.replace(/\d+$/, '0'))
-    assert.deepEqual(await read(list, { duration: 0 }), without)
-    assert.deepEqual(await warnings(list, { duration: 0 }), [])
-    assert.deepEqual(await warnings(list, { durations: 'seconds' }), [])
+    assert.equal(await doubt(list), START_TIMES)
+    const [drop, keep] = (await refusalOf(list))?.fixes ?? []
+    assert.deepEqual(await songs(list, keep), lasting(0, 236, 439, 700, 902, 1171, 1450))
+    const without = (await read(list, keep)).map((song) => song.replace(/\d+$/, '0'))
+    assert.deepEqual(await read(list, drop), without)
   })
 
   test(`a mix (${format}): a line without a time does not count as 0:00`, async () => {
     const gapped = (times: string) => listOf(times).replace('none', '')
-    assert.deepEqual(await warnings(gapped('none 3:56 4:19 5:40 6:02')), [])
-    assert.deepEqual(await warnings(gapped('0:00 3:56 none 7:19 9:40')), [START_TIMES])
+    assert.equal(await doubt(gapped('none 3:56 4:19 5:40 6:02')), '')
+    assert.equal(await doubt(gapped('0:00 3:56 none 7:19 9:40')), START_TIMES)
   })
 
   test(`a mix (${format}) has four times from 0:00, and at most one in ten out of order`, async () => {
@@ -88,25 +81,24 @@ for (const [format, listOf] of Object.entries({ lines, table })) {
       ['0:00 1:10 2:10 3:10 2:50 5:10 6:10 7:10 8:10 9:10', true],
       ['0:00 1:10 2:10 3:10 2:50 5:10 6:10 7:10 8:10', false],
     ] as const) {
-      assert.deepEqual(await warnings(listOf(times)), isMix ? [START_TIMES] : [], times)
+      assert.equal(await doubt(listOf(times)), isMix ? START_TIMES : '', times)
     }
   })
 }
 
-test('start times replace the warning about air times, and a sure heading or a named column gets neither', async () => {
+test('start times are suspected before air times, and under a sure heading or in a named column neither is', async () => {
   const times = '00:00 07:19 11:40 15:02'
   for (const heading of ['Time', 'Zeit', 'Len', 'mm:ss'])
-    assert.deepEqual(await warnings(table(times, heading)), [START_TIMES], heading)
+    assert.equal(await doubt(table(times, heading)), START_TIMES, heading)
   for (const heading of ['Duration', 'Length', 'Dauer', 'Time (min)'])
-    assert.deepEqual(await warnings(table(times, heading)), [], heading)
-  assert.deepEqual(await warnings(table(times), { duration: 'Time' }), [])
+    assert.equal(await doubt(table(times, heading)), '', heading)
+  assert.equal(await doubt(table(times), { duration: 'Time' }), '')
 })
 
 test('air times are suspected under Time, but not under Len', async () => {
   const times = '07:41 06:18 08:05'
-  assert.match((await warnings(table(times)))[0]?.reason ?? '', /may be times of day/)
+  assert.match(await doubt(table(times)), /may be times of day/)
   assert.deepEqual(await songs(table(times, 'Len')), lasting(461, 378, 485))
-  assert.deepEqual(await warnings(table(times, 'Len')), [])
 })
 
 test('a list of lines is not refused for times that it leaves out, and M3U ignores the option', async () => {

@@ -1,4 +1,4 @@
-// frozen.jsonl has lists that release 4277d271 accepts, and the songs that it reads. No line of it may ever change.
+// frozen.jsonl has lists and the songs that released builds read from them. A line changes only with a step in UPGRADING.md.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,7 +7,7 @@ import { open } from './read.ts'
 
 const FILE = join(import.meta.dirname, '../../../../music-raft/lists/test/frozen.jsonl')
 
-test('playlist import: a file that an earlier release accepted still gives the same songs', async () => {
+test('playlist import: the recorded lists give their recorded songs', async () => {
   for (const line of readFileSync(FILE, 'utf8').trim().split('\n')) {
     const { name, options, latin1, songs } = JSON.parse(line)
     const read = []

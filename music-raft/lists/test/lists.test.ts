@@ -47,21 +47,6 @@ understands([
     SEA,
   ],
   [
-    'text in Windows-1252',
-    latin1('id,title,artist,duration\na1,Été à la mer,Café Trio,225\n'),
-    SEA,
-  ],
-  [
-    'text of an old Macintosh',
-    latin1('id,title,artist,duration\na1,\x83t\x8e \x88 la mer,Caf\x8e Trio,225\n'),
-    SEA,
-  ],
-  [
-    'typographic quotes in Windows-1252',
-    latin1('title,artist\nDon\x92t Stop,The \x93Who\x94\n'),
-    'The “Who” - Don’t Stop: Don’t Stop / The “Who” / 0',
-  ],
-  [
     'empty rows and columns',
     ',id,title,,artist,duration\n,a1,Blue,,Me,225\n,,,,,\n\n,a2,Red,,Me,183\n',
     'a1: Blue / Me / 225',
@@ -306,11 +291,6 @@ test('playlist import: a file whose durations, columns or encoding are ambiguous
   ] as const) {
     await assert.rejects(read(content), message)
   }
-})
-
-test('playlist import: Windows-1252 is detected even if the first non-ASCII letter comes late', async () => {
-  const rows = await read(latin1(`${HEADING}${'Blue,Me,225\n'.repeat(6000)}Été,,100\n`))
-  assert.equal(rows.at(-1), 'Été: Été /  / 100')
 })
 
 /** The seconds of the songs, under a heading that ends with the durations. */

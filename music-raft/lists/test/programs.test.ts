@@ -1,7 +1,7 @@
 // Lists under the headings that programs write. docs/LISTS.md promises what this file shows.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { open, songs } from './read.ts'
+import { open, refusalOf, songs } from './read.ts'
 
 const BLUE = 'Blue / Me / 225'
 const RED = 'Red / You / 183'
@@ -132,7 +132,7 @@ test('playlist import: the heading Track Names is read as the title', async () =
   await assert.rejects(open('Track Names,Artist\nBlue,Me\n', { title: 'Song' }), /no column "Song"/)
 })
 
-test('playlist import: a list with the heading Track Names that 1.4.6 loaded is read as it was', async () => {
+test('playlist import: a list with the heading Track Names takes its titles from another column if there is one', async () => {
   for (const heading of ['Name', 'Track', 'Titles']) {
     const list = `Track Names,${heading},Artist\nRed,Blue,Me\n`
     assert.deepEqual(await songs(list), ['Blue / Me / 0'], heading)
@@ -144,18 +144,19 @@ test('playlist import: a list with the heading Track Names that 1.4.6 loaded is 
 const warningsOf = async (list: string) =>
   (await open(list)).decision.warnings.map(({ reason }) => reason)
 
-test('Exportify: an escaped comma and a song without a name are read as they stand, and warnings name their lines', async () => {
+test('Exportify: an escaped comma is a comma, and a warning names the lines of songs without a name', async () => {
   const list = String.raw`"Track URI","Track Name","Artist Name(s)","Track Duration (ms)"
 "spotify:track:1","Blue","Me\, Myself","225000"
 "spotify:track:2","","","0"
 "spotify:track:3","Red","You, AC\DC","183000"
 "spotify:track:4","Green","","183000"
 "spotify:track:5","","","0"`
-  assert.deepEqual((await songs(list)).slice(0, 2), ['Blue / Me\\, Myself / 225', ' /  / 0'])
-  assert.deepEqual(await warningsOf(list), [
-    'in line 2, the artist keeps a backslash before its comma',
-    'in lines 3, 6, the song has neither title nor artist',
+  assert.deepEqual((await songs(list)).slice(0, 3), [
+    'Blue / Me, Myself / 225',
+    ' /  / 0',
+    'Red / You, AC\\DC / 183',
   ])
+  assert.deepEqual(await warningsOf(list), ['in lines 3, 6, the song has neither title nor artist'])
 })
 
 test('a list of bare ids, and a row that is refused, get no warning about missing names', async () => {
@@ -173,21 +174,20 @@ const radioLog = (heading: string, times: string) =>
     '\n',
   )
 
-test('a radio log: air times are read as durations, and a warning names the option that leaves them out', async () => {
+test('a radio log is refused, with the option that leaves the air times out and the one that keeps them', async () => {
   const list = radioLog('Time', '23:51:00 23:56:00 00:02:00')
-  assert.equal((await songs(list))[0], 'Song 0 / Me / 1431')
-  assert.deepEqual((await open(list)).decision.warnings, [
-    {
-      reason:
-        'the durations, such as 23:51:00, may be times of day. Keep the column if it says how long the songs are, and use none if it says when they were played',
-      fixes: [{ duration: 0 }, { duration: 'Time' }],
-    },
-  ])
-  for (const options of [{ duration: 0 }, { duration: 'Time' }, { durations: 'minutes' }] as const)
-    assert.deepEqual((await open(list, options)).decision.warnings, [])
+  const refusal = await refusalOf(list)
+  assert.match(
+    refusal?.message ?? '',
+    /such as 23:51:00, may be times of day.* Say --duration-column 0 or --duration-column Time$/,
+  )
+  assert.deepEqual(refusal?.headings, ['Time', 'Artist', 'Song'])
+  assert.equal((await songs(list, { duration: 0 }))[0], 'Song 0 / Me / 0')
+  for (const options of [{ duration: 'Time' }, { durations: 'minutes' }] as const)
+    assert.equal((await songs(list, options))[0], 'Song 0 / Me / 1431')
 })
 
-test('air times get a warning under a vague heading, if half of the values are from 07:00 to 23:59', async () => {
+test('air times are refused under a vague heading, if half of the values are from 07:00 to 23:59', async () => {
   for (const [heading, times, count] of [
     ['Time', '07:00', 1],
     ['Zeit', '23:59 00:03', 1],
@@ -199,6 +199,10 @@ test('air times get a warning under a vague heading, if half of the values are f
     ['Duration', '23:59 00:03', 0],
     ['Time (min)', '23:59 00:03', 0],
   ] as const) {
-    assert.equal((await warningsOf(radioLog(heading, times))).length, count, `${heading}: ${times}`)
+    assert.equal(
+      (await refusalOf(radioLog(heading, times))) === null ? 0 : 1,
+      count,
+      `${heading}: ${times}`,
+    )
   }
 })

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { isSameSong } from '../clash.ts'
-import { adviceText, ListRefused } from '../decision.ts'
+import { adviceText } from '../decision.ts'
 import { open, songs } from './read.ts'
 
 async function warnings(...file: Parameters<typeof open>): Promise<string> {
@@ -186,19 +186,6 @@ test('playlist import: the row that describes a whole Serato DJ set is skipped, 
   }
   const grid = ruled('name,artist,deck', 'Blue,Me,1', 'Red,You,2', 'Grey,Her,1')
   assert.equal((await songs(grid)).length, 3)
-})
-
-test('playlist import: when the encoding is unknown, the error suggests the most plausible one first', async () => {
-  for (const [bytes, title] of [
-    ['Dvo\xf8\xe1k', 'Dvořák'],
-    ['Ma\xb3gorzata', 'Małgorzata'],
-    ['\xca\xf3\xea\xf3\xf8\xea\xe0', 'Кукушка'],
-  ]) {
-    const list = Buffer.from(`title\n${bytes}`, 'latin1')
-    const refusal = await open(list).catch((error: unknown) => error)
-    assert(refusal instanceof ListRefused)
-    assert.deepEqual(await songs(list, refusal.fixes[0]), [`${title} /  / 0`])
-  }
 })
 
 test('playlist import: an id column is recognized as mere row numbering if its values mostly count up from 0 or 1', async () => {

@@ -1,5 +1,6 @@
+import assert from 'node:assert/strict'
 import type { NewTrack } from '../../queue/validate.ts'
-import type { ListOptions } from '../decision.ts'
+import { type ListOptions, ListRefused } from '../decision.ts'
 import { openList, type SongList } from '../list.ts'
 
 export function open(
@@ -8,6 +9,17 @@ export function open(
   name = 'list.csv',
 ): Promise<SongList> {
   return openList(new File([Buffer.from(content)], name), options)
+}
+
+/** null: the list is accepted. */
+export async function refusalOf(...file: Parameters<typeof open>): Promise<ListRefused | null> {
+  try {
+    ;(await open(...file)).close()
+    return null
+  } catch (error) {
+    assert(error instanceof ListRefused)
+    return error
+  }
 }
 
 /** The songs of a file as `id: title / artist / seconds`, and `line N: problem` for the other rows. */

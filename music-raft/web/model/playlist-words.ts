@@ -42,6 +42,8 @@ function columnWords(column: Column): string {
 
 /** A remark of the reader as a sentence. The page has a field where `load` has an option. */
 export function sentence(remark: string): string {
-  const text = remark.replace('name it with --encoding', 'choose it under Encoding')
+  const text = remark
+    .replace('name it with --encoding', 'choose it under Encoding')
+    .replace(/\. To keep it as it is, say --title-column \d+$/, '')
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.?]$/.test(text) ? '' : '.'}`
 }

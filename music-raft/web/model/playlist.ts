@@ -46,11 +46,11 @@ export async function readPlaylist(
     const rows = await collect(list.rows, signal).finally(list.close)
     return { kind: 'understood', decision: list.decision, ...rows }
   } catch (error) {
-    const { reason, fixes, headings } =
+    const { reason, fixes, readings, headings } =
       error instanceof ListRefused
         ? error
         : new ListRefused('the file cannot be read. Choose it again')
-    return { kind: 'refused', reason, fixes, headings }
+    return { kind: 'refused', reason, fixes, readings, headings }
   }
 }
 

@@ -1,3 +1,4 @@
+import { Fragment } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { countText, lengthText } from '../../../common/web/model/time-format.ts'
 import { Dialog } from '../../../common/web/view/Dialog.tsx'
@@ -86,18 +87,28 @@ interface DoubtProps {
   correct(fix: ListOptions): void
 }
 
-function Doubt({ advice: { reason, fixes }, tone, correct }: DoubtProps) {
+function Doubt({ advice: { reason, fixes, readings = [] }, tone, correct }: DoubtProps) {
   return (
     <Notice tone={tone} testId="playlist-doubt">
       <UserText text={sentence(reason)} />
-      <div class="playlist-fixes">
-        {fixes
-          .filter((fix) => fixWords(fix) !== '')
-          .map((fix) => (
-            <Button key={fixWords(fix)} onClick={() => correct(fix)}>
-              {fixWords(fix)}
-            </Button>
-          ))}
+      <div class={readings.length > 0 ? 'playlist-readings' : 'playlist-fixes'}>
+        {fixes.map(
+          (fix, at) =>
+            fixWords(fix) !== '' && (
+              <Fragment key={fixWords(fix)}>
+                <Button onClick={() => correct(fix)}>{fixWords(fix)}</Button>
+                {readings[at] && (
+                  <div>
+                    {readings[at].map((line, number) => (
+                      <div key={number}>
+                        <UserText text={line} />
+                      </div>
+                    ))}
+                  </div>
+                )}
+              </Fragment>
+            ),
+        )}
       </div>
     </Notice>
   )

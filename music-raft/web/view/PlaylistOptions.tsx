@@ -1,9 +1,8 @@
 import { Field } from '../../../common/web/view/parts.tsx'
 import { type ListOptions, ORDERS, short, UNITS } from '../../lists/decision.ts'
+import { ENCODINGS } from '../../lists/encodings.ts'
 import type { Playlist } from '../model/playlist.ts'
 import { FIELD_WORDS, ORDER_WORDS } from '../model/playlist-words.ts'
-
-const ENCODINGS = ['utf-8', 'windows-1252', 'windows-1250', 'windows-1251', 'macintosh']
 
 interface PlaylistOptionsProps {
   readonly playlist: Playlist
@@ -22,7 +21,7 @@ export function PlaylistOptions({ playlist, options, correct }: PlaylistOptionsP
     if (decision !== null) return decision.columns[field] ?? 0
     return said === undefined ? undefined : headings.indexOf(said) + 1
   }
-  const encoding = options.encoding ?? decision?.encoding
+  const encoding = decision?.encoding ?? options.encoding
   const order = options.order ?? decision?.order ?? undefined
   return (
     <div class="playlist-options">
