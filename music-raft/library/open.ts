@@ -40,9 +40,10 @@ async function open<State, C extends Commands<State>, Row>(
   let data: DataDirectory | undefined
   try {
     const missing = await checkPrivateFields()
-    if (missing !== '' && options.log === undefined) process.emitWarning(missing)
-    else if (missing !== '') log.warn(missing)
-    const warnings = new Warnings((text, level) => log[level](text))
+    if (missing !== '') log.warn({ alarm: missing }, missing)
+    const warnings = new Warnings((text, level, isLoss) =>
+      log[level](isLoss ? { alarm: text } : {}, text),
+    )
     checkInitialState(machine, warnings, log)
     const certificates =
       tls === undefined
@@ -69,12 +70,15 @@ async function open<State, C extends Commands<State>, Row>(
   }
 }
 
-/** Throws if `save` or `load` do not work at all. Data that JSON drops only keep the node from taking snapshots. */
+/** Throws if `save` or `load` do not work at all. Data that JSON changes only keep the node from taking snapshots. */
 function checkInitialState(machine: AnyMachine, warnings: Warnings, log: Logger): void {
   reloaded(machine, machine.initial())
   try {
     for (const _ of rowsOf(machine, machine.initial(), warnings));
   } catch (error) {
-    log.error({ err: error }, 'no snapshot or backup of the initial state can be taken')
+    log.error(
+      { err: error, alarm: 'snapshot' },
+      'no snapshot or backup of the initial state can be taken',
+    )
   }
 }

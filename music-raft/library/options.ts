@@ -17,7 +17,7 @@ export interface RaftOptions<M> {
     | undefined
   /** The address to listen on. Without `tls`, a node needs it to listen on anything but loopback. */
   readonly host?: string | undefined
-  /** Is told of elections, snapshots and trouble. */
+  /** Is told of elections, snapshots and trouble. Without it, only danger to the data is told, by `process.emitWarning`. */
   readonly log?: ((level: 'info' | 'warn' | 'error', message: string) => void) | undefined
 }
 

@@ -15,12 +15,6 @@ export interface ReadOptions {
   readonly stale?: boolean | undefined
 }
 
-/** `files.map(node.backup, node)` passes an index, which is ignored. One property in common lets a number compile. */
-export interface OptionsOrIndex extends ReadOptions {
-  /** @deprecated This is no option. */
-  readonly toFixed?: unknown
-}
-
 /** A running node. Its calls reject with RaftError. */
 export interface RaftNode<State, C extends Commands<State>> {
   /** Resolves when this node has a leader and has caught up with it. Waits as long as that takes; `status()` says why. */
@@ -36,9 +30,9 @@ export interface RaftNode<State, C extends Commands<State>> {
   /**
    * Calls `query` with a state that includes every write that was acknowledged before, on any node. `query` must not
    * change the state. What it returns is not copied, and what it throws is passed on. It runs in the AsyncLocalStorage
-   * context of this call.
+   * context of this call. A node that has diverged refuses, unless the read is `stale` or it is the only voter.
    */
-  read<Value>(query: (state: State) => Value, options?: OptionsOrIndex): Promise<Value>
+  read<Value>(query: (state: State) => Value, options?: ReadOptions): Promise<Value>
   /** What this node knows now. It asks no other node. */
   status(): RaftStatus
   /**
@@ -52,8 +46,11 @@ export interface RaftNode<State, C extends Commands<State>> {
   addMember(id: number, address: string): Promise<void>
   /** On the leader: removes a node, which may be the leader itself. */
   removeMember(id: number): Promise<void>
-  /** Writes the state, as `read` would see it, into a file for `restoreBackup`. With `stale`: all that this node holds. */
-  backup(file: string, options?: OptionsOrIndex): Promise<void>
+  /**
+   * Writes the state, as `read` would see it, into a file for `restoreBackup`. With `stale`: all that this node holds.
+   * It replaces only an earlier backup of the same cluster.
+   */
+  backup(file: string, options?: ReadOptions): Promise<void>
   /** Gives writes under way a moment to finish, hands over leadership, and stops. Never rejects. */
   close(): Promise<void>
   /** Resolves after `close`. Rejects with the reason if the node stopped by itself, for example because its disk failed. */

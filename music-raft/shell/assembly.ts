@@ -11,6 +11,7 @@ import { LeaderMonitor } from './health/leader-monitor.ts'
 import { Readiness } from './health/readiness.ts'
 import { DivergenceGuard } from './integrity/divergence.ts'
 import { checkNotForked, LostWriteDetector } from './integrity/lost-writes.ts'
+import { prepareReplayCheck, ReplayCheck } from './integrity/replay-check.ts'
 import { StaleDiskDetector } from './integrity/stale-disk-detector.ts'
 import { Leadership } from './leadership.ts'
 import { Lifetime } from './lifetime.ts'
@@ -63,6 +64,8 @@ export interface ReplicatedNode {
   write(write: Write, timeoutMs: number): Promise<Uint8Array>
   /** Works on any node. Resolves when a read of the state machine is linearizable. Rejects with Refused or CodedError. */
   read(): Promise<void>
+  /** Whether its state differs from the leader's, so that it must not serve. See divergence.ts. */
+  hasDiverged(): boolean
   /** These two work only on the leader. See add-and-remove.ts. */
   changeMembers(change: MembershipChange): Promise<LogIndex>
   transferLeadership(target: NodeId | null): Promise<NodeId | null>
@@ -96,6 +99,8 @@ export async function openNode<Outcome>(options: NodeOptions<Outcome>): Promise<
   const disk = await loadDisk(options)
   try {
     checkNotForked(disk.identity, options.log)
+    if (options.settings.checksReplay)
+      await prepareReplayCheck(disk, options.platform.disk.fileSystem)
     return await assemble(options, disk)
   } catch (error) {
     await disk.storage.close()
@@ -149,7 +154,8 @@ async function assemble<Outcome>(
   const logger = new EventLogger(log, settings.id, clock, (id) =>
     id === settings.id ? startup.hadEntries : (rollback.positionOf(id)?.index ?? 0) > 0,
   )
-  const check = new DivergenceGuard({ member, machine, identity, log })
+  const replay = settings.checksReplay ? new ReplayCheck(machine, disk, identity) : null
+  const check = new DivergenceGuard({ member, machine, identity, replay, log })
 
   // The requests of clients, of other nodes and of operators.
   const proposer = new Proposer({ member, machine, diskSpace, log, tracer })
@@ -179,6 +185,7 @@ async function assemble<Outcome>(
   const observe = (...observers: readonly Observer[]): void => {
     for (const observer of observers) member.observers.add(observer)
   }
+  if (replay !== null) observe(replay) // first, because it may end the node
   observe(leadership, tracker, new ClusterIdProposer(member, platform.uuid), readiness, logger)
   observe(rollback, lostWrites, diskSpace, check, autoJoin)
   observe(new LeaderMonitor({ member, diskSpace, check, log, clock }))
@@ -202,6 +209,7 @@ async function assemble<Outcome>(
     tracker,
     rollback,
     lostWrites,
+    replay,
     secondCluster,
     recording,
     log,
@@ -220,6 +228,7 @@ async function assemble<Outcome>(
     start: lifetime.start.bind(lifetime),
     write: router.route.bind(router),
     read: member.read.bind(member),
+    hasDiverged: () => check.divergence !== null,
     changeMembers: changes.change.bind(changes),
     transferLeadership: changes.transferLeadership.bind(changes),
     campaign: endpoint.campaign.bind(endpoint),

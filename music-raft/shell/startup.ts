@@ -6,6 +6,7 @@ import type { SecondClusterGuard } from './bootstrap/second-cluster-guard.ts'
 import { encodeEntry } from './entry-codec.ts'
 import type { LostWriteDetector } from './integrity/lost-writes.ts'
 import { PromiseFilter } from './integrity/promise-filter.ts'
+import type { ReplayCheck } from './integrity/replay-check.ts'
 import type { StaleDiskDetector } from './integrity/stale-disk-detector.ts'
 import type { LocalMember } from './local-member.ts'
 import { ReadyLoop } from './loop.ts'
@@ -37,6 +38,7 @@ export interface StartupDependencies<Outcome> {
   readonly tracker: Pick<ConfigurationTracker, 'restored'>
   readonly rollback: Pick<StaleDiskDetector, 'checkAtStartup'>
   readonly lostWrites: Pick<LostWriteDetector, 'outgoing'>
+  readonly replay: ReplayCheck | null
   readonly secondCluster: SecondClusterGuard | null
   readonly recording: Recording | null
   readonly log: Logger
@@ -180,6 +182,7 @@ export class Startup<Outcome> {
       machine,
       log,
       clock: platform.clock,
+      isHeld: () => this.#deps.replay?.isPending === true,
       pause: () => member.loop?.pause(),
       onSnapshot: (snapshot) => member.loop?.submit({ kind: 'compact', snapshot }),
       fatal,

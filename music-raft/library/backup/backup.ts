@@ -3,12 +3,13 @@ import type { Entry } from '../../raft/messages.ts'
 import type { ReplicatedNode } from '../../shell/assembly.ts'
 import { readAhead } from '../../shell/storage/read-ahead.ts'
 import { Replica } from '../replica/replica.ts'
+import type { BackupOrigin } from '../replica/snapshot.ts'
 
 /** With a leader, a node learns within this time that its last entries are committed. */
 const COMMIT_WAIT_MS = 1000
 const POLL_MS = 10
 
-type Write = (chunks: AsyncIterable<Uint8Array>) => Promise<void>
+type Write = (chunks: AsyncIterable<Uint8Array>, origin: BackupOrigin) => Promise<void>
 
 /** Writes the state as it is now. The node applies no entry until that is in memory as JSON. */
 export function backUp(
@@ -17,8 +18,10 @@ export function backUp(
   clock: Clock,
   write: Write,
 ): Promise<void> {
-  const onEnd = node.member.loop?.pause()
-  return readAhead(replica.backup(), write, { clock, onEnd })
+  const { loop, membership } = node.member
+  const origin = { cluster: membership.clusterId(), index: loop?.lastApplied ?? 0 }
+  const onEnd = loop?.pause()
+  return readAhead(replica.backup(origin), (chunks) => write(chunks, origin), { clock, onEnd })
 }
 
 /**
@@ -38,6 +41,7 @@ export async function backUpAlone(
   const unconfirmed = await unconfirmedEntries(node, clock)
   const entries = unconfirmed().filter(({ command }) => Object.hasOwn(replica.kinds, command))
   if (entries.length === 0) return backUp(node, replica, clock, write)
+  const origin = { cluster: node.member.membership.clusterId(), index: entries.at(-1)?.index ?? 0 }
   const copy = new Replica(replica.machine, replica.warnings)
   const onEnd = node.member.loop?.pause()
   await readAhead(replica.snapshot(), (chunks) => copy.restore(chunks), { clock, onEnd })
@@ -45,7 +49,7 @@ export async function backUpAlone(
     copy.apply(entry)
     await nextTurn(clock)
   }
-  return readAhead(copy.backup(), write, { clock })
+  return readAhead(copy.backup(origin), (chunks) => write(chunks, origin), { clock })
 }
 
 /** Waits, for a limited time, until the current log is applied. The result gives the entries that are still unapplied. */

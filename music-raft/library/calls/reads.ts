@@ -55,6 +55,8 @@ export function staleReads(
     },
   })
   return async (batch) => {
+    // The replay may have shown that the state is wrong.
+    if (member.isEnded) throw new Error('this node has stopped')
     if (disk.identity.hasBegun && (member.loop?.lastApplied ?? 0) < replayTo) {
       throw new Error('this node is still replaying its log')
     }

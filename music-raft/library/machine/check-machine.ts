@@ -30,8 +30,8 @@ export function checkMachine<State, C extends Commands<State>, Row>(
   commands: Iterable<{ [N in keyof C]: readonly [name: N, ...input: InputOf<C[N]>] }[keyof C]>,
 ): void {
   const checked = defineMachine(machine) as unknown as AnyMachine
-  const texts = Array.from(commands as Iterable<Invocation>, ([name, input]) =>
-    encodeInvocation(checked, name, input),
+  const texts = Array.from(commands as Iterable<Invocation>, ([name, input, ...more]) =>
+    encodeInvocation(checked, name, input, more),
   )
   const check = new Check(checked)
   watchTimeAndChance(

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { runInNewContext } from 'node:vm'
 import { Replica } from '../replica/replica.ts'
 import { checkMachine } from './check-machine.ts'
 import type { AnyMachine } from './machine.ts'
@@ -84,4 +85,112 @@ test('library: a snapshot of a state that holds only plain JSON values is taken 
   const { replica, seen } = opened((text) => [...text])
   Array.from(replica.snapshot())
   assert.deepEqual(seen, { loads: 0, warnings: [] })
+})
+
+class Money {
+  cents: number
+  constructor(cents: number) {
+    this.cents = cents
+  }
+  get euros(): number {
+    return this.cents / 100
+  }
+}
+class Bare {
+  text = 'a'
+}
+class Bound {
+  read = (): number => 1
+}
+
+const WITH_CLASS: Readonly<Record<string, (text: string) => unknown>> = {
+  'a Date': (text) => new Date(text.charCodeAt(0)),
+  'a URL': (text) => new URL(`http://localhost/${text}`),
+  'a Uint8Array': (text) => new TextEncoder().encode(text),
+  'a Buffer': (text) => Buffer.from(text),
+  'a Money': (text) => new Money(text.charCodeAt(0)),
+  'a Bound': () => new Bound(),
+  Infinity: () => Number.POSITIVE_INFINITY,
+  NaN: () => Number.NaN,
+  'an invalid Date': () => new Date(Number.NaN),
+}
+
+for (const [name, derive] of Object.entries(WITH_CLASS)) {
+  test(`library: a row with ${name} fails a snapshot and a backup unless load rebuilds it, which is checked once`, () => {
+    const asJson = (items: Item[]): Item[] => JSON.parse(JSON.stringify(items))
+    const { replica } = opened(derive, asJson)
+    const message = new RegExp(`row 1: row\\.derived is ${name}, .* load does not rebuild it`)
+    for (const chunks of [replica.snapshot(), replica.backup(), replica.snapshot()]) {
+      assert.throws(() => [...chunks], { name: 'StateNotSaved', message })
+    }
+    for (const after of [
+      undefined,
+      (items: Item[]) => items.reverse(),
+      (items: Item[]) => items.map((item) => ({ added: 1, ...item })),
+    ]) {
+      const { replica, seen } = opened(derive, after)
+      for (const chunks of [replica.snapshot(), replica.backup(), replica.snapshot()])
+        Array.from(chunks)
+      assert.deepEqual(seen, { loads: 1, warnings: [] })
+    }
+  })
+}
+
+test('library: a value that comes back with another content or another class fails a snapshot', () => {
+  for (const [before, after] of [
+    [new Date(1), new Date(2)],
+    [new Money(1), new Money(2)],
+    [Uint8Array.of(1), Int8Array.of(1)],
+    [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY],
+    [new Date(Number.NaN), new Date(0)],
+    [
+      Object.assign(new Money(1), { at: new Date(0) }),
+      Object.assign(new Money(1), { at: new Date(0).toJSON() }),
+    ],
+  ]) {
+    const { replica } = opened(
+      () => before,
+      (items) => items.map((item) => ({ ...item, derived: after })),
+    )
+    assert.throws(() => [...replica.snapshot()], { name: 'StateNotSaved' })
+  }
+})
+
+test('library: the rows are loaded again when a new class appears in them', () => {
+  const { replica, seen } = opened((text) =>
+    text === 'url' ? new URL('http://localhost') : new Date(0),
+  )
+  const items = replica.state as Item[]
+  const loadsWith = (item: Item): number => {
+    items.push(item)
+    Array.from(replica.snapshot())
+    return seen.loads
+  }
+  const [date, url] = [
+    { text: 'date', derived: new Date(0) },
+    { text: 'url', derived: new URL('http://localhost') },
+  ]
+  assert.deepEqual([date, date, url, url].map(loadsWith), [1, 1, 2, 2])
+  assert.throws(
+    () => loadsWith({ text: 'x', derived: new Money(1) }),
+    /row 7: row\.derived is a Money/,
+  )
+})
+
+test('library: objects of any realm without a class, and instances without methods, are plain', () => {
+  for (const value of [
+    runInNewContext('({ list: [{}], bare: new (class { a = 1 })() })'),
+    new Bare(),
+    Object.create(null),
+    new (class extends Bare {})(),
+  ]) {
+    const { replica, seen } = opened(() => value)
+    Array.from(replica.snapshot())
+    assert.deepEqual(seen, { loads: 0, warnings: [] })
+  }
+  const { replica } = opened(
+    () => runInNewContext('new Date(0)'),
+    () => [],
+  )
+  assert.throws(() => [...replica.snapshot()], /is a Date/)
 })

@@ -1,70 +1,91 @@
 import { StateNotSaved } from '../../shell/state-machine.ts'
 import { textOf } from './command.ts'
-import { isTooDeep, JsonCheck, type Opaque } from './json-check.ts'
+import { type Changed, isTooDeep, JsonCheck, type Kind } from './json-check.ts'
 import type { AnyMachine } from './machine.ts'
-import { type LossyRow, RebuiltRows } from './rebuilt-rows.ts'
+import { findLost, RebuiltRows, type SavedRow } from './rebuilt-rows.ts'
 import type { Warnings } from './warnings.ts'
 
 const COST =
   'So every snapshot and backup also loads its rows to see that the value comes back, which blocks the event loop and needs memory for a second state. Leave derived fields out of the rows'
 
 /**
- * The rows of a state, each as JSON text, which is made when it is asked for. If JSON drops a part of them, the steps of
- * `checkRebuilt` follow. Throws StateNotSaved if `save` throws or a row cannot be kept.
+ * The rows of a state, each as JSON text, which is made when it is asked for. If JSON changes a part of them, the steps of
+ * `checkRebuilt` follow. `rebuilt` collects the kinds of values that have passed, and need no further check. Throws
+ * StateNotSaved if `save` throws or a row cannot be kept.
  */
 export function* rowsOf(
   machine: AnyMachine,
   state: unknown,
   warnings?: Warnings,
+  rebuilt = new Set<Kind>(),
 ): Generator<string | null> {
-  const subject = `save of "${machine.name}"`
+  // A backup may run at the same time, and add to the set.
+  const ignored = new Set(rebuilt)
   const check = new JsonCheck('row')
-  check.opaque = []
-  const lossy: LossyRow[] = []
+  const lossy = new Map<number, SavedRow>()
+  const kinds = new Set<Kind | null>()
   let at = 0
   try {
     for (const row of iterableOf(machine, state)) {
       const text = jsonOf(row)
-      check.check(row)
-      if (check.opaque.length > 0) lossy.push({ at, text, opaque: check.opaque.splice(0) })
+      const changes = check.changesIn(row, ignored)
+      if (changes.length > 0) lossy.set(at, { at, text, changes })
+      for (const { kind } of changes) kinds.add(kind)
       at += 1
       yield text
     }
   } catch (cause) {
     const why = isTooDeep(cause) ? 'it is nested too deeply' : textOf(cause)
-    throw new StateNotSaved(`${subject} fails at row ${at + 1}: ${why}`, { cause })
+    throw new StateNotSaved(`save of "${machine.name}" fails at row ${at + 1}: ${why}`, { cause })
   }
-  if (lossy.length > 0) {
-    yield* checkRebuilt(machine, state, lossy)
-    warnings?.once(
-      `A row of "${machine.name}"`,
-      `relies on load to rebuild a value: ${check.dropped}. ${COST}`,
-    )
-  }
-  warnings?.losses(subject, { dropped: null, nulled: check.nulled })
+  if (lossy.size === 0) return
+  yield* checkRebuilt(machine, state, lossy, ignored)
+  for (const kind of kinds) if (kind !== null) rebuilt.add(kind)
+  if (check.dropped === null) return
+  const problem = `relies on load to rebuild a value: ${check.dropped}. ${COST}`
+  warnings?.once(`A row of "${machine.name}"`, problem)
 }
 
-/** Loads the rows and saves them again, a row in each step. Throws StateNotSaved unless all dropped values are back. */
+/**
+ * Loads the rows and saves them again, a row in each step. Throws StateNotSaved unless all changed values are back.
+ * `lossy` has the rows with such values by their positions, and is used up.
+ */
 function* checkRebuilt(
   machine: AnyMachine,
   state: unknown,
-  lossy: readonly LossyRow[],
+  lossy: Map<number, SavedRow>,
+  ignored: ReadonlySet<Kind>,
 ): Generator<null> {
-  const failure = (row: LossyRow | undefined, lost: Opaque | undefined, why: string): string =>
-    `save of "${machine.name}" fails at row ${(row?.at ?? 0) + 1}: ${lost?.finding}, whose content JSON would drop, in ${row?.text.slice(0, 100)}, and ${why}`
+  const check = new JsonCheck('row')
+  const [first] = lossy.values()
+  const failure = (row: SavedRow | undefined, lost: Changed | undefined, why: string): string => {
+    const loss = lost?.kind === null ? 'whose content JSON would drop' : 'which JSON would change'
+    return `save of "${machine.name}" fails at row ${(row?.at ?? 0) + 1}: ${lost && check.describe(lost)}, ${loss}, in ${row?.text.slice(0, 100)}, and ${why}`
+  }
   try {
     const rows: unknown[] = []
     for (const row of iterableOf(machine, state)) {
-      rows.push(JSON.parse(jsonOf(row)))
+      rows.push(JSON.parse(lossy.get(rows.length)?.text ?? jsonOf(row)))
+      yield null
+    }
+    // Most rows come back at their positions. Only the others need a search.
+    const others: SavedRow[] = []
+    let at = 0
+    for (const row of iterableOf(machine, machine.load(rows))) {
+      const [before, text] = [lossy.get(at), jsonOf(row)]
+      const after = { at, text, changes: check.changesIn(row, ignored) }
+      if (before?.text === text && findLost(before, after) === undefined) lossy.delete(at)
+      else others.push(after)
+      at += 1
       yield null
     }
     const rebuilt = new RebuiltRows()
-    for (const row of iterableOf(machine, machine.load(rows))) {
-      rebuilt.add(row, jsonOf(row))
+    for (const row of lossy.size === 0 ? [] : others) {
+      rebuilt.add(row)
       yield null
     }
-    for (const row of lossy) {
-      const lost = rebuilt.findLost(row)
+    for (const row of lossy.values()) {
+      const lost = findLost(row, rebuilt.counterpartOf(row))
       if (lost !== undefined)
         throw new StateNotSaved(failure(row, lost, 'load does not rebuild it'))
       yield null
@@ -72,7 +93,7 @@ function* checkRebuilt(
   } catch (cause) {
     if (cause instanceof StateNotSaved) throw cause
     const why = `loading and saving the rows again throws: ${textOf(cause)}`
-    throw new StateNotSaved(failure(lossy[0], lossy[0]?.opaque[0], why), { cause })
+    throw new StateNotSaved(failure(first, first?.changes[0], why), { cause })
   }
 }
 

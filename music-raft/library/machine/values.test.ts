@@ -3,12 +3,14 @@ import { Readable } from 'node:stream'
 import { test } from 'node:test'
 import { runInNewContext } from 'node:vm'
 import { Random } from '../../../lab/world/random.ts'
+import type { RaftError } from '../error.ts'
 import type { NodeOf } from '../raft-node.ts'
 import { BATCH, encodeRegistration, encodeWrites, RETRY } from '../replica/batch.ts'
 import { Replica } from '../replica/replica.ts'
 import { MAX_KEPT_LENGTH, OwnResults } from '../replica/results.ts'
 import { encodeSnapshot } from '../replica/snapshot.ts'
 import { nested, sample } from '../test/values.ts'
+import { checkMachine } from './check-machine.ts'
 import { encodeInvocation, execute, LOST, MAX_INPUT_DEPTH, returnedValue } from './command.ts'
 import { type AnyMachine, defineMachine } from './machine.ts'
 import { Warnings } from './warnings.ts'
@@ -42,7 +44,7 @@ function opened() {
   let request = 1
   const send = (texts: string[]) => apply(encodeWrites('a', ++request, texts)) as string[]
   const write = (name: string, input: unknown) =>
-    returnedValue(name, send([encodeInvocation(machine, name, input, replica.warnings)])[0] ?? '')
+    returnedValue(name, send([encodeInvocation(machine, name, input)])[0] ?? '')
   return { replica, told, apply, send, write }
 }
 
@@ -52,30 +54,42 @@ async function restored(chunks: Iterable<Uint8Array>): Promise<Replica> {
   return replica
 }
 
-test('library: a value that JSON cannot preserve causes a warning or an error, whether it is a command’s input, its result or state', async () => {
+test('library: a value that JSON cannot preserve is refused as an input, fails a snapshot, and gets one warning as a result', async () => {
   for (let seed = 1; seed <= 500; seed += 1) {
-    const { value, json, dropped, isNulled } = sample(new Random(seed, 'value'), 0.2)
+    const { value, json, dropped, isNulled, hasClass } = sample(new Random(seed, 'value'), 0.2)
     const isLossy = dropped !== null || isNulled
     const asInput = opened()
-    for (const _ of [1, 2]) asInput.write('push', value)
-    assert.deepEqual((await restored(asInput.replica.snapshot())).state, [json, json], `${seed}`)
-    assert.equal(asInput.told.length, isLossy ? 1 : 0, `${seed}`)
-    if (dropped !== null) assert(asInput.told[0]?.includes(`input${dropped} is a`), `${seed}`)
+    const push = () => asInput.write('push', value)
+    if (isLossy) {
+      const names = (error: RaftError) =>
+        error.code === 'NO_EFFECT' &&
+        error.final &&
+        error.message.includes(`: input${dropped === null ? '' : `${dropped} is a`}`)
+      assert.throws(push, names, `${seed}`)
+    } else push()
+    assert.deepEqual((await restored(asInput.replica.snapshot())).state, isLossy ? [] : [json])
+    assert.deepEqual(asInput.told, [], `${seed}`)
 
     const { replica, told, write } = opened()
     for (const _ of [1, 2]) assert.deepEqual(write('make', seed), json, `${seed}`)
-    assert.equal(told.length, isLossy ? 1 : 0, `${seed}`)
     for (const chunks of [replica.snapshot(), replica.backup()]) {
-      if (dropped === null) assert.deepEqual((await restored(chunks)).state, [json, json])
-      else
-        await assert.rejects(
-          restored(chunks),
-          (error: Error) =>
-            error.name === 'StateNotSaved' && error.message.includes(`row 1: row${dropped} is a`),
-        )
+      if (!isLossy && !hasClass) assert.deepEqual((await restored(chunks)).state, [json, json])
+      else {
+        const where = isNulled || hasClass ? '' : `${dropped} is a`
+        const names = (error: Error) =>
+          error.name === 'StateNotSaved' && error.message.includes(`row 1: row${where}`)
+        await assert.rejects(restored(chunks), names, `${seed}`)
+      }
     }
-    if (dropped === null) assert.equal(told.length, isNulled ? 2 : 0, `${seed}`)
+    assert.equal(told.length, isLossy ? 1 : 0, `${seed}`)
   }
+})
+
+test('library: a second input is refused, also by checkMachine, unless it is undefined', () => {
+  const refusal = { code: 'NO_EFFECT', final: true, message: /second input/ }
+  assert.throws(() => encodeInvocation(machine, 'acquire', 'cron', [0]), refusal)
+  assert.throws(() => checkMachine(typed, [['acquire', 'cron', 0] as never]), refusal)
+  assert.equal(encodeInvocation(machine, 'acquire', 'cron', [undefined]), '["acquire","cron"]')
 })
 
 test('library: a command argument nested to the maximum depth can be saved in a snapshot, and a deeper one is rejected', async () => {
@@ -114,7 +128,7 @@ test('library: an oversized command result is not cached for deduplication, so a
   assert.deepEqual(apply(batch(3, 1, fits, 2)), ['["x"]', LOST, '["xx"]'])
   assert.equal(String(replica.respond(apply(batch(3, 1, fits, 2), RETRY))), 'tooLarge')
   assert.equal(replica.own?.collected?.results[1]?.length, MAX_KEPT_LENGTH)
-  assert.equal(replica.stateHash(), 'e5ae3c3a', 'as in release 4277d271')
+  assert.equal(replica.stateHash(), 'e5ae3c3a', 'nodes of other builds compute this hash')
   assert.throws(() => returnedValue('repeat', LOST), { code: 'OUTCOME_UNKNOWN' })
 
   const answer = ['[1]', `["${'x'.repeat(MAX_KEPT_LENGTH)}"]`]
@@ -125,7 +139,7 @@ test('library: an oversized command result is not cached for deduplication, so a
   assert.deepEqual([old.resultsOf('a', 2), old.state], [['[1]', LOST], [7]])
 })
 
-test('library: a promise or an error of another vm context has the result that it had in 1.4.6, so upgraded nodes do not diverge', () => {
+test('library: a promise or an error of another vm context has the result that nodes of other builds compute, so they do not diverge', () => {
   const resultOf = (command: () => unknown) =>
     execute({ ...machine, commands: { command } }, [], ['command'])
   assert.equal(resultOf(runInNewContext('() => Promise.resolve(1)')), '[{}]')

@@ -1,13 +1,14 @@
-import type { JsonCheck } from './json-check.ts'
-
 type Level = 'warn' | 'error'
+
+/** `isLoss`: data are lost or in danger, so also a user without `log` is told. */
+type Warn = (message: string, level: Level, isLoss: boolean) => void
 
 /** Tells the user of mistakes that fail no call. Each is told once, because it usually recurs with every call. */
 export class Warnings {
-  readonly #warn: (message: string, level: Level) => void
+  readonly #warn: Warn
   readonly #told = new Set<string>()
 
-  constructor(warn: (message: string, level: Level) => void = () => undefined) {
+  constructor(warn: Warn = () => undefined) {
     this.#warn = warn
   }
 
@@ -15,15 +16,9 @@ export class Warnings {
     return this.#told.has(subject)
   }
 
-  once(subject: string, problem: string, level: Level = 'warn'): void {
+  once(subject: string, problem: string, level: Level = 'warn', isLoss = level === 'error'): void {
     if (this.#told.has(subject)) return
     this.#told.add(subject)
-    this.#warn(`${subject} ${problem}.`, level)
-  }
-
-  losses(subject: string, { dropped, nulled }: Pick<JsonCheck, 'dropped' | 'nulled'>): void {
-    if (dropped !== null) this.once(subject, `loses data: ${dropped}, which JSON turns into {}`)
-    else if (nulled !== null)
-      this.once(subject, `loses data: ${nulled}, which JSON turns into null`)
+    this.#warn(`${subject} ${problem}.`, level, isLoss)
   }
 }

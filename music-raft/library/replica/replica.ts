@@ -6,6 +6,7 @@ import { Sessions } from '../../raft/sessions.ts'
 import { SessionExpired } from '../../shell/requests/errors.ts'
 import type { Proposal, StateMachine } from '../../shell/state-machine.ts'
 import { execute, hasThrown, type Result } from '../machine/command.ts'
+import type { Kind } from '../machine/json-check.ts'
 import type { AnyMachine } from '../machine/machine.ts'
 import { rowsOf } from '../machine/rows.ts'
 import { Warnings } from '../machine/warnings.ts'
@@ -19,7 +20,7 @@ import {
   type Response,
 } from './batch.ts'
 import { KeptResults, type OwnResults } from './results.ts'
-import { decodeSnapshot, encodeSnapshot } from './snapshot.ts'
+import { type BackupOrigin, decodeSnapshot, encodeSnapshot } from './snapshot.ts'
 
 /**
  * A node has one session from its start to its stop, which keeps the results of its last batch. All nodes must have the
@@ -41,6 +42,8 @@ export class Replica implements StateMachine<Outcome> {
   own: OwnResults | null = null
   /** Called when writes or a snapshot change the state, which may not be complete yet. */
   onChange: () => void = () => undefined
+  /** The kinds of values in rows that `load` was seen to rebuild. */
+  readonly #rebuilt = new Set<Kind>()
   #state: unknown
   #sessions = new Sessions<readonly Result[]>()
   #commands = new Map<NodeId, readonly string[]>()
@@ -115,19 +118,20 @@ export class Replica implements StateMachine<Outcome> {
       used: [...this.#used],
       sessions: this.#sessions.list(),
     }
-    return encodeSnapshot(books, rowsOf(this.machine, this.#state, this.warnings))
+    return encodeSnapshot(books, rowsOf(this.machine, this.#state, this.warnings, this.#rebuilt))
   }
 
   /** A snapshot with which a new cluster can begin: it says nothing about the nodes of this one. */
-  backup(): Iterable<Uint8Array> {
+  backup(origin?: BackupOrigin): Iterable<Uint8Array> {
     const books = {
+      ...(origin && { origin }),
       machine: this.machine.name,
       hash: 0,
       commands: [],
       used: [...this.#used],
       sessions: [],
     }
-    return encodeSnapshot(books, rowsOf(this.machine, this.#state, this.warnings))
+    return encodeSnapshot(books, rowsOf(this.machine, this.#state, this.warnings, this.#rebuilt))
   }
 
   async restore(chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -144,7 +148,7 @@ export class Replica implements StateMachine<Outcome> {
     this.onChange()
   }
 
-  /** The node goes on, as it did in older releases: `load` may well know all rows of such a command. */
+  /** The node goes on: `load` may well know all rows of such a command. */
   #reportMissing(used: readonly string[]): void {
     const { name, commands } = this.machine
     for (const command of used.filter((each) => !Object.hasOwn(commands, each))) {

@@ -78,8 +78,8 @@ export class OwnResults implements Witness {
     if (typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return
     const subject = `The result of "${name}"`
     try {
-      if (!this.#warnings.has(subject))
-        this.#warnings.losses(subject, new JsonCheck('result').check(value))
+      const loss = this.#warnings.has(subject) ? null : new JsonCheck('result').check(value).loss
+      if (loss !== null) this.#warnings.once(subject, `loses data: ${loss}`, 'warn', true)
     } catch {
       // This check runs only on the caller's node, so it must not change the result.
     }

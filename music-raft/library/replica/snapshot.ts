@@ -10,14 +10,24 @@ import { KeptResults } from './results.ts'
 
 const FORMAT = 1
 
+/** Where a backup was taken. */
+export interface BackupOrigin {
+  /** '': the cluster had no id yet. */
+  readonly cluster: string
+  /** The last entry that it includes. */
+  readonly index: number
+}
+
 /** What is replicated besides the user's state. */
 export interface Bookkeeping {
+  /** Only in a backup, which may lack it. It decides what may replace the file (backup-file.ts). */
+  readonly origin?: BackupOrigin
   /** The name of the machine. */
   readonly machine: string
   readonly hash: number
   /** The commands that each node had when it last started. */
   readonly commands: readonly (readonly [NodeId, readonly string[]])[]
-  /** The commands that have run on this state. Older releases ignore the field, and leave it out. */
+  /** The commands that have run on this state. A snapshot may lack the field. */
   readonly used?: readonly string[]
   readonly sessions: readonly Session<readonly Result[]>[]
 }
@@ -42,7 +52,7 @@ export async function decodeSnapshot(
   chunks: AsyncIterable<Uint8Array>,
 ): Promise<Bookkeeping & { readonly rows: unknown[] }> {
   let header: Header | null = null
-  /** For each line of results, its session. An older release has kept results of any size. */
+  /** For each line of results, its session. A snapshot may hold more results than a session keeps. */
   let owners: KeptResults[] = []
   let answers: KeptResults[] = []
   let resultCount = 0
@@ -70,7 +80,8 @@ export async function decodeSnapshot(
   return { ...header, sessions, rows }
 }
 
-function decodeHeader(line: string): Header {
+/** Throws ConfigError or SyntaxError. */
+export function decodeHeader(line: string): Header {
   const header = JSON.parse(line) as Header | null
   if (typeof header?.format !== 'number') throw new SyntaxError('it has no header')
   if (header.format > FORMAT) throw newerBuildError(`a snapshot of format ${header.format}`)

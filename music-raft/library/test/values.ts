@@ -9,6 +9,8 @@ export interface Sample {
   readonly dropped: string | null
   /** It has a number that comes back as null. */
   readonly isNulled: boolean
+  /** It has an object that comes back without its class. */
+  readonly hasClass: boolean
 }
 
 class Point {
@@ -36,6 +38,11 @@ const same = (value: unknown, json = value): Sample => ({
   json,
   dropped: null,
   isNulled: false,
+  hasClass: false,
+})
+const instance = (value: unknown, json: unknown): Sample => ({
+  ...same(value, json),
+  hasClass: true,
 })
 const dropped = (value: unknown): Sample => ({ ...same(value, {}), dropped: '' })
 
@@ -43,13 +50,13 @@ const KEPT: readonly (() => Sample)[] = [
   ...[null, true, 0, -1.5, 2 ** 53, '', '{}', 'line\nbreak \u2028 😀 \ud800'].map(
     (it) => () => same(it),
   ),
-  () => same(new Date(0), '1970-01-01T00:00:00.000Z'),
-  () => same(new URL('http://localhost/'), 'http://localhost/'),
-  () => same(Buffer.of(7), { type: 'Buffer', data: [7] }),
-  () => same(Float32Array.of(7), { 0: 7 }),
+  () => instance(new Date(0), '1970-01-01T00:00:00.000Z'),
+  () => instance(new URL('http://localhost/'), 'http://localhost/'),
+  () => instance(Buffer.of(7), { type: 'Buffer', data: [7] }),
+  () => instance(Float32Array.of(7), { 0: 7 }),
   () => same(Object.create(null), {}),
-  () => same(new Point(), { x: 1 }),
-  () => same(new Listed([1, 2]), [1, 2]),
+  () => instance(new Point(), { x: 1 }),
+  () => instance(new Listed([1, 2]), [1, 2]),
   () => same({ gone: undefined, method: () => new Map() }, {}),
 ]
 const LOSSY: readonly (() => Sample)[] = [
@@ -65,6 +72,8 @@ const LOSSY: readonly (() => Sample)[] = [
   () => dropped(new URLSearchParams('a=1')),
   () => dropped(new Hidden()),
   () => ({ ...same({ toJSON: () => [new Set()] }, [{}]), dropped: '[0]' }),
+  () => ({ ...same(new Date(Number.NaN), null), isNulled: true }),
+  () => ({ ...same(Float64Array.of(Number.NaN), { 0: null }), isNulled: true }),
   () => ({ ...same(Number.NaN, null), isNulled: true }),
   () => ({ ...same(Number.POSITIVE_INFINITY, null), isNulled: true }),
 ]
@@ -94,6 +103,7 @@ export function sample(random: Random, lossy: number, depth = 3): Sample {
     json: build('json'),
     dropped: first === undefined ? null : `${first.step}${first.dropped}`,
     isNulled: parts.some(({ isNulled }) => isNulled),
+    hasClass: parts.some(({ hasClass }) => hasClass),
   }
 }
 

@@ -5,12 +5,14 @@ import type { LocalMember } from '../local-member.ts'
 import type { Observer } from '../observer.ts'
 import type { StateMachine } from '../state-machine.ts'
 import type { IdentityFile } from '../storage/identity-file.ts'
+import type { ReplayCheck } from './replay-check.ts'
 import { type Comparison, StateCheck } from './state-check.ts'
 
 export interface DivergenceDependencies {
   readonly member: LocalMember
   readonly machine: Pick<StateMachine<unknown>, 'stateHash'>
   readonly identity: IdentityFile
+  readonly replay: ReplayCheck | null
   readonly log: Logger
 }
 
@@ -32,7 +34,7 @@ export class DivergenceGuard implements Observer {
     if (this.#check.divergence !== null) this.#report(this.#check.divergence)
     else if (diverged) {
       log.warn(
-        `Node ${member.id} has diverged from a leader under an older release. It serves unless a new comparison differs.`,
+        `Node ${member.id} is marked as diverged, but its disk does not hold the comparison. It serves unless a new comparison differs.`,
       )
     }
   }
@@ -50,6 +52,8 @@ export class DivergenceGuard implements Observer {
   }
 
   applied(entry: Entry): void {
+    // The last run has made this comparison. If it differed now, the mark would switch off the check of the replay.
+    if (entry.command === CHECK && this.#deps.replay?.isPending) return
     const check = this.#check
     const { latest, verdict, divergence } = check
     check.applied(entry)
@@ -74,7 +78,7 @@ export class DivergenceGuard implements Observer {
   #report({ index, own, leader }: Comparison): void {
     const { member, log } = this.#deps
     log.fatal(
-      { index, own, leader },
+      { index, own, leader, alarm: 'divergence' },
       `Node ${member.id} DIVERGED: its state after log[${index}] has the hash ${own}, but the leader's state has ${leader}; stop this node, keep its data for a report, and start it with an empty DATA_DIR. If most nodes say this, do that to the leader instead`,
     )
   }

@@ -66,7 +66,7 @@ export class StateCheck {
   }
 }
 
-/** The data of a CHECK entry: the hash of the leader's state after `index`. Older releases lack the third field, the author's id. */
+/** The data of a CHECK entry: the hash of the leader's state after `index`. An entry in a log may lack the third field, the author's id. */
 export function encodeCheck(index: LogIndex, hash: string, leader: NodeId): Uint8Array {
   return Buffer.from(`${index} ${hash} ${leader}`, 'latin1')
 }

@@ -43,6 +43,8 @@ export interface CompactorDependencies {
   readonly log: Logger
   readonly clock: Clock
   readonly machine: Pick<StateMachine<unknown>, 'snapshot' | 'streamsSnapshots'>
+  /** While this is true, no snapshot is taken. */
+  isHeld?(): boolean
   /** See `ReadyLoop.pause`. */
   pause(): (() => void) | undefined
   /** Called when this snapshot is on disk. */
@@ -85,6 +87,7 @@ export class Compactor {
   /** Begins a snapshot if it is due. Call `applied` with all applied entries before. */
   maybeSnapshot(now: number): void {
     if (this.#running !== null || now < this.#notBefore || !this.#isDue(now)) return
+    if (this.#deps.isHeld?.()) return
     this.#running = this.#take(now).then(
       () => {
         this.#running = null
@@ -129,14 +132,17 @@ export class Compactor {
     } catch (error) {
       if (error === this.#stopping.signal.reason) return
       if (error instanceof DirectoryNotLocked) {
-        log.warn('no snapshot is taken until the data directory is back')
+        log.warn({ alarm: 'snapshot' }, 'no snapshot is taken until the data directory is back')
       } else if (error instanceof DiskFull) {
         log.error(
-          { err: error },
+          { err: error, alarm: 'snapshot' },
           'the disk has no space for a snapshot: until it has, the log grows',
         )
       } else if (error instanceof StateNotSaved) {
-        log.error({ err: error }, 'no snapshot was taken, so the log keeps the data and grows')
+        log.error(
+          { err: error, alarm: 'snapshot' },
+          'no snapshot was taken, so the log keeps the data and grows',
+        )
       } else throw error
       this.#isRequired = true
       this.#notBefore = now + this.#retryMs

@@ -61,8 +61,10 @@ const own = {
   forked: z.boolean().optional(),
   /** The state of this node has differed from the leader's after the same entries. */
   diverged: z.boolean().optional(),
-  /** The comparison that has set or cleared `diverged` (divergence.ts). Older releases store none. */
+  /** The comparison that has set or cleared `diverged` (divergence.ts). A disk may have the mark without it. */
   comparison: z.object({ index: z.int(), own: z.string(), leader: z.string() }).optional(),
+  /** The hash of the state machine after the last applied entry (replay-check.ts). */
+  results: position.extend({ hash: z.string() }).optional(),
 }
 
 export type Identity = CommonIdentity<typeof own>

@@ -49,7 +49,7 @@ test('leadership is never transferred to a follower whose state differs from the
   await site.settle()
 })
 
-test('a node whose state differs from the leader’s stays unready after a restart, unless an older release detected the mismatch', async () => {
+test('a node whose state differs from the leader’s stays unready after a restart, unless its disk lacks the comparison', async () => {
   const { site, wrong } = await diverged('follower')
   await site.snapshot(wrong)
   await restart(site, wrong)
@@ -58,6 +58,15 @@ test('a node whose state differs from the leader’s stays unready after a resta
   disk.identity = { ...disk.identity, comparison: undefined }
   await restart(site, wrong)
   assert.deepEqual(standingOf(wrong), { ready: true, diverged: true })
+})
+
+test('a diverged node refuses a linearizable read and a backup, and answers a stale read', async () => {
+  const { site, wrong, sound } = await diverged('follower')
+  const refusal = { code: 'NO_EFFECT', final: false, message: /has diverged/ }
+  await assert.rejects(site.call(wrong.library.read(() => 1)), refusal)
+  await assert.rejects(site.call(wrong.library.backup('file')), refusal)
+  assert.equal(await site.call(wrong.library.read(() => 1, { stale: true })), 1)
+  for (const { library } of sound) assert.equal(await site.call(library.read(() => 1)), 1)
 })
 
 test('a node whose state is known to have diverged gives up leadership if elected, and the healthy nodes stay ready', async () => {
@@ -96,5 +105,6 @@ test('a node whose state has diverged from the other replicas fails its readines
   assert.deepEqual(standingOf(wrong), DIVERGED)
   await site.call(leader.library.removeMember(leader.id))
   await restart(site, wrong)
+  assert.equal(await site.call(wrong.library.read(() => 1)), 1)
   assert.deepEqual(standingOf(wrong), { ready: true, diverged: true })
 })

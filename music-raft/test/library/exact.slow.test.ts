@@ -1,0 +1,209 @@
+// What the library acknowledges is stored exactly, or it is refused.
+import assert from 'node:assert/strict'
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { describe, type TestContext, test } from 'node:test'
+import { gzipSync } from 'node:zlib'
+import { writeIdentity } from '../../../common/disk/identity.ts'
+import { eventually } from '../../../test/child.ts'
+import { concurrency } from '../../../test/runner/budget.ts'
+import { defineMachine, type NodeOf, restoreBackup } from '../../library/index.ts'
+import { dataFolder } from '../../shell/storage/data-folder.ts'
+import { readIdentity } from '../../shell/storage/identity.ts'
+import { Cluster } from './cluster.ts'
+
+/** `banned`: the rule that a later version adds. */
+function seatsWithout(banned?: number) {
+  return defineMachine({
+    name: 'seats',
+    initial: (): unknown[] => [],
+    commands: {
+      reserve: (seats, seat: unknown) => seat !== banned && seats.push(seat) > 0,
+      fill: (_seats, _text: string) => undefined,
+      stamp: (seats) => void seats.push(new Date(0)),
+      asSet: (seats) => new Set(seats),
+    },
+    save: (seats) => seats,
+    load: (rows) => rows,
+  })
+}
+const machine = seatsWithout()
+const changed = { machine: seatsWithout(1) }
+type Node = NodeOf<typeof machine>
+
+const seatsOf = (node: Node, stale = false) => node.read((seats) => [...seats], { stale })
+const OTHER_RESULTS =
+  /other results than in the last run.*Start the code of the last run.* delete (.*check-results) and/
+
+/** The node serves nothing. Resolves with the file that its error names. */
+async function stops(node: Node): Promise<string> {
+  const calls = [seatsOf(node, true), seatsOf(node), node.ready(), node.write('reserve', 9)]
+  await Promise.all(calls.map((call) => assert.rejects(call, { code: 'NO_EFFECT' })))
+  const error = await node.stopped.catch((reason: unknown) => reason)
+  return OTHER_RESULTS.exec(String(error))?.[1] ?? assert.fail(String(error))
+}
+
+async function reserved(context: TestContext, size: number) {
+  const cluster = await Cluster.start(context, machine, size)
+  for (const seat of [1, 2]) await cluster.node(1).write('reserve', seat)
+  for (const node of cluster.nodes) await seatsOf(node)
+  return cluster
+}
+
+describe('a replay, a backup and a write', { concurrency }, () => {
+  for (const size of [1, 3]) {
+    test(`library: a node of ${size} whose command was changed stops, until it gets the old code or its new results are accepted`, async (context) => {
+      const cluster = await reserved(context, size)
+      await cluster.node(1).close()
+      for (const _ of [1, 2]) await stops(await cluster.open(1, changed))
+      assert.deepEqual(await seatsOf(await cluster.open(1)), [1, 2])
+      await cluster.node(1).close()
+
+      rmSync(await stops(await cluster.open(1, changed)))
+      for (const _ of [1, 2]) {
+        assert.deepEqual(await seatsOf(await cluster.open(1, changed)), [2])
+        await cluster.node(1).close()
+      }
+      await stops(await cluster.open(1))
+    })
+  }
+
+  test('library: a changed command that gives the same results starts', async (context) => {
+    const cluster = await reserved(context, 1)
+    await cluster.node(1).close()
+    assert.deepEqual(await seatsOf(await cluster.open(1, { machine: seatsWithout(3) })), [1, 2])
+  })
+
+  test('library: the results are checked also after a kill, and not on a disk that lacks them or is marked as diverged', async (context) => {
+    const cluster = await reserved(context, 1)
+    const { dataDir } = cluster.options(1)
+    const folder = await dataFolder(dataDir)
+    const { appliedIndex } = cluster.node(1).status()
+    await eventually(
+      'they are saved',
+      async () => (await readIdentity(folder))?.results?.index === appliedIndex,
+    )
+    const copies = [{}, { results: undefined }, { diverged: true }].map((fields, at) => {
+      cpSync(dataDir, `${dataDir}-${at}`, { recursive: true })
+      return { fields, dataDir: `${dataDir}-${at}` }
+    })
+    await cluster.close()
+    for (const [at, { fields, dataDir }] of copies.entries()) {
+      const copy = await dataFolder(dataDir)
+      await writeIdentity(copy, { ...((await readIdentity(copy)) ?? assert.fail()), ...fields })
+      const node = await cluster.open(1, { ...changed, dataDir })
+      if (at === 0) await stops(node)
+      else assert.deepEqual(await seatsOf(node), [2])
+      await node.close()
+    }
+  })
+
+  test('library: a long replay with other results takes no snapshot, and does not mark the node as diverged', async (context) => {
+    // The first run takes no snapshot, so that one is due in the middle of the replay.
+    const unsaved = {
+      ...machine,
+      save: (seats: unknown[]) => (seats.length > 0 ? assert.fail() : []),
+    }
+    const cluster = await Cluster.start(context, unsaved, 1)
+    await cluster.node(1).write('reserve', 1)
+    for (let at = 0; at < 40; at++) await cluster.node(1).write('fill', 'f'.repeat(900_000))
+    while (cluster.node(1).status().appliedIndex < 1100) await cluster.node(1).write('fill', '')
+    await cluster.close()
+    const slowly = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0.5)
+    const commands = { ...changed.machine.commands, fill: slowly }
+    for (const _ of [1, 2]) {
+      const file = await stops(await cluster.open(1, { machine: { ...machine, commands } }))
+      assert(!readdirSync(dirname(file)).includes('snapshot'))
+    }
+    assert.deepEqual(await seatsOf(await cluster.open(1, { machine })), [1])
+    assert.equal(cluster.node(1).status().diverged, false)
+    await cluster.logs(/took a snapshot/)
+  })
+
+  test('library: a backup replaces only an earlier backup of its cluster', async (context) => {
+    const cluster = await reserved(context, 3)
+    const file = join(cluster.folder, 'nightly.gz')
+    const keeps = async (node: Node, why: RegExp, stale = false) => {
+      const before = readFileSync(file)
+      const message = new RegExp(`${why.source}.*Move that file away`)
+      await assert.rejects(node.backup(file, { stale }), {
+        code: 'NO_EFFECT',
+        final: true,
+        message,
+      })
+      assert.deepEqual(readFileSync(file), before)
+    }
+    for (const stale of [false, true])
+      for (const node of cluster.nodes) await node.backup(file, { stale })
+    await cluster.node(3).close()
+    await cluster.node(1).write('reserve', 3)
+    await cluster.node(1).backup(file)
+    await cluster.close()
+    await keeps(await cluster.open(3), /a later state/, true)
+
+    const empty = await Cluster.plan(context, machine, 1)
+    const node = await empty.open(1)
+    await node.backup(`${file}.first`) // before the node is ready
+    await node.backup(`${file}.first`)
+    for (const stale of [false, true]) await keeps(node, /another cluster/, stale)
+    const restored = await Cluster.plan(context, machine, 1)
+    await restoreBackup(file, restored.options(1))
+    assert.deepEqual(await seatsOf(await restored.open(1)), [1, 2, 3])
+
+    const unnamed = gzipSync(
+      '{"format":1,"machine":"seats","hash":0,"commands":[],"sessions":[]}\n',
+    )
+    for (const content of ['', 'notes', gzipSync('x'.repeat(3_000_000)), unnamed]) {
+      writeFileSync(file, content)
+      await keeps(
+        node,
+        content === unnamed ? /does not name its cluster/ : /cannot be read as a backup/,
+      )
+    }
+    mkdirSync(`${file}.folder`)
+    await assert.rejects(node.backup(`${file}.folder`), /is no backup/)
+    assert.deepEqual(
+      readdirSync(cluster.folder).filter((name) => name.endsWith('.tmp')),
+      [],
+    )
+  })
+
+  test('library: a write that would lose data is refused, and has no effect', async (context) => {
+    const node = (await reserved(context, 1)).node(1)
+    const refusal = (message: RegExp) => ({ code: 'NO_EFFECT', final: true, message })
+    await assert.rejects(
+      node.write('reserve', { tags: new Set() }),
+      refusal(/input\.tags is a Set/),
+    )
+    await assert.rejects(
+      Reflect.apply(node.write, node, ['reserve', 3, 4]),
+      refusal(/second input/),
+    )
+    await node.write('reserve', { at: new Date(0), gone: undefined })
+    assert.deepEqual(await seatsOf(node), [1, 2, { at: '1970-01-01T00:00:00.000Z' }])
+  })
+})
+
+test('library: without log, a changed result, a divergence and a failed snapshot each give one warning of the process', async (context) => {
+  const told: string[] = []
+  context.mock.method(process, 'emitWarning', (text: string) => told.push(text))
+  const cluster = await Cluster.plan(context, machine, 3)
+  await cluster.openAll(() => ({ log: undefined }))
+  const { id } = (await cluster.leader()).status()
+  await cluster.node(id).close()
+  await (await cluster.open(id, { ...changed, log: undefined })).ready()
+  assert.deepEqual(told, [], 'elections and restarts are no trouble')
+
+  const leader = await cluster.leader()
+  for (const _ of [1, 2]) await leader.write('asSet')
+  await leader.write('reserve', 1)
+  while (leader.status().appliedIndex < 1100) await leader.write('fill', '')
+  await leader.write('stamp')
+  for (let at = 0; at < 40; at++) await leader.write('fill', 'f'.repeat(900_000))
+  const count = (pattern: RegExp) => told.filter((text) => pattern.test(text)).length
+  await eventually('each node has tried a snapshot', () => count(/no snapshot.* is a Date/) === 3)
+  assert.deepEqual(
+    [count(/result of "asSet" loses data/), count(/DIVERGED/), told.length],
+    [1, 1, 5],
+  )
+})
