@@ -1,7 +1,7 @@
 // What the library acknowledges is stored exactly, or it is refused.
 import assert from 'node:assert/strict'
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { gzipSync } from 'node:zlib'
 import { writeIdentity } from '../../../common/disk/identity.ts'
@@ -109,11 +109,15 @@ describe('a replay, a backup and a write', { concurrency }, () => {
     for (let at = 0; at < 40; at++) await cluster.node(1).write('fill', 'f'.repeat(900_000))
     while (cluster.node(1).status().appliedIndex < 1100) await cluster.node(1).write('fill', '')
     await cluster.close()
-    const slowly = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0.5)
+    // Snapshots begin at a tick, so the replay lasts for some of them.
+    const slowly = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3)
     const commands = { ...changed.machine.commands, fill: slowly }
     for (const _ of [1, 2]) {
-      const file = await stops(await cluster.open(1, { machine: { ...machine, commands } }))
-      assert(!readdirSync(dirname(file)).includes('snapshot'))
+      const save = context.mock.fn(machine.save)
+      const node = await cluster.open(1, { machine: { ...machine, commands, save } })
+      save.mock.resetCalls() // of the initial state
+      await stops(node)
+      assert.equal(save.mock.callCount(), 0)
     }
     assert.deepEqual(await seatsOf(await cluster.open(1, { machine })), [1])
     assert.equal(cluster.node(1).status().diverged, false)
