@@ -14,7 +14,7 @@ import type { ConfigurationTracker } from './membership/configuration-tracker.ts
 import type { Transport } from './peers/network.ts'
 import type { Platform } from './platform.ts'
 import { type Recording, recordedCore } from './recording/recorded-core.ts'
-import type { NodeSettings } from './settings.ts'
+import { electionTimeoutMs, type NodeSettings } from './settings.ts'
 import type { StateMachine } from './state-machine.ts'
 import { Compactor, growthFor } from './storage/compaction.ts'
 import { type Disk, restartStateOf } from './storage/disk.ts'
@@ -90,7 +90,12 @@ export class Startup<Outcome> {
     // A node that joins may have been a member with this id before. It may not vote until it has caught up.
     const lostDisk = joins || clusterId !== ''
     if (clusterId !== '') member.membership.join(clusterId)
-    if (!lostDisk) disk.found.hardState = await disk.storage.bootstrap(id, term)
+    if (!lostDisk) {
+      // A leader that has lost its majority to empty disks steps down within this time.
+      const until = clock.now() + 2 * electionTimeoutMs(settings)
+      member.membership.isJustFounded = () => clock.now() < until
+      disk.found.hardState = await disk.storage.bootstrap(id, term)
+    }
     // Also after a crash it must know its cluster, or a node that awaits it would never add it (auto-join.ts).
     identity.update({ hasBegun: true, initialConfiguration, lostDisk, cluster: clusterId })
     const options = { clock, fileSystem: platform.disk.fileSystem, signal }

@@ -30,6 +30,7 @@ export class KnownMembers implements ClusterMembership {
    * Another node has a newer configuration without this one, and there was no contact with a leader since (removal-check.ts).
    */
   isReportedRemoved = false
+  isJustFounded: () => boolean = () => false
   /** See second-cluster-guard.ts. */
   noteCaller: (caller: Caller) => void = () => undefined
   /** The newest version of the log that each member knows, as its last message said. */

@@ -27,3 +27,33 @@ test('a message from another cluster or application is rejected, and does not ch
   check('c1', 2)
   assert.deepEqual([...versions], [[2, 9]])
 })
+
+test('a node without a cluster hears a stranger only if that leads, and not just after it has found its cluster to be new', () => {
+  const hears = (from: number, fromLeader: boolean, isJustFounded: boolean) => {
+    const nothing = () => undefined
+    const membership = {
+      id: 1,
+      ...listNode,
+      clusterId: () => '',
+      isMember: (id: number) => id === 2,
+      isJustFounded: () => isJustFounded,
+      adoptCluster: nothing,
+      noteLogVersion: nothing,
+      noteCommonLogVersion: nothing,
+    }
+    const envelope = {
+      clusterId: 'c1',
+      from,
+      to: 1,
+      sequence: 1,
+      logVersion: 1,
+      commonLogVersion: 1,
+    }
+    checkMembership(membership, { ...envelope, machine: listNode.machine }, fromLeader)
+  }
+  assert.throws(() => hears(6, false, false), { code: 'WRONG_CLUSTER' })
+  assert.throws(() => hears(6, true, true), { code: 'WRONG_CLUSTER' })
+  hears(6, true, false)
+  hears(2, true, true)
+  hears(2, false, true)
+})

@@ -49,7 +49,7 @@ async function serveNode(t: TestContext, other: Other) {
     ...listNode,
     id,
     clusterId: () => clusterId,
-    isMember: () => false,
+    isMember: () => clusterId === '',
     adoptCluster: (id: string) => adopted.push(id),
     noteLogVersion: () => undefined,
     noteCommonLogVersion: () => undefined,
