@@ -9,9 +9,9 @@ test('gateway: requests of guests (unprivileged LAN clients) are forwarded witho
   const query = new URLSearchParams('node=grpc-node1&requests=true')
   const headers = { authorization: 'secret', 'x-admin-token': 'secret', cookie: 'secret' }
   for (const half of ['music', 'pictures'] as const) {
-    for (const { method, path } of GUEST_LIST[half]) {
+    for (const { method, path, instead = path } of GUEST_LIST[half]) {
       const { passed } = lookUp(half, { method, path, query, headers }) ?? assert.fail(path)
-      assert.equal(passed.path, path)
+      assert.equal(passed.path, instead)
       assert.doesNotMatch(JSON.stringify(passed.headers), /secret/)
     }
   }
@@ -31,7 +31,7 @@ test('gateway: the allowlist of guest routes cannot be bypassed by respelling a 
   }
   assert.equal(
     find('GET', '/picture/..%2fbackup%3F$&')?.passed.path,
-    '/picture/..%2Fbackup%3F%24%26',
+    '/preview/..%2Fbackup%3F%24%26',
   )
   assert.throws(() => find('GET', '/picture/%ff'), { code: 'INVALID_NAME' })
   assert.equal(

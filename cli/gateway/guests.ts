@@ -1,5 +1,6 @@
 // The listener of the room. All its callers are guests, whatever they send and wherever they come from.
 import type { AdmissionQueue } from '../../common/admission-queue.ts'
+import { refuseBody } from '../../common/http/body.ts'
 import { send } from '../../common/http/response.ts'
 import { fieldsOf, parsed } from '../../common/web/model/json.ts'
 import { type GuestLimits, guestOf } from './guest-limits.ts'
@@ -38,6 +39,7 @@ export function guestRights(halves: Halves, limits: GuestLimits): Rights {
           return addSongs(half, exchange, passed, limits)
         case 'like':
           await permit(limits.likes)
+          await refuseBody(exchange.request)
           return void (await half.change(exchange, passed, Buffer.alloc(0)))
         case 'upload':
           await permit(limits.uploads)

@@ -1,11 +1,11 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
 import { pipeline } from 'node:stream/promises'
 import { serveEvents } from '../../common/event-stream/sse.ts'
+import { type BodyLimits, readBytes, refuseBody } from '../../common/http/body.ts'
 import { type Pages, pages } from '../../common/http/pages.ts'
 import { send } from '../../common/http/response.ts'
 import { fieldsOf, parsed } from '../../common/web/model/json.ts'
 import { RAFT_RETAINED_KINDS } from '../../music-raft/server/event-stream/types.ts'
-import { type BodyLimits, readBytes } from '../../music-raft/server/http/json-body.ts'
 import { call, open } from './forward.ts'
 import { Pool } from './pool.ts'
 import { responseOf } from './refusal.ts'
@@ -105,6 +105,7 @@ export class Half {
 
   /** Passes a GET or HEAD on, and its answer back while it arrives. */
   async read({ request, response, signal }: Exchange, passed: Passed): Promise<void> {
+    await refuseBody(request)
     const method = request.method ?? 'GET'
     const { 'content-length': _, ...headers } = passed.headers
     const outgoing = { ...passed, headers, method, isRepeatable: true, idleMs: TRANSFER_IDLE_MS }

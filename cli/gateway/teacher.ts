@@ -2,6 +2,7 @@
 import { CodedError, messageOf } from '../../common/errors.ts'
 import { PAUSE_MS } from '../../common/faults/fault-injector.ts'
 import { tokenAuthenticator } from '../../common/http/api-token.ts'
+import { refuseBody } from '../../common/http/body.ts'
 import { refuseMisspelled } from '../../common/http/misspelled.ts'
 import { send } from '../../common/http/response.ts'
 import { type Exchange, endToEnd, type Half, type Passed } from './half.ts'
@@ -81,6 +82,7 @@ async function command(half: Half, exchange: Exchange, id: string, word: string)
     return void (await half.change(exchange, unchanged(exchange), undefined, pool))
   }
   refuseMisspelled(exchange.query.keys(), 'from')
+  await refuseBody(exchange.request)
   try {
     if (word === 'pause') await pauseBriefly(target)
     else if (word === 'kill') await target.kill()

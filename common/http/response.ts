@@ -45,7 +45,7 @@ export function refuseMethod(response: ServerResponse, allowed: string): never {
   throw new CodedError('METHOD_NOT_ALLOWED')
 }
 
-function hasBody({ headers }: IncomingMessage): boolean {
+export function hasBody({ headers }: IncomingMessage): boolean {
   return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0
 }
 

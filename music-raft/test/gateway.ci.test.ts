@@ -96,8 +96,8 @@ test('when a node hangs, the gateway retries reads on another node, does not ret
       folder,
       await configuration(folder, port, [answering, paused], [pausedGrpc]),
     )
-    const call = (name: string) =>
-      fetch(`http://127.0.0.1:${port}/api/queue/${name}`, { method: 'POST', body: '{}' })
+    const call = (name: string, headers = {}) =>
+      fetch(`http://127.0.0.1:${port}/api/queue/${name}`, { method: 'POST', body: '{}', headers })
     await eventually('the gateway answers', (see) =>
       call('GetQueue').then(
         ({ ok }) => ok,
@@ -115,7 +115,14 @@ test('when a node hangs, the gateway retries reads on another node, does not ret
 
     await setTimeout(2100) // nginx counts the second after a failure in whole seconds
     const unavailable = grpcRead(folder)
-    const writes = await Promise.all(Array.from({ length: 8 }, () => call('AddTrack')))
+    const ids = (at: number) => (at < 4 ? {} : { 'x-client-id': 'c', 'x-request-id': '1' })
+    const writes = await Promise.all(
+      Array.from({ length: 8 }, (_, at) => call('AddTrack', ids(at))),
+    )
+    for (const [at, answer] of writes.entries()) {
+      if (!answer.ok)
+        assert.equal(Object(await answer.json()).retryable, at >= 4, 'only with both ids')
+    }
     assert.deepEqual(new Set(writes.map(({ status }) => status)), new Set([200, 504]))
     assert.equal(asked.filter((each) => each.endsWith('AddTrack')).length, 8, 'each was sent once')
     assert.equal(await unavailable, '14', 'a gRPC read is refused soon, so that it is repeated')

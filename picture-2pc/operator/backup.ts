@@ -51,6 +51,9 @@ function* omissionsOf({ trailers }: IncomingMessage): Generator<Omission> {
     const more = pictureCount - pictures.length
     const names = pictures.map((name) => JSON.stringify(name)).join(', ')
     const all = more === 0 ? names : `${names} and ${more} more`
-    yield { cause: 'damaged', what: `${all}, of which no sound copy was found` }
+    yield {
+      cause: 'damaged',
+      what: `${all}, of which no sound copy was found, or different pictures on different nodes (doctor --verify says which)`,
+    }
   }
 }

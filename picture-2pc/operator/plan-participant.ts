@@ -39,7 +39,7 @@ export function planParticipant(
   if ((from ?? own.name) === own.name && own.defect === null) return planMending(cluster, own)
   const source = from === null ? bestSource(cluster, own) : namedSource(cluster, own, from)
   if (source !== null && 'kind' in source) return source
-  return withRoom(own, roomFor(own, source), planCopy(cluster, own, source))
+  return withRoom(own, roomFor(own, source), planCopy(cluster, own, source, from !== null))
 }
 
 /** Whether a repair of `own`, which runs where its disk is, can read from `other`. */
@@ -94,11 +94,12 @@ function namedSource(
   return refuse(text, [{ do: 'repair', node: own.name }])
 }
 
-/** Gives `own` the content of `source`. */
+/** Gives `own` the content of `source`. `isChosen`: the operator has named it. */
 export function planCopy(
   cluster: Assessment,
   own: AssessedParticipant,
   source: Source | null,
+  isChosen = false,
 ): Repair & { readonly work: Copy } {
   const { name, defect, content } = own
   const isOwn = source === null || source === own
@@ -140,7 +141,37 @@ export function planCopy(
       `Another disk may have been mounted under ${each.name}, and may hold more. Only doctor beside that node can read it.`,
     )
   }
+  // What only a stale disk has may also have been deleted since. That counts only where the operator has chosen the copy.
+  const onlyHere =
+    isOwn || !(isChosen || hasMissedNoDelete) ? [] : givenUp(cluster, own, source, keepsOwnPictures)
+  if (onlyHere.length > 0) {
+    losses.push(
+      `${name} gives up ${count(onlyHere.length, 'picture')} that no other participant has: ${some(onlyHere)}.`,
+    )
+  }
   return { ...repair(own, work, actions, losses), work }
+}
+
+/** The names of the pictures that only `own` has, and that it will not have after the copy. */
+function givenUp(
+  { sources }: Assessment,
+  own: AssessedParticipant,
+  source: Source,
+  keepsOwnPictures: boolean,
+): readonly string[] {
+  const others = sources
+    .filter((each) => each !== own)
+    .map(({ content }) => new Map(content.state.pictures))
+  const copied = new Map(source.content.state.pictures)
+  const inDoubt = new Set(
+    [own, source].flatMap(
+      ({ content }) => content?.state.prepared.map(({ filename }) => filename) ?? [],
+    ),
+  )
+  return (own.content?.state.pictures ?? [])
+    .filter(([name, { sha256 }]) => !others.some((list) => list.get(name)?.sha256 === sha256))
+    .map(([name]) => name)
+    .filter((name) => !inDoubt.has(name) && (!keepsOwnPictures || copied.has(name)))
 }
 
 function* lossesOf(

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
-import { extract } from 'tar-stream'
+import { extract, type Headers } from 'tar-stream'
 import * as z from 'zod'
 import { messageOf } from '../../common/errors.ts'
 import { escapeControls } from '../../common/escape-controls.ts'
@@ -72,6 +72,7 @@ export async function readBackup(
   for await (const entry of explained(tar)) {
     const { header, offset } = entry as typeof entry & { readonly offset: number }
     const { name, size = 0 } = header
+    if (offset > end + extendedBytes(header)) throw joined()
     end = offset + BLOCK_BYTES + Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES
     if (name.startsWith(REQUESTS)) {
       if (size > MAX_REQUESTS_BYTES || requests.length > MAX_REQUESTS) throw damagedAt(name)
@@ -85,10 +86,28 @@ export async function readBackup(
   }
   // Without gzip around it, nothing else shows that a tar file was cut off between two entries.
   const hasEnd = total >= end + END_BYTES && tail.every((byte) => byte === 0)
-  if (!hasEnd || (end === 0 && total > END_BYTES)) {
-    throw new Refusal('The backup is damaged or cut off (its end is missing).')
-  }
+  if (!hasEnd) throw new Refusal('The backup is damaged or cut off (its end is missing).')
+  if (total > end + END_BYTES) throw joined()
   return { id: id.digest('base64url').slice(0, 12), pictures, requests }
+}
+
+/**
+ * The room for the extended header of an entry, too much by at most one block. The reader of tar files skips empty
+ * blocks, so only a gap before an entry shows that a file had ended there.
+ */
+function extendedBytes({ pax }: Headers & { readonly pax?: object | null }): number {
+  const bytes = Buffer.byteLength(
+    Object.entries(pax ?? {})
+      .map(([key, value]) => `1000 ${key}=${value}\n`)
+      .join(''),
+  )
+  return BLOCK_BYTES + Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES
+}
+
+function joined(): Refusal {
+  return new Refusal(
+    'The backup is damaged: more follows its end, as when two were joined with ">>".',
+  )
 }
 
 /** "51 pictures and 3 remembered requests". */

@@ -1,4 +1,4 @@
-import { hasSpaceFor, type Refusal, type Space } from './messages.ts'
+import { hasSpaceFor, type Operation, type Refusal, type Space } from './messages.ts'
 import type { LocalOperation, ParticipantOutput } from './participant-io.ts'
 import type { ParticipantState } from './participant-state.ts'
 import type { PictureRecord } from './pictures.ts'
@@ -24,12 +24,13 @@ export function localOperation(
       kind === 'upload' ? [{ kind: 'discard', blob: input.picture.blob } as const] : []
     return { record: null, outputs: [...discard, { kind: 'refuse', callId, reason }] }
   }
-  const { likes, replaces } = pictures.report({ filename, operation: input })
+  const operation: Operation = kind === 'upload' ? { kind, ...input.picture } : { kind }
+  const { likes, replaces } = pictures.report({ filename, operation })
   const replaced = replaces && { replaced: replaces }
   return {
     record:
       kind === 'upload'
-        ? { type: kind, filename, picture: input.picture }
+        ? { type: kind, filename, picture: { ...input.picture, likes } }
         : { type: kind, filename },
     outputs: [
       { kind: 'done', callId, success: true, likes: kind === 'delete' ? 0 : likes, ...replaced },

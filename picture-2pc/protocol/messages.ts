@@ -48,6 +48,11 @@ export type Action =
       readonly uploadTime: number
       /** Vote no if there is a picture of this name. */
       readonly onlyNew?: true
+      /**
+       * The picture gets this many likes, or keeps its own if it has these bytes and more likes. Missing: some participant
+       * would begin at 0, so all do.
+       */
+      readonly likes?: number
     }
 
 interface Definition {
@@ -81,7 +86,7 @@ export function isSameOperation(a: Operation, b: Operation): boolean {
   return a.kind === b.kind && parametersOf(a) === parametersOf(b)
 }
 
-const UPLOAD_FIELDS: readonly string[] = ['size', 'sha256', 'uploadTime', 'onlyNew']
+const UPLOAD_FIELDS: readonly string[] = ['size', 'sha256', 'uploadTime', 'onlyNew', 'likes']
 
 /**
  * The fields of an operation as text, besides its kind, its conditions and the uploaded file. '': it has no others.
@@ -188,6 +193,17 @@ export type Refusal =
   | 'TRANSACTION_FINISHED'
   | 'UNKNOWN_COORDINATOR'
   | 'UNKNOWN_TRANSACTION'
+  | 'UPGRADE_UNFINISHED'
+
+/**
+ * The `likes` of an upload, from what each participant has answered to Stage. If they agree, each keeps what it has at the
+ * vote, under the lock. Otherwise all get the highest count.
+ */
+export function likesOfUpload(told: readonly (number | undefined)[]): { readonly likes?: number } {
+  const counts = told.filter((count) => count !== undefined)
+  if (counts.length < told.length) return {}
+  return { likes: new Set(counts).size > 1 ? Math.max(...counts) : 0 }
+}
 
 /** What a yes tells about the picture. */
 export interface VoteReport {

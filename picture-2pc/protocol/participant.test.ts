@@ -443,9 +443,12 @@ describe('participant: non-transactional operations', () => {
       { kind: 'done', callId: 9, success: true, likes: 5 },
     ])
     assert.deepEqual(node.step({ kind: 'upload', ...plain, picture: next }, 0), [
-      { kind: 'force', record: { type: 'upload', filename: 'a.png', picture: next } },
+      {
+        kind: 'force',
+        record: { type: 'upload', filename: 'a.png', picture: { ...next, likes: 5 } },
+      },
       { kind: 'discard', blob: 'old' },
-      { kind: 'done', callId: 9, success: true, likes: 0, replaced: true },
+      { kind: 'done', callId: 9, success: true, likes: 5, replaced: true },
     ])
     assert.deepEqual(node.step({ kind: 'upload', ...plain, picture: other, onlyNew: true }, 0), [
       { kind: 'discard', blob: 'other' },

@@ -11,6 +11,8 @@ export interface Staged {
   readonly blob: string
   readonly size: number
   readonly sha256: string
+  /** The likes that this node has told the coordinator for these bytes. */
+  readonly likes?: number
 }
 
 /** A change that was promised. */

@@ -8,7 +8,7 @@ export const MAX_NAMED_PICTURES = 10
 const omissions = z.object({
   /** The participants that did not answer, or whose disks are old or foreign. */
   nodes: z.array(z.string()),
-  /** The first of the pictures of which no participant that was read has a sound copy. */
+  /** The first of the pictures of which no participant that was read has a sound copy, or whose copies differ. */
   pictures: z.array(z.string()),
   pictureCount: z.int().min(0),
 })

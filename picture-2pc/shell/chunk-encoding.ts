@@ -40,6 +40,24 @@ function withShortcut(usual: Serialize, encode: (data: Buffer) => Buffer | undef
   }
 }
 
+/**
+ * Of two parts of a `oneof` in one message, a decoder keeps only the last. Such a chunk gets no `part`, so that it is
+ * refused. `fields` are the numbers of the parts.
+ */
+function withOnePart<C extends object>(usual: (bytes: Buffer) => C, fields: readonly number[]) {
+  return (bytes: Buffer): C => {
+    const chunk = usual(bytes)
+    const reader = protobuf.Reader.create(bytes)
+    let parts = 0
+    while (reader.pos < reader.len) {
+      const tag = reader.uint32()
+      if (fields.includes(tag >>> 3)) parts += 1
+      reader.skipType(tag & 7)
+    }
+    return parts > 1 ? { ...chunk, part: undefined } : chunk
+  }
+}
+
 const { definition } = pictureService
 const { Stage, UploadStream, DownloadStream } = definition
 const joined = (data: Buffer) => encoded.get(data)
@@ -49,10 +67,15 @@ export const transferService = {
   ...pictureService,
   definition: {
     ...definition,
-    Stage: { ...Stage, requestSerialize: withShortcut(Stage.requestSerialize, joined) },
+    Stage: {
+      ...Stage,
+      requestSerialize: withShortcut(Stage.requestSerialize, joined),
+      requestDeserialize: withOnePart(Stage.requestDeserialize, [1, 2, 3]),
+    },
     UploadStream: {
       ...UploadStream,
       requestSerialize: withShortcut(UploadStream.requestSerialize, joined),
+      requestDeserialize: withOnePart(UploadStream.requestDeserialize, [1, 2, 3, 5]),
     },
     DownloadStream: {
       ...DownloadStream,

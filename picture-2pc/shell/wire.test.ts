@@ -69,7 +69,11 @@ const upload = {
 const operations: { [K in Operation['kind']]: fc.Arbitrary<Operation & { kind: K }> } = {
   delete: fc.constant({ kind: 'delete' }),
   like: fc.constant({ kind: 'like' }),
-  upload: fc.oneof(record(upload), record({ ...upload, onlyNew: fc.constant(true as const) })),
+  upload: fc.oneof(
+    record(upload),
+    record({ ...upload, likes: fc.nat() }),
+    record({ ...upload, onlyNew: fc.constant(true as const) }),
+  ),
 }
 const ifMatch = fc.oneof(fc.constant('*' as const), fc.array(upload.sha256, { maxLength: 64 }))
 const conditional = fc

@@ -76,8 +76,9 @@ function encodeFields(operation: Operation): VoteArgs {
     case 'like':
       return {}
     case 'upload': {
-      const { size, sha256, uploadTime } = operation
-      return { staged: { size, sha256: Buffer.from(sha256, 'hex'), uploadTime } }
+      const { size, sha256, uploadTime, likes } = operation
+      const staged = { size, sha256: Buffer.from(sha256, 'hex'), uploadTime }
+      return { staged: likes === undefined ? staged : { ...staged, likes } }
     }
     default:
       return operation satisfies never
@@ -148,12 +149,14 @@ function decodeChange({ operation, staged }: VoteArgs__Output): Operation {
     case 'UPLOAD_NEW': {
       if (staged === null || staged === undefined) return invalid('staged is missing in an upload')
       if (staged.sha256.byteLength !== 32) return invalid('staged.sha256 must have 32 bytes')
+      const { likes } = staged
       return {
         kind: 'upload',
         size: whole('staged.size', staged.size),
         sha256: staged.sha256.toString('hex'),
         uploadTime: whole('staged.upload_time', staged.uploadTime),
         ...(operation === 'UPLOAD_NEW' ? { onlyNew: true } : {}),
+        ...(likes !== undefined && { likes: whole('staged.likes', likes) }),
       }
     }
     default:

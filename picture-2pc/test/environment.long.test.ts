@@ -159,7 +159,11 @@ test('a 2PC node fails to start if its port is in use, and names the port', asyn
     run(COORDINATOR, { ...(await coordinatorEnv()), PORT: port }),
     run(COORDINATOR, { ...(await coordinatorEnv()), GRPC_PORT: port }),
     run(PARTICIPANT, { ...(await participantEnv()), PORT: port }),
-    run(PARTICIPANT, { ...(await participantEnv()), HOST: 'no-such-host.invalid' }),
+    run(PARTICIPANT, {
+      ...(await participantEnv()),
+      HOST: 'no-such-host.invalid',
+      LOCAL_PORTS: 'true',
+    }),
   ])
   taken.close()
   const [elsewhere, ...inUse] = results.reverse()

@@ -188,9 +188,21 @@ const ranged = (range: string) => `${MULTIPART}\r\ncontent-range: ${range}`
 const stored = async (name: string) =>
   (await fetch(`${cluster.url}/download/${name}?node=grpc-node2`)).text()
 
-test('HTTP upload: a Content-Range that names a part gets 400, and the old picture stays', async () => {
+test('HTTP upload: a Content-Range that does not name the whole file gets 400, and the old picture stays', async () => {
   const parts = ['bytes 1000-7523/7524', 'bytes 1-5/6', 'bytes 0-4/6', 'bytes 1-5/*']
-  for (const range of [...parts, 'Bytes=0-4/6', 'bytes 1-5', '0-4/6']) {
+  for (const range of [
+    ...parts,
+    'Bytes=0-4/6',
+    'bytes 1-5',
+    '0-4/6',
+    'bytes 0-4/*',
+    'bytes 0-4',
+    'bytes 0-5/5',
+    'bytes 0-5/6',
+    'bytes 0-3/4',
+    'bytes */5',
+    'nonsense',
+  ]) {
     for (const query of QUERIES) {
       const answer = await post(multipart([file('kept.png')]), { query, type: ranged(range) })
       assert.deepEqual([answer.status, answer.code], [400, 'INVALID_ARGUMENT'], range)
@@ -200,9 +212,8 @@ test('HTTP upload: a Content-Range that names a part gets 400, and the old pictu
   await assertUnharmed()
 })
 
-test('HTTP upload: any other Content-Range is ignored', async () => {
-  const wholes = ['bytes 0-999/1000', 'bytes 0-1000/1000', 'bytes 0-999/*', 'bytes 0-999']
-  for (const range of [...wholes, 'bytes */1000', 'items 1-2/9', 'nonsense', '']) {
+test('HTTP upload: a Content-Range that names the whole file is accepted', async () => {
+  for (const range of ['bytes 0-999/1000', 'Bytes=0-999/1000', '0-999/1000', '']) {
     for (const query of QUERIES) {
       const bytes = (range + query).padEnd(1000)
       const answer = await post(multipart([file('all.png', bytes)]), { query, type: ranged(range) })

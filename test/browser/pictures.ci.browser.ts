@@ -109,7 +109,7 @@ test('the page asks for confirmation before replacing a picture, and says so if 
   await pictures.tab.assertSound()
 })
 
-test('a picture that one node has with the same bytes can be replaced on all nodes, which resets its likes', async () => {
+test('a picture that one node has with the same bytes can be stored on all nodes, and keeps its likes', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   const { page } = pictures
   pictures.tab.expect(/status of 412/)
@@ -117,7 +117,7 @@ test('a picture that one node has with the same bytes can be replaced on all nod
   const replace = async () => {
     await pictures.upload('twice.png')
     await request.getByText('Already there, with the same bytes').waitFor()
-    const button = request.getByRole('button', { name: 'Replace it, reset likes' })
+    const button = request.getByRole('button', { name: 'Store it again' })
     const fits = await button.evaluate((each) => {
       const [own, row] = [each, each.parentElement].map((box) => box.getBoundingClientRect())
       return own.right <= row.right && each.scrollWidth <= each.clientWidth
@@ -137,7 +137,7 @@ test('a picture that one node has with the same bytes can be replaced on all nod
   await fetch(`${cluster.url}/like/twice.png`, { method: 'POST' })
   assert.equal(await likes(), 1)
   await replace()
-  assert.equal(await likes(), 0)
+  assert.equal(await likes(), 1)
   await cluster.deleteEverywhere('twice.png')
   await pictures.tab.assertSound()
 })

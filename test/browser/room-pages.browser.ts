@@ -66,7 +66,7 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     await page.getByRole('button', { name: 'All 2' }).waitFor()
     await renamed.getByRole('button', { name: 'liked 0 times' }).tap()
     await renamed.getByRole('button', { name: 'liked 1 times' }).waitFor()
-    await page.getByText(/can download the originals .* where they were taken/).waitFor()
+    await page.getByText(/Only the host gets the original files/).waitFor()
     assert.match(`${await page.getByTestId('file-input').getAttribute('accept')}`, /^image\/jpeg,/)
     assert.deepEqual(await page.getByRole('tab').allTextContents(), ['Gallery', 'Protocol'])
     await page.getByRole('tab', { name: 'Protocol' }).click()

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
+import { createHash } from 'node:crypto'
 import { after, before, describe, test } from 'node:test'
 import { request } from 'undici'
+import { NEEDS_SHARP, photo } from '../../picture-2pc/test/photos.ts'
 import { needsNamespaces } from './machine.ts'
 import { type Caller, GUESTS, LAPTOP, Room, TEACHER } from './room.ts'
 import { allPaths } from './routes.ts'
@@ -62,17 +64,60 @@ describe('classroom mode, where guests use a teacher’s clusters without a pass
   })
 
   test('a guest’s upload always goes through 2PC, and cannot overwrite an existing picture', async () => {
-    const etag = (await guest.ask('/pictures/download/a.png')).headers.get('etag') ?? ''
+    const etag =
+      (await guest.ask('/pictures/download/a.png', { method: 'HEAD' })).headers.get('etag') ?? ''
+    assert.equal(etag, `"${createHash('sha256').update('first').digest('base64url')}"`)
     for (const query of ['', '?node=grpc-node1']) {
       const { status } = await guest.upload('a.png', Buffer.from('second'), query, {
         'if-match': etag,
       })
       assert.equal(status, 412)
     }
-    assert.equal((await guest.ask('/pictures/download/a.png')).body, 'first')
+    assert.equal((await room.teacher.ask('/pictures/download/a.png')).body, 'first')
     const key = { 'idempotency-key': 'key-of-the-teacher' }
     const { body } = await guest.upload('b.png', Buffer.from('b'), '?node=grpc-node1', key)
     assert.deepEqual(body.details, ['ACK', 'ACK', 'ACK'])
+  })
+
+  test('no route gives a guest what a file holds besides its pixels', NEEDS_SHARP, async () => {
+    const secret = Buffer.from('where it was taken')
+    const jpeg = await photo({ width: 800, height: 600 })
+    const comment = Buffer.from([0xff, 0xfe, 0, secret.length + 2])
+    const whole = Buffer.concat([jpeg.subarray(0, 2), comment, secret, jpeg.subarray(2)])
+    // The decoder fails on the second, and the third is no picture.
+    for (const [name, bytes] of Object.entries({ whole, cut: whole.subarray(0, 9000), secret })) {
+      await room.teacher.upload(name, bytes)
+      assert.match((await room.teacher.ask(`/pictures/download/${name}`)).body, /where it was/)
+      for (const route of ['picture', 'download', 'thumbnail']) {
+        for (const headers of [{}, { range: 'bytes=0-99' }]) {
+          const answer = await guest.ask(`/pictures/${route}/${name}?node=grpc-node1`, { headers })
+          assert.doesNotMatch(JSON.stringify(answer.body), /where it was/, `${route} ${name}`)
+          assert.equal(answer.headers.get('content-type') === 'image/webp', name === 'whole')
+        }
+      }
+    }
+    const { headers } = await guest.ask('/pictures/download/whole')
+    assert.match(`${headers.get('content-disposition')}`, /^attachment; filename="?whole\.webp/)
+  })
+
+  test('the gateway drops neither a body nor the other cluster’s header for retries', async () => {
+    const post = async (caller: Caller, path: string, init: object) =>
+      (await caller.ask(path, { method: 'POST', ...init })).status
+    for (const caller of [guest, room.teacher]) {
+      assert.equal(await post(caller, '/pictures/like/a.png', { body: 'node=grpc-node1' }), 400)
+      assert.equal(
+        await post(caller, '/pictures/like/a.png', { headers: { 'x-client-id': 'c' } }),
+        400,
+      )
+      assert.equal(await post(caller, '/pictures/like/a.png', { body: '{}' }), 200)
+      const vote = await caller.call(
+        'queue/VoteTrack',
+        { id: 'a', up: true },
+        { 'idempotency-key': 'k' },
+      )
+      assert.equal(vote.status, 400)
+    }
+    assert.equal(await post(room.teacher, '/nodes/1/kill', { body: 'node=2' }), 400)
   })
 
   test('a part of a picture is refused through the gateway, and the whole is stored', async () => {
@@ -124,7 +169,8 @@ describe('classroom mode, where guests use a teacher’s clusters without a pass
       [guest, GUESTS],
       [room.teacher, TEACHER],
     ] as const) {
-      const status = (path: string, dest: string) => statusOf(caller, url + path, 'GET', from(dest))
+      const status = (path: string, dest: string) =>
+        statusOf(caller, url + path, 'HEAD', from(dest))
       assert.equal(await status('/pictures/download/a.png', 'document'), 200)
       assert.equal(await status('/pictures/download/a.png', 'image'), 403)
       for (const path of ['/backup', '/pictures/backup'])

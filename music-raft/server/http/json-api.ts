@@ -2,6 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import { Metadata } from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import { CodedError, toCodedError } from '../../../common/errors.ts'
+import type { BodyLimits } from '../../../common/http/body.ts'
 import type { HttpResponse } from '../../../common/http/response.ts'
 import { checkSameOrigin } from '../../../common/http/same-origin.ts'
 import type { Logger } from '../../../common/process/logger.ts'
@@ -11,7 +12,7 @@ import type { BoundService, CallContext } from '../../../common/rpc/server.ts'
 import { NoMember } from '../../shell/membership/removal-check.ts'
 import { MAX_LISTED } from './about.ts'
 import { failure } from './error-response.ts'
-import { type BodyLimits, readJson } from './json-body.ts'
+import { readJson } from './json-body.ts'
 import { ProtoJson } from './proto-json.ts'
 
 export interface JsonApiDependencies {
@@ -31,7 +32,7 @@ const BODY: BodyLimits = { maxBytes: 64 * 1024, timeoutMs: 5000 }
 const DEFAULT_LISTED = 100
 /** These headers of the request become metadata of the call. */
 const METADATA = [
-  ...['x-client-id', 'x-request-id', 'x-first-tried-ms'],
+  ...['x-client-id', 'x-request-id', 'x-first-tried-ms', 'idempotency-key'],
   ...['x-consistency', 'x-answer', 'x-admin-token'],
 ] as const
 
@@ -88,7 +89,12 @@ export class JsonApi {
       if (this.#stopping) throw new CodedError('STOPPING')
       if (this.#inFlight >= MAX_CALLS) throw new CodedError('TOO_MANY_CALLS')
       this.#track(response)
-      const message = withBoundedPage(method, method.request.read(await readJson(request, BODY)))
+      const json = await readJson(request, BODY)
+      const message = withBoundedPage(method, method.request.read(json))
+      // In protobuf, a missing field cannot be told from false.
+      if (method.name === 'VoteTrack' && typeof (json as { up?: unknown }).up !== 'boolean') {
+        throw new CodedError('INVALID_ARGUMENT', 'up must be true or false')
+      }
       this.#logCall(method, { ...info, request: message })
       const body = await this.#run(method, message, { request, response, trailer })
       return { status: 200, body, headers: this.#headers(trailer) }

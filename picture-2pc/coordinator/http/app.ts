@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express'
 import { CodedError, messageOf } from '../../../common/errors.ts'
-import { refuseMethod, send } from '../../../common/http/response.ts'
+import { refuseBody } from '../../../common/http/body.ts'
+import { hasBody, refuseMethod, send } from '../../../common/http/response.ts'
 import { checkSameOriginOrLink } from '../../../common/http/same-origin.ts'
 import {
   downloadProgress,
@@ -24,7 +25,7 @@ import { showOwnState } from './own-state.ts'
 import { about, command, events, faults, page, trace } from './page.ts'
 import { downloadPicture, showPicture } from './picture-bytes.ts'
 import { deletePicture, listPictures, searchPicture } from './pictures.ts'
-import { showThumbnail } from './thumbnail.ts'
+import { showPreview, showThumbnail } from './thumbnail.ts'
 import { likePicture, runTransaction, upload } from './transactions.ts'
 
 type Method = 'get' | 'post' | 'delete'
@@ -77,6 +78,7 @@ function routes(deps: HttpDependencies): readonly (readonly [Method, string, Req
     ['post', '/nodes/:name/:command', command(deps)],
     ['get', '/picture/:file', large(showPicture(deps))],
     ['get', '/thumbnail/:file', showThumbnail(deps)],
+    ['get', '/preview/:file', showPreview(deps)],
     ['get', '/', page(deps)],
   ]
 }
@@ -94,7 +96,13 @@ export function httpApp(deps: HttpDependencies): Express {
   })
   app.use(refuseCrossSite)
   const table = routes(deps)
-  for (const [method, path, handler] of table) app[method](path, handler)
+  for (const [method, path, handler] of table) {
+    const guards = [
+      ...(path === '/upload' ? [] : [takesNoBody]),
+      ...(method === 'get' ? [] : [refuseClientId]),
+    ]
+    app[method](path, ...guards, handler)
+  }
   for (const path of new Set(table.map(([, each]) => each))) {
     const methods = table.filter(([, each]) => each === path).map(([method]) => method)
     const allowed = methods.flatMap((method) => (method === 'get' ? ['get', 'head'] : [method]))
@@ -113,6 +121,20 @@ export function httpApp(deps: HttpDependencies): Express {
 const refuseCrossSite: RequestHandler = (request, _response, next) => {
   checkSameOriginOrLink(request)
   next()
+}
+
+const takesNoBody: RequestHandler = (request, _response, next) => {
+  if (hasBody(request)) refuseBody(request).then(() => next(), next)
+  else next()
+}
+
+/** The sender of the music's ids would believe that a retry is safe. */
+const refuseClientId: RequestHandler = (request, _response, next) => {
+  if (request.get('x-client-id') === undefined) return next()
+  throw new CodedError(
+    'INVALID_ARGUMENT',
+    'x-client-id is for the music; here Idempotency-Key makes a retry safe',
+  )
 }
 
 /** Gives each request an id, or takes the one of the client. The id is in the answer and in the log. */

@@ -6,6 +6,7 @@ import type { Request, Response } from 'express'
 import { type Pack, pack } from 'tar-stream'
 import { CodedError, messageOf } from '../../../common/errors.ts'
 import { checkSameOrigin } from '../../../common/http/same-origin.ts'
+import type { PictureMetadata__Output } from '../../../protos/types/PictureMetadata.ts'
 import type { StatusResponse__Output } from '../../../protos/types/StatusResponse.ts'
 import type { CoordinatorRecord } from '../../protocol/coordinator-io.ts'
 import { backupEntry, requestEntries } from '../../shell/backup-entry.ts'
@@ -27,13 +28,15 @@ import { nextPictures } from './pictures.ts'
 const SETTLE_MS = 30_000
 /** Pictures are compressed already. gzip adds a checksum, which shows whether the file is complete and not corrupt. */
 const GZIP = { level: 1 }
+/** How often a difference between the copies of a picture must be seen. */
+const LOOKS = 5
 const ONE_NODE = '/backup?node=NODE saves what one node has'
 
 /**
  * `GET /backup`: all pictures as one file, while the cluster is online. What was committed before the request is in
  * it. A picture that changes meanwhile is in it as it was before or after the change. With `?node=`: what that
  * participant holds. With `?requests=true`, the remembered idempotency keys follow the pictures. With
- * `?omissions=true`, a picture without a sound copy is left out, and a trailer says what the backup lacks.
+ * `?omissions=true`, a picture without a sound copy, or with copies that differ, is left out, and a trailer says what the backup lacks.
  */
 export function sendBackup({ participants, keys, log }: HttpDependencies) {
   return async (request: Request, response: Response) => {
@@ -151,7 +154,7 @@ async function statusWhenSettled(client: PictureClient) {
   return status
 }
 
-/** Resolves with the participants that did not list all their pictures. `omit` hears of pictures without a sound copy. */
+/** Resolves with the participants that did not list all their pictures. `omit` hears of pictures that cannot be saved. */
 async function fill(
   tar: Pack,
   participants: HttpDependencies['participants'],
@@ -163,11 +166,32 @@ async function fill(
   const unreachable = new Set<string>()
   let after = ''
   do {
-    const page = await nextPictures(participants, { after, limit: 1000 }, asked.names)
+    const page = await nextPictures(
+      participants,
+      { after, limit: 1000, withHashes: true },
+      asked.names,
+    )
     checkEnough(asked, page.unreachable)
     for (const name of page.unreachable) unreachable.add(name)
     for (const [name, { nodes }] of page.pictures) {
-      await add(tar, name, readPicture(participants.sources(nodes), name, signal), omit, signal)
+      const copies = page.answers.flatMap(
+        ([node, { pictures }]) => (nodes.includes(node) && pictures[name]) || [],
+      )
+      if (await areDifferent(participants, name, nodes, copies)) {
+        omit(
+          name,
+          new Error(`${nodes.join(' and ')} hold different pictures named ${name}; ${ONE_NODE}`),
+        )
+      } else {
+        await add(
+          tar,
+          name,
+          copies,
+          readPicture(participants.sources(nodes), name, signal),
+          omit,
+          signal,
+        )
+      }
     }
     after = page.complete
   } while (after !== '' && !signal.aborted)
@@ -177,9 +201,36 @@ async function fill(
   return [...unreachable]
 }
 
+/**
+ * Whether the participants hold different bytes under one name. They also do for a moment while a transaction replaces
+ * the picture, so a difference counts only if it outlasts the transactions in doubt, unchanged.
+ */
+async function areDifferent(
+  participants: HttpDependencies['participants'],
+  filename: string,
+  nodes: readonly string[],
+  copies: readonly PictureMetadata__Output[],
+): Promise<boolean> {
+  const listed = copies.map(
+    ({ sha256, uploadTime, size }) => `${sha256.toString('hex')} ${uploadTime} ${size}`,
+  )
+  if (new Set(listed).size < 2) return false
+  const search = (client: PictureClient) =>
+    client.unary('Search', { filename }, { deadlineMs: CALL_MS })
+  const seen = new Set<string>()
+  for (let look = 0; look < LOOKS; look += 1) {
+    const { answers } = await participants.askAll(search, nodes)
+    const hashes = answers.flatMap(([, { found, sha256 }]) => (found ? sha256.toString('hex') : []))
+    if (new Set(hashes).size < 2 || seen.add(hashes.join()).size > 1) return false
+    await participants.askAll(statusWhenSettled, nodes)
+  }
+  return true
+}
+
 async function add(
   tar: Pack,
   name: string,
+  copies: readonly PictureMetadata__Output[],
   chunks: AsyncIterable<PictureChunk>,
   omit: (name: string, error: unknown) => void,
   signal: AbortSignal,
@@ -187,7 +238,10 @@ async function add(
   let entry: ReturnType<Pack['entry']> | null = null
   try {
     for await (const { picture, data } of chunks) {
-      const { size, likes, uploadTime } = picture
+      const { size, uploadTime } = picture
+      // As in a list, the highest count is that of the picture.
+      const same = copies.filter((each) => each.sha256.equals(picture.sha256))
+      const likes = Math.max(picture.likes, ...same.map((each) => each.likes))
       const sha256 = picture.sha256.toString('hex')
       entry ??= tar
         .entry(backupEntry(name, size, { likes, uploadTime, sha256 }))

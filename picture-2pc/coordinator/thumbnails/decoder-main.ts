@@ -1,10 +1,11 @@
 // The decoder: a child process of the coordinator that turns pictures into thumbnails, one at a time.
-// Arguments: the limit on pixels, the limit on its memory in bytes, and the most pixels of a picture that is shown itself.
+// Arguments: the limit on pixels, the limit on its memory in bytes, the most pixels of a picture that is shown itself, and 1
+// for previews in place of thumbnails.
 import { writeFile } from 'node:fs/promises'
 import { residentBytes } from '../../../common/process/resident-bytes.ts'
 import { inspect } from './inspect.ts'
 import type { DecoderReply, DecoderRequest } from './messages.ts'
-import { type Dimensions, type Image, loadSharp, type Sharp } from './sharp.ts'
+import { type Dimensions, type Image, type InputOptions, loadSharp, type Sharp } from './sharp.ts'
 
 const SHORT_SIDE = 320
 const MAX_LONG_SIDE = 1280
@@ -16,9 +17,12 @@ const QUALITIES = [78, 55, 30, 10]
 const LOADERS = ['Jpeg', 'Png', 'Webp', 'Nsgif', 'Heif'].map(
   (type) => `VipsForeignLoad${type}Buffer`,
 )
+const PREVIEW_SIDE = 2048
 const MEMORY_CHECK_MS = 20
 
-const [maxPixels = 0, maxBytes = 0, maxOriginalPixels = 0] = process.argv.slice(2).map(Number)
+const [maxPixels = 0, maxBytes = 0, maxOriginalPixels = 0, makesPreviews = 0] = process.argv
+  .slice(2)
+  .map(Number)
 
 /** `process.exit` would wait for the thread that decodes. */
 const die = () => process.kill(process.pid, 'SIGKILL')
@@ -62,7 +66,9 @@ async function answer(sharp: Sharp, picture: Buffer): Promise<void> {
     reply({ kind: 'measured', pixels })
     // A picture that is too large to be shown itself gets the best thumbnail that the decoder can make.
     if (unsupported === null || pixels > maxOriginalPixels) {
-      const webp = await thumbnailOf(sharp, image)
+      const webp = await (makesPreviews
+        ? previewOf(sharp, picture, options)
+        : thumbnailOf(sharp, image))
       reply({ kind: 'made', webp, residentBytes: residentBytes() })
     } else {
       const reason = `the decoder does not support ${unsupported}`
@@ -88,6 +94,16 @@ async function thumbnailOf(sharp: Sharp, image: Image): Promise<Buffer> {
     if (webp.byteLength <= TARGET_BYTES) break
   }
   return webp
+}
+
+/** The encoder writes only pixels: none of the picture's metadata. */
+async function previewOf(sharp: Sharp, picture: Buffer, options: InputOptions): Promise<Buffer> {
+  const { delay, orientation = 1 } = await sharp(picture, options).metadata()
+  // libvips cannot turn an animation.
+  return sharp(picture, { ...options, animated: delay !== undefined && orientation === 1 })
+    .resize({ width: PREVIEW_SIDE, height: PREVIEW_SIDE, fit: 'inside', withoutEnlargement: true })
+    .webp({ quality: 80, effort: 0 })
+    .toBuffer()
 }
 
 function scaledDown({ width, height }: Dimensions): Dimensions {

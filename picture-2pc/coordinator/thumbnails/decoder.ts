@@ -30,8 +30,9 @@ export class Decoder {
 
   private constructor(limits: ThumbnailLimits, main: string) {
     this.#limits = limits
-    const { maxPixels, maxDecoderBytes, maxOriginalPixels } = limits
-    this.#child = fork(main, [maxPixels, maxDecoderBytes, maxOriginalPixels].map(String), {
+    const { maxPixels, maxDecoderBytes, maxOriginalPixels, makesPreviews } = limits
+    const args = [maxPixels, maxDecoderBytes, maxOriginalPixels, makesPreviews ? 1 : 0]
+    this.#child = fork(main, args.map(String), {
       // It parses the files of users, so it gets no secrets. With one malloc arena, freed memory is used again.
       env: { MALLOC_ARENA_MAX: '1' },
       execArgv: [],

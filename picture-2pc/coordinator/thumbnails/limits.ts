@@ -1,4 +1,6 @@
 export interface ThumbnailLimits {
+  /** Previews are made in place of thumbnails: large, and with all frames. */
+  readonly makesPreviews?: boolean
   /** With two, a picture that takes long does not hold up the others. */
   readonly decoders: number
   /** The cameras of phones make up to 16,320 by 12,240. */
@@ -37,4 +39,12 @@ export const LIMITS: ThumbnailLimits = {
   maxWaiting: 1024,
   maxWaitMs: 60_000,
   cacheBytes: 32 * MiB,
+}
+
+/** A preview stands in for its original, so there is never a redirect to that. */
+export const PREVIEW_LIMITS: ThumbnailLimits = {
+  ...LIMITS,
+  makesPreviews: true,
+  maxOriginalPixels: 0,
+  cacheBytes: 96 * MiB,
 }

@@ -3,7 +3,12 @@
 
 export interface Image {
   metadata(): Promise<Metadata>
-  resize(options: Dimensions & { readonly fit: 'fill' }): Image
+  resize(
+    options: Dimensions & {
+      readonly fit: 'fill' | 'inside'
+      readonly withoutEnlargement?: boolean
+    },
+  ): Image
   raw(): Image
   webp(options: { readonly quality: number; readonly effort?: number }): Image
   toBuffer(options: { readonly resolveWithObject: true }): Promise<{ data: Buffer; info: Raw }>
@@ -22,13 +27,18 @@ export interface Metadata {
   readonly autoOrient: Dimensions
   readonly bitsPerSample?: number
   readonly icc?: Buffer
+  /** That of EXIF; 1 is upright. */
+  readonly orientation?: number
+  /** How long each frame of an animation is shown. */
+  readonly delay?: readonly number[]
 }
 
 interface Raw extends Dimensions {
   readonly channels: number
 }
 
-interface InputOptions {
+export interface InputOptions {
+  readonly animated?: boolean
   readonly autoOrient?: boolean
   readonly failOn?: 'truncated'
   readonly limitInputPixels?: number

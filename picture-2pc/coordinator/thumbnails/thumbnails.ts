@@ -102,7 +102,10 @@ export class Thumbnails {
     if (error instanceof DecoderUnavailable) {
       const { message: reason } = error
       if (reason !== this.#unavailable?.reason) {
-        this.#options.warn(`No thumbnails can be made, so the originals are shown: ${reason}`)
+        const what = this.#limits.makesPreviews
+          ? 'previews can be made'
+          : 'thumbnails can be made, so the originals are shown'
+        this.#options.warn(`No ${what}: ${reason}`)
       }
       this.#unavailable = { reason, until: performance.now() + this.#limits.retryMs }
       return 'unavailable'

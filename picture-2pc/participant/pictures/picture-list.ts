@@ -19,7 +19,12 @@ export class PictureList {
 
   page(
     state: ParticipantState,
-    { after, limit, node }: { after: string; limit: number; node: string },
+    {
+      after,
+      limit,
+      node,
+      withHashes = false,
+    }: { after: string; limit: number; node: string; withHashes?: boolean },
   ) {
     const { pictures } = state
     const names = this.#sorted(state)
@@ -27,7 +32,9 @@ export class PictureList {
     const size = limit > 0 ? Math.min(limit, MAX_PAGE) : MAX_PAGE
     const page = names.slice(from, from + size)
     return {
-      pictures: Object.fromEntries(page.map((name) => [name, metadata(pictures, name, node)])),
+      pictures: Object.fromEntries(
+        page.map((name) => [name, metadata(pictures.get(name), node, withHashes)]),
+      ),
       more: from + page.length < names.length,
       total: names.length,
     }
@@ -63,13 +70,13 @@ function merged(
   return first.concat(...parts, names.slice(from))
 }
 
-function metadata(pictures: ReadonlyMap<string, Picture>, name: string, node: string) {
-  const picture = pictures.get(name)
+function metadata(picture: Picture | undefined, node: string, withHash: boolean) {
   return {
     likes: picture?.likes ?? 0,
     node,
     size: picture?.size ?? 0,
     uploadTime: picture?.uploadTime ?? 0,
+    ...(withHash && { sha256: Buffer.from(picture?.sha256 ?? '', 'hex') }),
   }
 }
 

@@ -27,19 +27,21 @@ export class Staging {
     this.#blobs = blobs
   }
 
-  /** Receives the bytes of one transaction, once. Rejects as BlobStore.receive does. */
+  /** Receives the bytes of one transaction, once. `likesOf` says how many likes they have here. Rejects as BlobStore.receive does. */
   async receive(
     transactionId: TransactionId,
     chunks: AsyncIterable<Uint8Array>,
     maxBytes: number,
-  ): Promise<Staged> {
+    likesOf: (sha256: string) => number = () => 0,
+  ): Promise<Required<Staged>> {
     if (this.#entries.has(transactionId)) {
       throw new CodedError('INVALID_ARGUMENT', 'bytes for this transaction came before')
     }
     const entry: Entry = { staged: null, withdrawn: false }
     this.#entries.set(transactionId, entry)
     try {
-      const staged = await this.#blobs.receive(chunks, maxBytes)
+      const received = await this.#blobs.receive(chunks, maxBytes)
+      const staged = { ...received, likes: likesOf(received.sha256) }
       if (this.#entries.get(transactionId) !== entry) {
         // The transaction ended while the bytes were still coming.
         this.#remove(staged)

@@ -8,7 +8,7 @@ export const solo = 'solo.png'
 /** Transactions and single operations both change this picture. */
 export const mixed = 'mixed.png'
 
-/** Lower seeds have no conditions: tests rely on the faults that those seeds reach. */
+/** Lower seeds have no conditions, and upload no bytes twice: tests rely on the faults that those seeds reach. */
 export const FIRST_SEED_WITH_IF_MATCH = 1_000
 
 /** A client sends one request after the other. It never fails itself. */
@@ -46,18 +46,32 @@ export class Client extends Process {
   #transaction(): void {
     const { transactional } = this.world
     const filename = this.#random.pick([mixed, ...transactional, ...transactional])
-    const operation = { ...this.#operation(), ...this.#condition(filename) }
+    const operation = {
+      ...(this.#sameBytes(filename) ?? this.#operation()),
+      ...this.#condition(filename),
+    }
     this.world.begin(this, filename, operation, () => this.#next())
+  }
+
+  #versionsOf(filename: string): readonly string[] {
+    const { plan, history } = this.world
+    if (plan.seed < FIRST_SEED_WITH_IF_MATCH) return []
+    return history.commits.flatMap((id) => {
+      const { operation, filename: changed } = history.fact(id)
+      return changed === filename && operation.kind === 'upload' ? [operation.sha256] : []
+    })
+  }
+
+  /** Sometimes an upload of the bytes that the picture had last, or a like for such an upload to keep. */
+  #sameBytes(filename: string): Operation | null {
+    const last = this.#versionsOf(filename).at(-1)
+    if (last === undefined || this.#random.chance(0.5)) return null
+    return this.#random.chance(0.5) ? upload(last) : { kind: 'like' }
   }
 
   /** An If-Match for some changes of a picture that was uploaded. Some of the tags are out of date. */
   #condition(filename: string): Conditional {
-    const { plan, history } = this.world
-    if (plan.seed < FIRST_SEED_WITH_IF_MATCH) return {}
-    const versions = history.commits.flatMap((id) => {
-      const { operation, filename: changed } = history.fact(id)
-      return changed === filename && operation.kind === 'upload' ? [operation.sha256] : []
-    })
+    const versions = this.#versionsOf(filename)
     if (versions.length === 0 || this.#random.chance(0.5)) return {}
     return {
       ifMatch: this.#random.pick<IfMatch>(['*', versions.slice(-2), versions.slice(-2, -1)]),

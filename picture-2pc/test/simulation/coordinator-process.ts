@@ -8,7 +8,7 @@ import type {
   CoordinatorRecord,
 } from '../../protocol/coordinator-io.ts'
 import { Lineage } from '../../protocol/lineage.ts'
-import type { NodeName } from '../../protocol/messages.ts'
+import { likesOfUpload, type NodeName } from '../../protocol/messages.ts'
 import { Disk } from './disk.ts'
 import { Environment } from './environment.ts'
 import { SimulatedLinks } from './links.ts'
@@ -239,16 +239,20 @@ export class CoordinatorProcess extends Process {
     const { participants, history, plan } = this.world
     const transactionId = this.world.nextId('T')
     history.begin({ transactionId, filename, operation, participants })
+    let kept = {}
     if (operation.kind === 'upload') {
       const { size, sha256 } = operation
       const stage = (to: NodeName) => {
         const staged = { blob: this.world.nextId('blob'), size, sha256 }
-        const request = { kind: 'Stage', transactionId, staged } as const
-        return new Promise((resolve) => this.call(to, request, plan.voteTimeout, resolve))
+        const request = { kind: 'Stage', transactionId, filename, staged } as const
+        return new Promise<Reply | null>((resolve) =>
+          this.call(to, request, plan.voteTimeout, resolve),
+        )
       }
-      await Promise.all(participants.map(stage))
+      const answers = await Promise.all(participants.map(stage))
+      kept = likesOfUpload(answers.flatMap((each) => (each?.kind === 'staged' ? [each.likes] : [])))
     }
-    const outcome = await driver.transact(transactionId, filename, operation, null)
+    const outcome = await driver.transact(transactionId, filename, { ...operation, ...kept }, null)
     environment.effect('reply', () => {
       history.replied(outcome)
       reply({ kind: 'outcome', outcome })

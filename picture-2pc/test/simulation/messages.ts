@@ -32,7 +32,12 @@ export type Request =
       readonly from: NodeName
       readonly decisionRequest: DecisionRequest
     }
-  | { readonly kind: 'Stage'; readonly transactionId: TransactionId; readonly staged: Staged }
+  | {
+      readonly kind: 'Stage'
+      readonly transactionId: TransactionId
+      readonly filename: string
+      readonly staged: Staged
+    }
   /** The coordinator asks for a forced write, or for a picture. */
   | { readonly kind: 'Probe' }
   | { readonly kind: 'Read'; readonly filename: string }
@@ -47,7 +52,8 @@ export type Reply =
   | { readonly kind: 'vote'; readonly vote: Vote; readonly incarnation: string }
   | { readonly kind: 'ack'; readonly position: number; readonly incarnation: string }
   | ({ readonly kind: 'answer' } & DecisionReply)
-  | { readonly kind: 'staged' | 'connected' }
+  | { readonly kind: 'staged'; readonly likes: number }
+  | { readonly kind: 'connected' }
   | { readonly kind: 'outcome'; readonly outcome: Outcome }
   | { readonly kind: 'done'; readonly success: boolean }
   | { readonly kind: 'refused'; readonly reason: ErrorCode }

@@ -219,9 +219,10 @@ export class ParticipantProcess extends Process {
     if (request.kind === 'Stage') {
       if (!staged.has(request.transactionId)) {
         this.blobs.set(request.staged.blob, request.staged.sha256)
-        staged.set(request.transactionId, request.staged)
+        const likes = running.core.state.resource.likesOf(request.filename, request.staged.sha256)
+        staged.set(request.transactionId, { ...request.staged, likes })
       }
-      return reply({ kind: 'staged' })
+      return reply({ kind: 'staged', likes: staged.get(request.transactionId)?.likes ?? 0 })
     }
     const call = stalls
       .ifWorking(() => driver.call((callId) => this.#inputOf(running, request, callId)))

@@ -198,7 +198,9 @@ function RequestRow({ request }: { readonly request: PictureRequest }) {
         {mayAskAgain(state) && <Button onClick={() => askAgain(id)}>Ask again</Button>}
         {mayTryAgain(state) && <Button onClick={() => askAgain(id)}>Try again</Button>}
         {(wouldReplace(state) || state.kind === 'present') && !server.value.isGuest && (
-          <Button onClick={() => askAgain(id, true)}>Replace it, reset likes</Button>
+          <Button onClick={() => askAgain(id, true)}>
+            {state.kind === 'present' ? 'Store it again' : 'Replace it, reset likes'}
+          </Button>
         )}
       </div>
     </div>

@@ -68,8 +68,7 @@ function Pictures() {
     <>
       {server.value.isGuest && (
         <p class="upload-terms">
-          Everybody in the room can download the originals that you upload, with the place where
-          they were taken.
+          Everybody in the room sees what you upload. Only the host gets the original files.
         </p>
       )}
       <Outage />

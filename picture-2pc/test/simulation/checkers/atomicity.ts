@@ -4,6 +4,7 @@ import type { Checker } from './checker.ts'
 /**
  * A picture that only transactions change is the same on every node: what the committed transactions make
  * of it, in the order in which they were decided. Each of them found the picture that its If-Match names.
+ * An upload of the bytes that the picture has keeps its likes.
  */
 export const atomicity: Checker = (world) => {
   for (const filename of world.transactional) {
@@ -18,7 +19,7 @@ export const atomicity: Checker = (world) => {
 }
 
 function replay({ history }: World, filename: string): string {
-  let picture: { sha256: string; likes: number } | null = null
+  let picture = null as { sha256: string; likes: number } | null
   for (const id of history.commits) {
     const fact = history.fact(id)
     if (fact.filename !== filename) continue
@@ -28,7 +29,7 @@ function replay({ history }: World, filename: string): string {
     if (ifMatch !== undefined && !isMet) return `an abort of ${id}, whose If-Match was not met`
     switch (operation.kind) {
       case 'upload':
-        picture = { sha256: operation.sha256, likes: 0 }
+        if (picture?.sha256 !== operation.sha256) picture = { sha256: operation.sha256, likes: 0 }
         break
       case 'delete':
         picture = null
