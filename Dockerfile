@@ -24,6 +24,8 @@ RUN mkdir /data compiled && chown node:node /data compiled \
   && ln -s /app/dist/cli/main.js /usr/local/bin/votelab
 # Messages and `votelab doctor` give the commands of Compose. The stack files set this to `swarm`.
 ENV STARTED_BY=compose
+# Other containers must reach a node. Without certificates, it then also needs LOCAL_PORTS=true.
+ENV HOST=0.0.0.0
 COPY --from=build /app/package.json ./
 COPY --from=build /app/protos/*.proto protos/
 COPY --from=build /app/exercises/starters exercises/starters

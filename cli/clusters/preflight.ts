@@ -1,20 +1,33 @@
 import { lookup } from 'node:dns/promises'
+import { join } from 'node:path'
 import { messageOf } from '../../common/errors.ts'
+import { mayListenUnprotected } from '../../common/process/exposure.ts'
 import { addressUnavailableText } from '../../common/process/listen-error.ts'
+import { readTlsSetup } from '../tls/tls-setup.ts'
 import { type Cluster, clusters } from './clusters.ts'
 import { portAdvice } from './port-advice.ts'
 import { type Listener, listenError, portsFree, ReservedPort } from './ports.ts'
 
+/** Where the nodes are to listen. Some shells set HOST by themselves, so it alone opens no unprotected node. */
+export function hostOf(
+  { HOST, LOCAL_PORTS, TLS_CERT }: NodeJS.ProcessEnv,
+  certificates: string,
+): string {
+  const isProtected = Boolean(TLS_CERT) || readTlsSetup(certificates) !== null
+  return HOST && (isProtected || mayListenUnprotected(HOST, LOCAL_PORTS)) ? HOST : '127.0.0.1'
+}
+
 /**
- * Resolves with the address where the nodes will listen and find each other. Only this machine can reach it, unless HOST
- * names another one. Rejects if the clusters with these names cannot be started now, and says why.
+ * Resolves with the address where the nodes will listen and find each other.
+ * Rejects if the clusters with these names cannot be started now, and says why.
  */
 export async function preflight(
   names: readonly string[],
-  { HOST }: NodeJS.ProcessEnv,
+  environment: NodeJS.ProcessEnv,
   data: string,
+  certificates = join(data, 'certificates'),
 ): Promise<string> {
-  const host = await addressOf(HOST || '127.0.0.1')
+  const host = await addressOf(hostOf(environment, certificates))
   const chosen = chosenOf(names, clusters(data))
   try {
     await portsFree(listenersOf(chosen), host, console.error)

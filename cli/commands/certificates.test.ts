@@ -30,7 +30,7 @@ test('certificates says which names it has dropped, and the command that it prin
   assert.equal((await run(t, folder, ...names)).error, '')
   const all = namesIn(folder)
   for (const [given, dropped] of [
-    [[], 'lab1.office, 192.168.0.7, fd00::7'],
+    [['localhost'], 'lab1.office, 192.168.0.7, fd00::7'],
     [['192.168.0.7'], 'lab1.office, fd00::7'],
   ] as const) {
     const { error } = await run(t, folder, ...given)
@@ -56,8 +56,15 @@ test('certificates asks for a new start after a new authority or a new token, an
   const NEW_START = /end "votelab start" and run it again/
   assert.match((await run(t, folder)).log, NEW_START)
   assert.doesNotMatch((await run(t, folder)).log, NEW_START)
-  for (const file of ['token.env', 'ca.pem']) {
-    rmSync(join(folder, file))
-    assert.match((await run(t, folder)).log, NEW_START)
-  }
+  rmSync(join(folder, 'token.env'))
+  assert.match((await run(t, folder)).log, NEW_START)
+})
+
+test('a renewal without names keeps the names, also if a certificate is missing', async (t) => {
+  const folder = temporaryFolder('certificates-')
+  await run(t, folder, 'lab1.office', 'fd00::7')
+  const all = namesIn(folder)
+  rmSync(join(folder, 'http-node1.pem'))
+  assert.equal((await run(t, folder)).error, '')
+  assert.deepEqual(namesIn(folder), all)
 })

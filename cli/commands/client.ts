@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import type { Option } from 'commander'
 import { main } from '../../music-raft/client/main.ts'
 import { clusters, endpointsOf, peerAddressOf, presentMembers } from '../clusters/clusters.ts'
 import type { Directories } from '../clusters/directories.ts'
@@ -14,7 +15,15 @@ import { readTlsSetup } from '../tls/tls-setup.ts'
 export async function client(
   words: readonly string[],
   { data, certificates }: Directories,
-  { name, environment }: { readonly name: string; readonly environment: NodeJS.ProcessEnv },
+  {
+    name,
+    environment,
+    options,
+  }: {
+    readonly name: string
+    readonly environment: NodeJS.ProcessEnv
+    readonly options: readonly Option[]
+  },
 ): Promise<void> {
   if (environment['TLS_CERT'] === undefined) {
     Object.assign(environment, readTlsSetup(certificates)?.env('client'))
@@ -27,7 +36,9 @@ export async function client(
   const namesNodes =
     environment['QUEUE_ENDPOINTS'] || words.some((word) => /^--endpoints(=|$)/.test(word))
   if (found !== null && running === null && !namesNodes) {
-    console.error(`raft runs, but not with these data. ${whereItRuns(control, found)}`.trim())
+    console.error(
+      `note: this command goes to the raft that is running, which has other data than ${data}. ${whereItRuns(control, found)}`.trim(),
+    )
   }
   const members = presentMembers(raft, running)
   const host = running?.[0]?.host ?? '127.0.0.1'
@@ -39,5 +50,18 @@ export async function client(
     firstNode: endpointsOf(members.slice(0, 1), host),
     sixthPeer: peerAddressOf(joiner, host),
   }
-  await main(words, environment, name, running && addresses)
+  await main(words, environment, name, running && addresses, options)
+}
+
+/** Parts the words into `--data` with its value, wherever that stands, and the rest. As the text of a song it is no option. */
+export function splitData(words: readonly string[]): Record<'data' | 'rest', string[]> {
+  const [data, rest]: [string[], string[]] = [[], []]
+  for (const word of words) {
+    if (data.at(-1) === '--data') data.push(word)
+    else if (!/^--data(=|$)/.test(word) || rest.includes('--')) rest.push(word)
+    else if (/^--(id|title|artist|[a-z]+-column)$/.test(rest.at(-1) ?? ''))
+      rest.push(`${rest.pop()}=${word}`)
+    else data.push(word)
+  }
+  return { data, rest }
 }

@@ -6,7 +6,7 @@ import { KINDS, type Kind } from '../../common/operator/backup-file.ts'
 import type { InventoryNode } from '../../common/operator/maintenance.ts'
 import { clusters, type Member, presentMembers, reachable } from '../clusters/clusters.ts'
 import { listens } from '../clusters/ports.ts'
-import { addressOf, chosenOf } from '../clusters/preflight.ts'
+import { addressOf, chosenOf, hostOf } from '../clusters/preflight.ts'
 import {
   askControl,
   findStart,
@@ -47,7 +47,7 @@ async function processCluster(
   const states = () => askControl(control, 'GET', '/nodes')
   const found = await findStart(control)
   const supervised = found?.nodes ?? null
-  const host = supervised?.[0]?.host ?? (await addressOf(environment['HOST'] || '127.0.0.1'))
+  const host = supervised?.[0]?.host ?? (await addressOf(hostOf(environment, certificates)))
   const members = presentMembers(described(host), supervised)
   const usage = supervised === null ? await usageOf(data, members) : 'here'
   const nodeOf = async (

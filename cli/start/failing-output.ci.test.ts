@@ -43,9 +43,9 @@ async function upload(at: Installation, name: string): Promise<number> {
 const serves = (at: Installation) =>
   eventually('a commit', async () => (await upload(at, 'first.png').catch(() => 0)) === 200)
 
-async function assertAllStop(at: Installation, { child }: ReturnType<typeof start>) {
+async function assertAllStop(at: Installation, { child }: ReturnType<typeof start>, code: number) {
   await eventually('npm start has ended', () => child.exitCode !== null)
-  assert.equal(child.exitCode, 0)
+  assert.equal(child.exitCode, code)
   await portsFree(clusters(at.data)['2pc']?.members ?? assert.fail(), '127.0.0.1', assert.fail)
 }
 
@@ -71,14 +71,14 @@ test('npm start: the nodes serve on while the disk of its output is full, and th
   assert.equal(run.child.exitCode, null)
 })
 
-test('npm start: if the disk of its output is full from the start, no node runs', {
+test('npm start: if the disk of its output is full from the start, no node runs, and it fails', {
   skip,
 }, async () => {
   await using disk = await mountDisk(1)
   await using at = await Installation.create()
   disk.fill()
   await using run = start(at, join(disk.path, 'all.log'))
-  await assertAllStop(at, run)
+  await assertAllStop(at, run, 1)
 })
 
 test('npm start: all nodes stop when the reader of its pipe ends', {
@@ -90,5 +90,5 @@ test('npm start: all nodes stop when the reader of its pipe ends', {
   await serves(at)
   run.child.stdout?.destroy()
   await upload(at, 'unread.png').catch(() => 0)
-  await assertAllStop(at, run)
+  await assertAllStop(at, run, 0)
 })

@@ -68,7 +68,7 @@ test('if archiving the previous run’s trace fails, npm start warns, or refuses
   const { data, offer } = await recorded()
   await writeFile(join(data, 'one', 'saved-recordings'), 'a file in place of the folder')
   assert.match(await offer(), /cannot be saved .* It stays in the folders/)
-  await assert.rejects(offer('tuesday'), /a new one would delete it/)
+  assert.match(await offer('tuesday'), /It stays in the folders/)
 })
 
 test('under npm start, the downloadable event trace of the cluster includes a killed node’s events, read from its disk', async (context) => {

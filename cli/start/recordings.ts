@@ -26,13 +26,12 @@ export interface OfferOptions {
 }
 
 /**
- * Saves what the stopped nodes of a cluster have recorded as a file, and says where it is. Nodes delete their
- * parts when they begin another recording. So this rejects if they are about to, and the file cannot be written.
+ * Saves each recording that the stopped nodes of a cluster hold as a file, and says where the last one is.
  */
 export async function offerRecordings(
   cluster: string,
   members: readonly Pick<Member, 'name' | 'env'>[],
-  { data, next = '', called, say }: OfferOptions,
+  { data, next, called, say }: OfferOptions,
 ): Promise<void> {
   const nodes = members.map(({ name, env }) => ({
     node: env['NODE_ID'] ?? name,
@@ -42,6 +41,7 @@ export async function offerRecordings(
     nodes.map(({ folder }) => readdir(folder).catch((): string[] => [])),
   )
   const stored = cluster === 'raft' ? 'music' : 'pictures'
+  let last = { end: 0, file: '' }
   for (const name of new Set(found.flat())) {
     if (name === next) continue
     // In the folder of a node, so that `reset` deletes the file with all other data.
@@ -49,28 +49,28 @@ export async function offerRecordings(
     const file = join(data, keeper, 'saved-recordings', recordingFileName(stored, name))
     const folders = nodes.map(({ node, folder }) => ({ node, folder: join(folder, name) }))
     try {
-      if (!(await save(folders, file))) continue
-      say(`The last recording of the ${stored} is ${file}. Drop it on the lab: ${called('lab')}`)
+      const end = await save(folders, file)
+      if (end > last.end) last = { end, file }
     } catch (error) {
-      const why = `The last recording of the ${stored} cannot be saved as ${file} (${messageOf(error)})`
-      if (next !== '') {
-        throw new Error(`${why}, and a new one would delete it: make room, or do not record.`)
-      }
-      say(`${why}. It stays in the folders of the nodes.`)
+      say(
+        `A recording of the ${stored} cannot be saved as ${file} (${messageOf(error)}). It stays in the folders of the nodes.`,
+      )
     }
   }
+  if (last.end > 0)
+    say(`The last recording of the ${stored} is ${last.file}. Drop it on the lab: ${called('lab')}`)
 }
 
-/** Writes the file unless it is up to date. Returns false if no node has a part. */
+/** Writes the file unless it is up to date. Returns when the recording ended; 0 if no node has a part. */
 async function save(
   folders: readonly { readonly node: string; readonly folder: string }[],
   file: string,
-): Promise<boolean> {
+): Promise<number> {
   const ends = await Promise.all(folders.map(({ folder }) => lastWriteIn(folder)))
   const end = Math.max(...ends)
-  if (end === 0) return false
+  if (end === 0) return end
   const saved = await stat(file).catch(() => null)
-  if (saved !== null && saved.mtimeMs >= end) return true
+  if (saved !== null && saved.mtimeMs >= end) return end
   const sources = folders.map(
     ({ node, folder }, index): Source => ({
       node,
@@ -89,7 +89,7 @@ async function save(
   } finally {
     await rm(temporary, { force: true })
   }
-  return true
+  return end
 }
 
 /** Milliseconds since 1970. 0 if there is no part. */

@@ -214,7 +214,7 @@ test('npm start: an unknown cluster name is rejected with the list of valid ones
 
 test('npm start: a HOST that is no address of this machine is rejected with the variable’s name', async () => {
   const HOST = 'x86_64-conda-linux-gnu.invalid'
-  const { code, text } = await program(['start'], { HOST })
+  const { code, text } = await program(['start'], { HOST, LOCAL_PORTS: 'true' })
   assert.equal(code, 1)
   assert.match(text, /^HOST is "x86_64-conda-linux-gnu\.invalid", and this machine has no such/)
   assert.equal(text.trim().split('\n').length, 1)
@@ -289,7 +289,10 @@ test('npm run reset --dry-run deletes nothing, even if npm consumes the flag; a 
   await rm(join(data, 'grpc-node1/LOCK'))
   await writeFile(join(data, 'grpc-node1/holiday.jpg'), '')
   assert.match(await reset([]), /^Nothing was deleted.*Not deleted: grpc-node1/s)
-  assert.match(await reset(['--data', join(data, 'none')]), /^Nothing was deleted.* does not exist/)
+  assert.match(
+    (await program(['reset', '--data', join(data, 'none')])).text,
+    /^Nothing was deleted.* does not exist/,
+  )
 })
 
 test('reset does not delete another program’s lock file, lost+found, or a running node’s data', async () => {

@@ -3,6 +3,7 @@ import { access, constants, mkdir } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { basename, join } from 'node:path'
 import { systemMessageOf } from '../../common/disk/storage-errors.ts'
+import { loadSharp } from '../../picture-2pc/coordinator/thumbnails/sharp.ts'
 import {
   clusters,
   endpointsOf,
@@ -12,11 +13,11 @@ import {
   possibleMembers,
 } from '../clusters/clusters.ts'
 import type { Directories } from '../clusters/directories.ts'
-import { addressOf, chosenOf, preflight } from '../clusters/preflight.ts'
+import { addressOf, chosenOf, hostOf, preflight } from '../clusters/preflight.ts'
 import { type CommandFormatter, template } from '../command-formatter.ts'
 import { roomAddresses } from '../gateway/room-address.ts'
 import { NODE_ENVIRONMENT, nodeFlagsFor } from '../processes/node-flags.ts'
-import { readTlsSetup } from '../tls/tls-setup.ts'
+import { readTlsSetup, requireFiles } from '../tls/tls-setup.ts'
 import { logsIn } from './log-files.ts'
 import { offerRecordings } from './recordings.ts'
 import { newerSource } from './stale-build.ts'
@@ -41,7 +42,13 @@ export async function start(
   { called, environment, hasRoom }: StartOptions,
 ): Promise<number> {
   const room = hasRoom ? await chooseRoom(environment, certificates) : null
-  const host = await preflight(names, hasRoom ? {} : environment, data)
+  const host = await preflight(names, hasRoom ? {} : environment, data, certificates)
+  const { HOST } = environment
+  if (HOST && !hasRoom && hostOf(environment, certificates) !== HOST) {
+    console.log(
+      `The nodes stay on loopback although HOST is ${HOST}. To listen there, make certificates (${called('certificates')}), or set LOCAL_PORTS=true if only this machine can reach the ports.`,
+    )
+  }
   try {
     await mkdir(data, { recursive: true })
     await access(data, constants.W_OK)
@@ -65,6 +72,11 @@ export async function start(
   }
   const chosen = chosenOf(names, clusters(data, tlsSetup, host))
   for (const [name, { members }] of chosen) {
+    if (tlsSetup !== null)
+      requireFiles(
+        certificates,
+        members.map((member) => `${member.name}.pem`),
+      )
     const next = environment['RECORD']
     await offerRecordings(name, members, { data, next, called, say: console.log })
   }
@@ -135,6 +147,11 @@ async function chooseRoom(environment: NodeJS.ProcessEnv, certificates: string):
       `--room lets guests in without a password, but the nodes would ask them for one. ${remedy}.`,
     )
   }
+  await loadSharp().catch(() =>
+    console.log(
+      'Guests see no pictures: they get only copies, and the package sharp, which makes them, does not run here.',
+    ),
+  )
   const host = await addressOf(environment['HOST'] || '127.0.0.1')
   const [address = '', ...others] = roomAddresses(host, networkInterfaces())
   if (others.length > 0) {

@@ -17,7 +17,7 @@ export interface Printer {
  * a selection on Windows, would freeze the gateway. So another process writes there: Windows has no non-blocking write
  * to a console, and a blocked thread would keep this process from exiting. `gone`: the output has failed.
  */
-export function openPrinter(stdout: NodeJS.WriteStream, gone: () => void): Printer {
+export function openPrinter(stdout: NodeJS.WriteStream, gone: (error: unknown) => void): Printer {
   stdout.on('error', gone)
   if (!stdout.isTTY && process.platform !== 'win32')
     return { stream: stdout, close: async () => undefined }

@@ -15,7 +15,9 @@ export function readConfig<S extends z.ZodRawShape>(
       environment[name] === '' ? undefined : environment[name],
     ]),
   )
-  const result = z.object(schema).safeParse(given)
+  // Without certificates, whoever reaches a node can use it.
+  const HOST = given['HOST'] ?? (given['TLS_CERT'] === undefined ? '127.0.0.1' : '0.0.0.0')
+  const result = z.object(schema).safeParse({ ...given, HOST })
   if (result.success) return result.data
   throw new ConfigError(
     result.error.issues.map((issue) => {
@@ -71,13 +73,10 @@ export const oneOf = <const W extends readonly [string, ...string[]]>(
     .pipe(z.enum(words, `allowed is one of ${words.join(', ')}`))
     .default(defaultValue as never)
 
-/** An address a server binds to. */
+/** An address a server binds to. `readConfig` has its default. */
 export const bindAddress = () => {
   const allowed = 'allowed is an IP address or host name, for example 0.0.0.0 or 127.0.0.1'
-  return z
-    .string(allowed)
-    .regex(/^[0-9A-Za-z.:_-]{1,253}$/, allowed)
-    .default('0.0.0.0')
+  return z.string(allowed).regex(/^[0-9A-Za-z.:_-]{1,253}$/, allowed)
 }
 
 /** The address of another node. */
@@ -194,13 +193,14 @@ export const commonSchema = {
     .string()
     .regex(/^[0-9a-f]{64}$/, 'allowed is what npm start sets')
     .optional(),
-  /** The name of the recording that this process writes (see recording/recorder.ts). Another name begins a new one. */
+  /** The name of the recording that this process writes (see recording/recorder.ts). Another name begins a new one, and `off` none. */
   RECORD: z
     .string()
     .regex(NAME, 'allowed are letters, digits, ".", "_" and "-", at most 63, for example lecture-1')
+    .transform((name) => (/^(false|0|off|no)$/i.test(name) ? undefined : name))
     .optional(),
   /** A recording ends when it has this size. */
   RECORD_MAX_BYTES: integer(1024 * 1024, 64 * 1024 ** 3, 256 * 1024 * 1024),
-  /** `true`: the process listens on all addresses, but only this machine can reach its ports, as in a container. */
+  /** `true`: the process may listen beyond loopback without certificates, because only this machine can reach its ports, as in a container. */
   LOCAL_PORTS: oneOf(['true', 'false'], 'false'),
 }

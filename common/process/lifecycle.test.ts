@@ -32,7 +32,11 @@ async function run(
   return new Promise<{ code: number; lines: readonly string[] }>((resolve) => {
     // A real exit does not return; what happens after the first does not count.
     const exit = (code: number) => resolve({ code, lines: lines.slice(0, flushed) })
-    const process = Object.assign(fake, { exit, env: {} }) as unknown as NodeJS.Process
+    const process = Object.assign(fake, {
+      exit,
+      env: {},
+      stderr: { write: (line: string) => lines.push(line) },
+    }) as unknown as NodeJS.Process
     const config = { HOST, LOCAL_PORTS: 'false' } as const
     void runUntilStopped({ process, log, config, flush, start: (fatal) => start(fatal, fake) })
   })
@@ -110,13 +114,16 @@ test('a stopping process exits within ten seconds, even if its shutdown hangs', 
   assert.equal(code, 0)
 })
 
-test('a process that listens on a non-loopback address without authentication warns that anybody who reaches it can use it', async () => {
+test('a process without certificates does not start beyond loopback, and names both ways', async () => {
   const stopping = async (_fatal: FatalHandler, process: EventEmitter) => {
     process.emit('SIGTERM')
     return idle
   }
-  const [said] = (await run(stopping, '0.0.0.0')).lines
-  assert.match(said ?? '', /^WARN {2}anybody who can reach the ports of this process can use it/)
+  const { code, lines } = await run(stopping, '0.0.0.0')
+  assert.equal(code, 2)
+  assert.match(lines.join(), /^HOST is "0.0.0.0".*TLS_CERT.*LOCAL_PORTS=true/)
+  for (const host of ['127.0.1.1', 'localhost', '::1'])
+    assert.equal((await run(stopping, host)).code, 0)
 })
 
 test('a wrong configuration is reported on standard error, and the exit code is 2', () => {

@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from 'commander'
+import { type Command, InvalidArgumentError } from 'commander'
 
 /** The options that every command takes. */
 export interface GlobalOptions {
@@ -10,6 +10,23 @@ export interface GlobalOptions {
   readonly stale: boolean
   readonly clientId?: string
   readonly requestId?: number
+}
+
+/** The options that name what a command acts on, or which way. */
+const TARGETS = /^(cluster|data|endpoints|node|from|to|id|up|client-id|request-id)$/
+
+/** Refuses such an option if it comes with two values, because only the last one would count. */
+export function refuseTwoTargets(command: Command, seen = new Map<string, string>()): void {
+  for (const name of command.options
+    .map((option) => option.name())
+    .filter((each) => TARGETS.test(each))) {
+    command.on(`option:${name}`, (value: string) => {
+      if ((seen.get(name) ?? value) !== value)
+        command.error(`error: --${name} takes one value, and was given two`)
+      seen.set(name, value)
+    })
+  }
+  for (const below of command.commands) refuseTwoTargets(below, seen)
 }
 
 // Parsers of option values. All throw commander's InvalidArgumentError, which exits with usage.

@@ -4,7 +4,7 @@ import type { ClientOptions, RequestIdentity } from './client.ts'
 import { addClusterCommands, type Caller } from './commands/cluster.ts'
 import { addQueueCommands } from './commands/queue.ts'
 import { DEFAULT_ENDPOINTS, parseEndpoints } from './endpoints.ts'
-import { clientId, duration, type GlobalOptions, wholeNumber } from './options.ts'
+import { clientId, duration, type GlobalOptions, refuseTwoTargets, wholeNumber } from './options.ts'
 import { OutputFailed } from './output.ts'
 import { inSession, type Perform } from './session.ts'
 import { visible } from './table.ts'
@@ -15,10 +15,13 @@ import {
   type Terminal,
   UsageError,
 } from './terminal.ts'
-import { optionsOf, refuseOptionsTakenByNpm } from './under-npm.ts'
+import { heedDryRun, optionsOf, refuseOptionsTakenByNpm } from './under-npm.ts'
 
 /** The longest response that is printed. A track with the longest texts is shorter. */
 const MAX_SHOWN = 4000
+
+/** The commands that change nothing. */
+const READS = ['queue', 'history', 'metadata', 'status', 'members', 'watch', 'completion']
 
 const examples = (local: LocalAddresses | null) => `
 Examples:
@@ -32,13 +35,17 @@ Examples:
 Exit status: 0 done · 1 refused or failed · 2 wrong usage · 3 the outcome is unknown.
 Standard output is for scripts; calls, progress and reasons go to standard error.`
 
-/** Runs a command line. `name` is how people call the program, for the help. Resolves with the exit code. */
+/**
+ * Runs a command line. `name` is how people call the program, and `ofCaller` are options that the caller has taken out of
+ * the words; both are for the help. Resolves with the exit code.
+ */
 export async function run(
   words: readonly string[],
   environment: Environment,
   terminal: Terminal,
   name = 'music-queue',
   local: LocalAddresses | null = null,
+  ofCaller: readonly Option[] = [],
 ): Promise<number> {
   let exit: number = EXIT.done
   const perform: Perform = async (command, work, silent) => {
@@ -51,8 +58,11 @@ export async function run(
   const program = createProgram(environment, terminal, perform, { name, local }, (text) => {
     help += text.replaceAll('music-queue', name)
   })
+  refuseTwoTargets(program)
+  heedDryRun(program, environment, (command) => READS.includes(command.name()))
   try {
     refuseOptionsTakenByNpm(program, words, environment, (rest) => `${name} ${rest}`)
+    for (const option of ofCaller) program.addOption(option)
     try {
       await program.parseAsync(withWholeValues(program, words), { from: 'user' })
       return exit

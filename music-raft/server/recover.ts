@@ -4,6 +4,7 @@ import { withRemedy } from '../../common/operator/remedy.ts'
 import { commonSchema, readConfig } from '../../common/process/config.ts'
 import { exitCode, loadConfigOrExit } from '../../common/process/lifecycle.ts'
 import { limitNameLookups } from '../../common/process/name-lookups.ts'
+import { withWholeWrites } from '../../common/process/whole-writes.ts'
 import { writerTo } from '../client/output.ts'
 import { recoverQuorum, restoreBackup } from '../operator/command.ts'
 import { writeCopy } from '../operator/copy.ts'
@@ -35,7 +36,7 @@ async function main(args: string[]): Promise<number> {
     process.stderr.write(USAGE)
     return 2
   }
-  const print = writerTo(process.stdout)
+  const print = writerTo(withWholeWrites(process.stdout))
   let printed = Promise.resolve()
   const out = (text: string) => {
     printed = printed.then(() => print(text))

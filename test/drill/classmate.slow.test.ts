@@ -32,10 +32,15 @@ test('if a classmate has the ports, the client says so, and start prints a ports
   await write(theirs, 'raft', 'theirs')
   const where = `It was started on ${theirs.data}.`
   const { text, stdout } = await mine.run(['client', 'queue'])
-  assert.ok(text.includes(`not with these data. ${where}`) && !stdout.includes(where), text)
+  assert.ok(
+    text.includes(
+      `goes to the raft that is running, which has other data than ${mine.data}. ${where}`,
+    ) && !stdout.includes(where),
+    text,
+  )
   const endpoint = `127.0.0.1:${readPortMap(theirs.data)(50051)}`
-  assert.doesNotMatch(await mine.succeed('client', '--endpoints', endpoint, 'queue'), /these data/)
-  assert.doesNotMatch(await theirs.succeed('client', 'queue'), /these data/)
+  assert.doesNotMatch(await mine.succeed('client', '--endpoints', endpoint, 'queue'), /other data/)
+  assert.doesNotMatch(await theirs.succeed('client', 'queue'), /other data/)
 
   assert.ok((await followRefusal(mine)).includes(where))
   const shared = usualPorts().filter(

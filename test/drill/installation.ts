@@ -107,12 +107,16 @@ export class Installation implements AsyncDisposable {
   }
 
   /** Runs a command at a terminal, and types this line at its first question. It needs `script` of util-linux. */
-  async answer([word = '', ...more]: readonly string[], line: string): Promise<string> {
+  async answer(
+    [word = '', ...more]: readonly string[],
+    line: string,
+    env: NodeJS.ProcessEnv = {},
+  ): Promise<string> {
     const command = [process.execPath, MAIN, word, '--data', this.data, ...more].map(
       (each) => `'${each}'`,
     )
     const child = spawn('script', ['--quiet', '--command', command.join(' '), '/dev/null'], {
-      env: { PATH, NODE_COMPILE_CACHE },
+      env: { PATH, NODE_COMPILE_CACHE, ...env },
     })
     let text = ''
     watchProcess(child).stdout.on('data', (chunk: Buffer) => {

@@ -51,7 +51,9 @@ test('with HOST set to a LAN address, the admin web gateway still listens only o
   machine.plugInto(phone)
   machine.ip(`address add ${LAPTOP}/24 dev wifi`)
   const words = [MAIN, 'start', 'raft', '--data', temporaryFolder('data-')]
-  await run(context, machine, words, { HOST: LAPTOP }).says(`Open the music at ${TEACHER}.`)
+  await run(context, machine, words, { HOST: LAPTOP, LOCAL_PORTS: 'true' }).says(
+    `Open the music at ${TEACHER}.`,
+  )
   await assert.rejects(machine.connect(LAPTOP, 18080), /ECONNREFUSED/)
   const teacher = new Caller(TEACHER, machine.browser())
   const stateOf = async (id: number) => (await teacher.ask('/nodes')).body[id]
