@@ -4,7 +4,7 @@ import { basename } from 'node:path'
 
 /** What each figure of the walkthrough is there to show. */
 const POINTS: Readonly<Record<string, RegExp>> = {
-  delete: /delete first.png, committed.*decides commit/s,
+  delete: /delete walk-7c1e.png, committed.*decides commit/s,
   song: /Replicated.*commits log.*Answer · OK/s,
   'case-1': /election timeout.*wins: leader.*Node 1: steps down as leader/s,
   'case-2': /is cut off.*has 2 of 5 votes.*wins: leader/s,
@@ -12,11 +12,11 @@ const POINTS: Readonly<Record<string, RegExp>> = {
   'case-4-election': /election timeout.*wins: leader.*Node 3: follows/s,
   'case-4-catch-up': /Missed.*commits log.*Node 3: starts.*Node 3: applies/s,
   'case-5': /learners 6.*Node 6: applies/s,
-  abort: /delete abort.png, aborted.*grpc-node3 to http-node1: VoteAbort/s,
-  silence: /delete silence.png, aborted.*has no vote of grpc-node2/s,
+  abort: /delete walk-abort.png, aborted.*grpc-node3 to http-node1: VoteAbort/s,
+  silence: /delete walk-silence.png, aborted.*has no vote of grpc-node2/s,
   // As the page says, grpc-node3 can end the doubt before the coordinator is back.
   doubt:
-    /delete doubt.png, aborted.*stays locked.*(http-node1: starts|grpc-node3 to \S+ DecisionReply · abort).*no longer in doubt/s,
+    /delete walk-doubt.png, aborted.*stays locked.*(http-node1: starts|grpc-node3 to \S+ DecisionReply · abort).*no longer in doubt/s,
 }
 
 const OLD_LEADERS: Readonly<Record<string, string>> = {
