@@ -123,6 +123,11 @@ test('what cannot run gets one line and exit code 2', () => {
     ['raft missing.ts', /missing\.ts cannot be read: no such file/],
     ['raft .', /not a file/],
     ['paxos role.js', /raft, 2pc/],
+    ['2pc role.js --part elections', /only raft has a --part/],
+    ['raft role.js --part log', /elections/],
+    ['raft a.js b.js --new', /--new takes one file/],
+    ['raft role.js loop.js --replay 1-3-0-1', /--replay takes one file/],
+    ['raft role.js --json --svg a.svg', /cannot be used with/],
     ['raft role.js --effort 0', /from 1 to 1000/],
     ['raft role.js --effort 1001', /from 1 to 1000/],
     ['raft role.js --seed 1000000000', /from 0 to 999999999/],
@@ -132,4 +137,78 @@ test('what cannot run gets one line and exit code 2', () => {
     assert.match(stderr, sentence)
     assert.match(stderr, /^.*\n$/)
   }
+})
+
+const TWO_OF_FOUR = sample('elections-plain', '> size / 2', '>= size / 2').source
+const linesOf = (stdout: string) =>
+  stdout
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+
+test('--part elections needs no log, and the commands that it prints carry it', () => {
+  assert.match(
+    exercise('raft --new part.ts --part elections', 0).stdout,
+    /part\.ts --part elections\n/,
+  )
+  write('elects.js', sample('elections-plain').source)
+  assert.match(exercise('raft elects.js --part elections', 0).stdout, /ok +5\. four nodes/)
+  assert.match(exercise('raft elects.js', 2).stderr, /needs a function onCommand/)
+  write('half.js', TWO_OF_FOUR)
+  const { stdout } = exercise('raft half.js --part elections', 1)
+  const [replay = ''] = /raft half.js --part elections --replay \S+/.exec(stdout) ?? []
+  assert(stdout.includes(exercise(replay, 1).stdout))
+})
+
+test('each of several files gets its own line, whatever the others do', () => {
+  const right = sample('elections-plain').source
+  const files = {
+    'syntax.js': `${right}\n}`,
+    'loops.js': `${right}\nwhile (true) {}`,
+    'exits.js': `${right}\nif (io.peers.length === 3) globalThis.process.exit(0)`,
+    'eats.js': `${right}\nconst eat = (all) => eat([all, new Array(1e7).fill(0.5)]); eat()`,
+    'spoils.js': `${right}\nprocess.stdout.write('noise'); Object.defineProperty(Set.prototype, 'size', { value: 0 })`,
+    'half.js': TWO_OF_FOUR,
+    'right.js': right,
+  }
+  for (const [name, source] of Object.entries(files)) write(name, source)
+  const names = [...Object.keys(files), 'missing.js']
+  const { stdout, stderr } = exercise(`raft ${names.join(' ')} --part elections --json`, 2)
+  const lines = linesOf(stdout)
+  assert.equal(stderr, '')
+  assert.deepEqual(
+    lines.map(({ file, verdict, passed, rule }) => `${file} ${verdict} ${passed.length} ${rule}`),
+    [
+      'syntax.js error 0 null',
+      'loops.js error 0 null',
+      'exits.js error 4 null',
+      'eats.js error 0 null',
+      'spoils.js failed 0 Progress',
+      'half.js failed 4 Election Safety',
+      'right.js passed 5 null',
+      'missing.js error 0 null',
+    ],
+  )
+  const reasons = [/^Line \d+: Syntax/, /^Line \d+: .*endless loop/, /exit code 0/, /memory/]
+  for (const [at, reason] of reasons.entries()) assert.match(lines[at].message, reason)
+  const replay = lines[5].replay.replace(/.* -- /, '')
+  assert(exercise(replay, 1).stdout.includes(lines[5].message))
+  assert(exercise('raft half.js --part elections', 1).stdout.includes(lines[5].replay))
+
+  assert.equal(
+    exercise('raft half.js right.js --part elections', 1).stdout,
+    `FILE      VERDICT  STAGES    WHY
+half.js   failed   4 of 5    Election Safety
+right.js  passed   5 of 5
+`,
+  )
+})
+
+test('--json takes one file too, and advice does not fail it', () => {
+  write('resets.js', sample('raft-plain', 'const mine =', 'resetTimer(); const mine =').source)
+  const [{ verdict, passed, stages, message }] = linesOf(
+    exercise('raft resets.js --json', 0).stdout,
+  )
+  assert.deepEqual([verdict, passed.length, stages], ['passed', 11, 11])
+  assert.match(message, /^Reset the election timer only/)
 })

@@ -4,7 +4,10 @@ import { toSvg } from '../common/sequence/svg.ts'
 import { commit } from './commit/stages.ts'
 import type { Exercise } from './exercise.ts'
 import { readSource, writeText } from './files.ts'
-import { raft } from './raft/stages.ts'
+import { grades, type Job } from './grading/grade.ts'
+import { printGrades } from './grading/grade-list.ts'
+import { gradeAll } from './grading/graders.ts'
+import { elections, raft } from './raft/stages.ts'
 import { check } from './search/check.ts'
 import { readReplayCode } from './search/replay-code.ts'
 import { type Run, replay } from './search/run.ts'
@@ -14,11 +17,13 @@ import { starterFor } from './starter.ts'
 import { diagramOf } from './verdict/diagram.ts'
 import { Report } from './verdict/report.ts'
 
+const EXERCISES = { raft, elections, '2pc': commit }
 const EXIT_CODES = { advice: 0, safety: 1, progress: 1, usageError: 2 }
 const COLUMNS_OF_A_PIPE = 150
 
 export interface ExerciseOptions {
   readonly protocol: 'raft' | '2pc'
+  readonly part?: 'elections'
   readonly file: string
   readonly new?: true
   readonly svg?: string
@@ -27,7 +32,7 @@ export interface ExerciseOptions {
   readonly effort: number
   /** Where the user stands. */
   readonly cwd: string
-  /** The command that checks the file, without options. */
+  /** The command that checks the file, without options of the search. */
   readonly command: string
 }
 
@@ -38,10 +43,10 @@ export class ExerciseCommand {
   readonly #report: Report
 
   constructor(options: ExerciseOptions) {
-    const { protocol, file, cwd, command } = options
+    const { protocol, part, file, cwd, command } = options
     const columns = process.stdout.columns || COLUMNS_OF_A_PIPE
     this.#options = options
-    this.#exercise = protocol === 'raft' ? raft : commit
+    this.#exercise = EXERCISES[part ?? protocol]
     this.#path = resolve(cwd, file)
     this.#report = new Report({
       exercise: this.#exercise,
@@ -124,5 +129,27 @@ export class ExerciseCommand {
     // A slip such as `--svg mine.ts` must not destroy a solution.
     writeText(resolve(cwd, svg), toSvg(diagram), { overwrites: /\.svg$/i.test(svg) })
     console.log(`Saved the diagram as ${svg}.`)
+  }
+}
+
+/** Checks several files. All have the same options of the search. Resolves with the worst exit code. */
+export function gradeFiles(all: readonly ExerciseOptions[], json: boolean): Promise<number> {
+  const jobs = all.map(({ protocol, part, file, cwd, seed, effort, command }) => {
+    return { exercise: part ?? protocol, path: resolve(cwd, file), seed, effort, command }
+  })
+  const stages = EXERCISES[jobs[0]?.exercise ?? 'raft'].stages.length
+  const files = all.map(({ file }) => file)
+  return printGrades(files, gradeAll(import.meta.filename, jobs), {
+    stages,
+    json,
+    print: console.log,
+  })
+}
+
+// `gradeAll` starts this bundle as a program.
+if (process.argv[1] === import.meta.filename) {
+  const job: Job = JSON.parse(process.argv[2] ?? '')
+  for (const grade of grades(EXERCISES[job.exercise as keyof typeof EXERCISES], job)) {
+    await new Promise((sent) => process.send?.(grade, sent))
   }
 }

@@ -1,4 +1,4 @@
-// What the search needs to know about an exercise. raft/stages.ts and commit/stages.ts define the two that exist.
+// What the search needs to know about an exercise. raft/stages.ts and commit/stages.ts define them.
 
 import type { Cluster, Judge } from './simulation/judge.ts'
 import type { LivenessPhase } from './simulation/liveness-phase.ts'

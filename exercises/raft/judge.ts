@@ -38,6 +38,7 @@ export class RaftJudge implements Judge {
   readonly committed: Committed[] = []
   readonly lastApplied = new Map<string, number>()
   readonly #cluster: Cluster
+  readonly #hasLog: boolean
   readonly #states = new Map<string, State>()
   readonly #leaderOfTerm = new Map<number, string>()
   /** Every entry that any log has ever had: by its place in the log, and then by its term. */
@@ -45,8 +46,10 @@ export class RaftJudge implements Judge {
   /** Null is the no-op, which needs no client. */
   readonly #commands = new Set<unknown>([null])
 
-  constructor(cluster: Cluster) {
+  /** Without `hasLog`, it looks neither at logs nor at what is applied. */
+  constructor(cluster: Cluster, { hasLog = true } = {}) {
     this.#cluster = cluster
+    this.#hasLog = hasLog
   }
 
   stateOf(id: string): State {
@@ -80,11 +83,11 @@ export class RaftJudge implements Judge {
   }
 
   describe({ id }: Node): string {
-    return describeState(this.stateOf(id))
+    return describeState(this.stateOf(id), this.#hasLog)
   }
 
   inspect({ id, handlers }: Node): void {
-    const state = checkedState(handlers?.state())
+    const state = checkedState(handlers?.state(), this.#hasLog)
     this.#states.set(id, state)
     this.hasSeenElection ||= state.role !== 'follower'
     if (state.role === 'leader') this.#checkElection(id, state)
@@ -150,7 +153,7 @@ export class RaftJudge implements Judge {
   }
 
   #apply({ id, handlers }: Node, index: unknown, command: unknown): void {
-    if (!this.#cluster.effect(`apply(${index}, ${nameOf(command)})`)) return
+    if (!this.#cluster.effect(`apply(${index}, ${nameOf(command)})`) || !this.#hasLog) return
     const fail = (reason: string) => {
       const text = `${id} applies ${nameOf(command)} at index ${shown(index)}, but ${reason}.`
       this.#cluster.fail(STATE_MACHINE_SAFETY, text)
@@ -164,7 +167,7 @@ export class RaftJudge implements Judge {
     if (known === undefined) {
       // While the file is run from the top, its term cannot be asked for.
       const inTerm =
-        handlers === null ? Number.POSITIVE_INFINITY : checkedState(handlers.state()).term
+        handlers === null ? Number.POSITIVE_INFINITY : checkedState(handlers.state(), true).term
       this.committed.push({ command, by: id, inTerm })
       this.turningPoint = id
     } else if (known.command !== command) fail(`${known.by} has applied ${known.command} there`)

@@ -1,4 +1,4 @@
-import type { Exercise, FaultProfile } from '../exercise.ts'
+import type { Exercise, FaultProfile, Stage } from '../exercise.ts'
 import { holdRepliesAcrossElections } from './held-replies.ts'
 import { RaftJudge } from './judge.ts'
 import { commits, elects, electsDespiteOutdatedNode, healed, keepsLeader } from './progress.ts'
@@ -24,6 +24,63 @@ const OVERLAPPING_ELECTIONS: Partial<FaultProfile> = {
   crashProbability: 0.5,
 }
 
+const ELECT: Stage<RaftJudge> = {
+  name: 'elect a leader and keep it',
+  runs: 10,
+  steps: 0,
+  features: [],
+  alwaysChecksLiveness: true,
+  checkLiveness: healed(keepsLeader),
+}
+
+const LATE_MESSAGES: Stage<RaftJudge> = {
+  name: 'elections with lost, late and doubled messages',
+  runs: 500,
+  steps: 60,
+  features: ['late messages'],
+  faultProfiles: [
+    {},
+    { ...OVERLAPPING_ELECTIONS, rivals: 5, duplicateProbability: 0.8, crashProbability: 0 },
+  ],
+  checkLiveness: healed(elects),
+}
+
+const PARTITIONS: Stage<RaftJudge> = {
+  name: 'partitions and lost messages',
+  runs: 1000,
+  steps: 120,
+  features: ['requests'],
+  checkLiveness: healed(commits),
+}
+
+const CRASHES: Stage<RaftJudge> = {
+  name: 'crashes in elections',
+  runs: 4000,
+  steps: 25,
+  size: 3,
+  features: ['late messages', 'crashes'],
+  faultProfiles: [
+    { ...OVERLAPPING_ELECTIONS, rivals: 3, staleMessageProbability: 0.1 },
+    {
+      ...OVERLAPPING_ELECTIONS,
+      keepsRivalsApart: true,
+      earlyTimeoutProbability: 0.1,
+      lossProbability: 0,
+    },
+  ],
+  checkLiveness: healed(elects),
+}
+
+/** Only safety is checked here: a solution that is made for odd sizes may ask too much of four nodes. */
+const FOUR_NODES: Stage<RaftJudge> = {
+  name: 'four nodes, of which two are no majority',
+  runs: 400,
+  steps: 50,
+  size: 4,
+  features: ['requests', 'late messages'],
+  faultProfiles: [{}, { ...OVERLAPPING_ELECTIONS, crashProbability: 0 }],
+}
+
 export const raft: Exercise<RaftJudge> = {
   handlers: ['onMessage', 'onTimer', 'onCommand', 'state'],
   paper: 'Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm"',
@@ -32,25 +89,8 @@ export const raft: Exercise<RaftJudge> = {
   longestWaitMs: 10_000,
   createJudge: (cluster) => new RaftJudge(cluster),
   stages: [
-    {
-      name: 'elect a leader and keep it',
-      runs: 10,
-      steps: 0,
-      features: [],
-      alwaysChecksLiveness: true,
-      checkLiveness: healed(keepsLeader),
-    },
-    {
-      name: 'elections with lost, late and doubled messages',
-      runs: 500,
-      steps: 60,
-      features: ['late messages'],
-      faultProfiles: [
-        {},
-        { ...OVERLAPPING_ELECTIONS, rivals: 5, duplicateProbability: 0.8, crashProbability: 0 },
-      ],
-      checkLiveness: healed(elects),
-    },
+    ELECT,
+    LATE_MESSAGES,
     {
       name: 'replicate a command',
       runs: 10,
@@ -59,13 +99,7 @@ export const raft: Exercise<RaftJudge> = {
       alwaysChecksLiveness: true,
       checkLiveness: healed(commits),
     },
-    {
-      name: 'partitions and lost messages',
-      runs: 1000,
-      steps: 120,
-      features: ['requests'],
-      checkLiveness: healed(commits),
-    },
+    PARTITIONS,
     {
       name: 'late and doubled messages',
       runs: 1000,
@@ -83,23 +117,7 @@ export const raft: Exercise<RaftJudge> = {
       scenario: { runs: 40, play: holdRepliesAcrossElections },
       checkLiveness: healed(commits),
     },
-    {
-      name: 'crashes in elections',
-      runs: 4000,
-      steps: 25,
-      size: 3,
-      features: ['late messages', 'crashes'],
-      faultProfiles: [
-        { ...OVERLAPPING_ELECTIONS, rivals: 3, staleMessageProbability: 0.1 },
-        {
-          ...OVERLAPPING_ELECTIONS,
-          keepsRivalsApart: true,
-          earlyTimeoutProbability: 0.1,
-          lossProbability: 0,
-        },
-      ],
-      checkLiveness: healed(elects),
-    },
+    CRASHES,
     {
       name: 'crashes, also between persist and send',
       runs: 1000,
@@ -107,15 +125,7 @@ export const raft: Exercise<RaftJudge> = {
       features: ['requests', 'late messages', 'crashes'],
       checkLiveness: healed(commits),
     },
-    // Only safety is checked here: a solution that is made for odd sizes may ask too much of four nodes.
-    {
-      name: 'four nodes, of which two are no majority',
-      runs: 400,
-      steps: 50,
-      size: 4,
-      features: ['requests', 'late messages'],
-      faultProfiles: [{}, { ...OVERLAPPING_ELECTIONS, crashProbability: 0 }],
-    },
+    FOUR_NODES,
     {
       name: 'one node is cut off for minutes',
       runs: 6,
@@ -136,5 +146,19 @@ export const raft: Exercise<RaftJudge> = {
       alwaysChecksLiveness: true,
       checkLiveness: electsDespiteOutdatedNode,
     },
+  ],
+}
+
+/** The first part of Raft, which needs no log and has no clients. */
+export const elections: Exercise<RaftJudge> = {
+  ...raft,
+  handlers: ['onMessage', 'onTimer', 'state'],
+  createJudge: (cluster) => new RaftJudge(cluster, { hasLog: false }),
+  stages: [
+    ELECT,
+    LATE_MESSAGES,
+    { ...PARTITIONS, features: [], checkLiveness: healed(elects) },
+    CRASHES,
+    { ...FOUR_NODES, features: ['late messages'] },
   ],
 }

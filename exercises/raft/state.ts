@@ -12,9 +12,10 @@ export interface State {
 }
 
 /** A wrong role is a slip. A wrong term or log can come from a mistake in the protocol, so its run is shown. */
-export function checkedState(value: unknown): State {
+export function checkedState(value: unknown, hasLog: boolean): State {
   if (typeof value !== 'object' || value === null) {
-    throw new UsageError(`state() must return { role, term, log }, not ${shown(value)}.`)
+    const fields = hasLog ? 'role, term, log' : 'role, term'
+    throw new UsageError(`state() must return { ${fields} }, not ${shown(value)}.`)
   }
   const { role, term, log } = value as State
   if (!ROLES.includes(role)) {
@@ -25,6 +26,7 @@ export function checkedState(value: unknown): State {
   if (!Number.isInteger(term)) {
     throw new Error(`The term of state() must be a whole number, not ${shown(term)}`)
   }
+  if (!hasLog) return { role, term, log: [] }
   if (!Array.isArray(log)) throw new Error(`The log of state() must be an array, not ${shown(log)}`)
   const wrong = log.findIndex((entry) => !(entry?.term > 0) || entry.command === undefined)
   if (wrong !== -1) {
@@ -35,7 +37,8 @@ export function checkedState(value: unknown): State {
   return { role, term, log }
 }
 
-export function describeState({ role, term, log }: State): string {
+export function describeState({ role, term, log }: State, hasLog = true): string {
+  if (!hasLog) return `${role} in term ${term}`
   // The log is the learner's own array, which a handler may have damaged since it was checked.
   const entries = log.slice(-MAX_SHOWN_ENTRIES).map((it) => `${nameOf(it?.command)}/${it?.term}`)
   if (log.length > entries.length) entries.unshift(`(${log.length - entries.length} earlier)`)

@@ -10,6 +10,11 @@
 //   new command. Heartbeats every 50 ms and election timeouts of 150 to 300 ms work, and so do 1 s
 //   and 1.5 to 3 s. Slowness earns advice. It is a failure only after 10 minutes.
 //
+// Elections first
+// - With --part elections, the checker asks only for a leader, also after partitions and crashes.
+//   That needs onMessage, onTimer and state(), with role and term, and io.persist for the term and
+//   the vote. It needs no log, onCommand or io.apply.
+//
 // The model
 // - This file is one node. It is run from the top at every start, so a crash erases all its
 //   variables and timers. Only what you gave to io.persist survives.

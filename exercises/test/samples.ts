@@ -4,11 +4,13 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { commit } from '../commit/stages.ts'
 import type { Exercise } from '../exercise.ts'
-import { raft } from '../raft/stages.ts'
+import { elections, raft } from '../raft/stages.ts'
 import { check } from '../search/check.ts'
 import { Solution } from '../solution/solution.ts'
 
 export const ROOT = join(import.meta.dirname, '../../..')
+
+const EXERCISES: Readonly<Record<string, Exercise>> = { raft, elections }
 
 export interface Sample {
   readonly name: string
@@ -26,7 +28,7 @@ export function sample(name: string, ...edits: readonly string[]): Sample {
     assert.equal(source.match(pattern)?.length, 1, `${name} must contain once: ${text}`)
     source = source.replace(pattern, () => replacement)
   }
-  return { name, exercise: name.startsWith('raft') ? raft : commit, source }
+  return { name, exercise: EXERCISES[name.split('-')[0] ?? ''] ?? commit, source }
 }
 
 /** The table has edits by their name, for each right solution. */

@@ -29,4 +29,13 @@ test('with no cluster, the Docker command of EXERCISES.md writes, checks and rep
     for (const type of ['ts', 'svg'])
       assert.equal(statSync(join(folder, `${protocol}.${type}`)).uid, user)
   }
+  const graded = await run('votelab exercise raft raft.ts 2pc.ts --part elections --json')
+  assert.match(
+    graded,
+    /^\{"file":"raft.ts","verdict":"failed".*\n\{"file":"2pc.ts","verdict":"error".*\nexit 2$/m,
+  )
+  const [replay] =
+    /votelab exercise raft raft.ts --part elections --replay [^"]+/.exec(graded) ??
+    assert.fail(graded)
+  assert.match(await run(replay), /Legend.*exit 1$/s)
 })

@@ -1,0 +1,67 @@
+// The verdict on one file as data. It is made in a process of its own (graders.ts).
+import type { Exercise } from '../exercise.ts'
+import { readSource } from '../files.ts'
+import { check } from '../search/check.ts'
+import { writeReplayCode } from '../search/replay-code.ts'
+import { Solution } from '../solution/solution.ts'
+import { linesOf } from '../solution/usage-error.ts'
+
+export interface Job {
+  readonly exercise: string
+  readonly path: string
+  readonly seed: number
+  readonly effort: number
+  /** The command that checks this file alone, without options of the search. */
+  readonly command: string
+}
+
+export interface Grade {
+  /** Null: the check goes on. */
+  readonly verdict: 'passed' | 'failed' | 'error' | null
+  /** The names of the stages. */
+  readonly passed: readonly string[]
+  readonly rule: string | null
+  /** What has happened, or advice for a file that has passed. */
+  readonly message: string | null
+  readonly replay: string | null
+}
+
+export const UNGRADED: Grade = {
+  verdict: null,
+  passed: [],
+  rule: null,
+  message: null,
+  replay: null,
+}
+
+/** The grade after each stage. The last one has a verdict. */
+export function* grades(
+  exercise: Exercise,
+  { path, seed, effort, command }: Job,
+): Generator<Grade> {
+  let grade = UNGRADED
+  try {
+    const solution = new Solution(readSource(path), path, exercise.handlers)
+    for (const { stage, failed, advice } of check({ exercise, solution, seed, effort })) {
+      const failure = failed?.world.failure
+      if (failed && failure && failure.rule.kind !== 'advice') {
+        const replay = `${command} --replay ${writeReplayCode(failed)}`
+        const message = atLine(failure.text, failure.error, path)
+        return yield failure.rule.kind === 'usageError'
+          ? { ...grade, verdict: 'error', message, replay }
+          : { ...grade, verdict: 'failed', rule: failure.rule.name, message, replay }
+      }
+      const message = grade.message ?? advice ?? failure?.rule.explanation ?? null
+      grade = { ...grade, passed: [...grade.passed, stage.name], message }
+      yield grade
+    }
+    yield { ...grade, verdict: 'passed' }
+  } catch (error) {
+    yield { ...grade, verdict: 'error', message: atLine((error as Error).message, error, path) }
+  }
+}
+
+function atLine(sentence: string, error: unknown, path: string): string {
+  const [line] = linesOf(error, path)
+  return line === undefined ? sentence : `Line ${line}: ${sentence}`
+}
