@@ -176,9 +176,9 @@ test('Router: a write can opt to wait for a leader and be retried on transient e
   await assert.rejects(leaderless.route(patient, 150), Refused)
 })
 
-test('rolling upgrade: the leader does not use the newer log entry type for retried writes until every member supports it', async () => {
+test('the leader writes a retry with its own log entry type, and refuses a type that is internal or that a member lacks', async () => {
   const proposed: string[] = []
-  const known = ['ADD']
+  const known = ['ADD', 'AGAIN', 'CONFIG']
   const proposer = new Proposer<number>({
     member: {
       isDisplaced: false,
@@ -191,7 +191,7 @@ test('rolling upgrade: the leader does not use the newer log entry type for retr
       },
     },
     machine: {
-      kinds: { ADD: 1, AGAIN: 2 },
+      kinds: { ADD: 1, AGAIN: 1, NEW: 2 },
       check: () => undefined,
       asRetry: (data) => ({ command: 'AGAIN', data }),
       respond: () => ANSWER,
@@ -199,15 +199,10 @@ test('rolling upgrade: the leader does not use the newer log entry type for retr
     diskSpace: { admit: (_bytes, run) => run() },
     log: { error: () => undefined },
   })
-  const attempts = async () => {
-    for (const triedFrom of [0, 70]) await proposer.propose({ ...write, triedFrom })
-  }
-  await attempts()
-  await assert.rejects(proposer.propose({ ...write, command: 'AGAIN' }), {
+  for (const triedFrom of [0, 70]) await proposer.propose({ ...write, triedFrom })
+  await assert.rejects(proposer.propose({ ...write, command: 'NEW' }), {
     code: 'UPGRADE_UNFINISHED',
   })
-  known.push('AGAIN', 'CONFIG')
-  await attempts()
   assert.equal((await proposer.forwarded({ ...write, command: 'CONFIG' })).code, 'INVALID_ARGUMENT')
-  assert.deepEqual(proposed, ['ADD', 'ADD', 'ADD', 'AGAIN'])
+  assert.deepEqual(proposed, ['ADD', 'AGAIN'])
 })
