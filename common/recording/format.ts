@@ -7,13 +7,17 @@
  * - A part begins with a `PartHeader`. Then come the objects that the core found on its disk, and then its turns, as arrays.
  * - If a node went on without recording, its part ends with an `EndMarker`.
  * - A `MissingMarker` stands for a node that did not respond.
+ * - The last line is `END_OF_FILE`, if the header says so. A line break follows the last line.
  */
 export interface RecordingHeader {
   /** The version of this format. */
   readonly recording: 1
   /** Milliseconds since 1970. */
   readonly savedAt: number
+  readonly hasEnd?: true
 }
+
+export const END_OF_FILE = { endOfFile: true } as const
 
 /** The parts of this node are missing, or the last one is truncated. */
 export interface MissingMarker {
@@ -114,6 +118,8 @@ class Parser {
   readonly #parts: OpenPart[] = []
   #header: RecordingHeader | null = null
   #line = 0
+  #lastLine = ''
+  #hasEnded = false
   /** The number of a line that is no JSON, or 0. A node that was killed may have left one at the end of its part. */
   #halfLine = 0
   /** How much was read of the present node. The parts of a node follow each other. */
@@ -125,10 +131,12 @@ class Parser {
 
   add(text: string): void {
     this.#line += 1
+    if (this.#header !== null) this.#lastLine = text
     const part = this.#parts.at(-1)
     if (text === '' || (part?.isCut === true && text.startsWith('['))) return
     const value = parsed(text)
     if (this.#header === null) this.#header = checkedHeader(value)
+    else if (isObject(value) && 'endOfFile' in value) this.#hasEnded = true
     else if (isPartHeader(value)) this.#begin(value, part)
     else if (isMissing(value)) this.#mark(value, part)
     else if (isEnded(value) && part?.node === value.ended) part.isFull = true
@@ -162,6 +170,10 @@ class Parser {
 
   result(): Recording {
     if (this.#header === null) throw new RecordingError('This file is empty.')
+    if (!this.#hasEnded && (this.#header.hasEnd || this.#lastLine !== ''))
+      throw new RecordingError(
+        'This file ends early, so it is only a part of a recording. Get it again.',
+      )
     return { ...this.#header, missing: [...this.#missing], parts: this.#parts }
   }
 }

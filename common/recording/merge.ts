@@ -1,4 +1,4 @@
-import type { MissingMarker, RecordingHeader } from './format.ts'
+import { END_OF_FILE, type MissingMarker, type RecordingHeader } from './format.ts'
 
 /** Where the parts of a node come from. */
 export interface Source {
@@ -12,7 +12,7 @@ export async function* mergeRecording(
   sources: readonly Source[],
   savedAt = Date.now(),
 ): AsyncGenerator<Uint8Array> {
-  yield line({ recording: 1, savedAt } satisfies RecordingHeader)
+  yield line({ recording: 1, savedAt, hasEnd: true } satisfies RecordingHeader)
   // All are asked at once, so that their parts end at the same moment.
   const downloads = sources.map(({ node, parts }) => {
     const chunks = parts()[Symbol.asyncIterator]()
@@ -29,6 +29,7 @@ export async function* mergeRecording(
         yield line({ missing: node } satisfies MissingMarker)
       }
     }
+    yield line(END_OF_FILE)
   } finally {
     await Promise.all(downloads.map(({ chunks }) => chunks.return?.()))
   }

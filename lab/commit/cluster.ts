@@ -4,7 +4,7 @@ import type { Participant } from '../../picture-2pc/protocol/participant.ts'
 import type { Name, Process, Protocol } from '../world/process.ts'
 import { COORDINATOR } from './coordinator-driver.ts'
 import { CoordinatorProcess } from './coordinator-process.ts'
-import { type CommitInvariant, CommitInvariants } from './invariants.ts'
+import { CommitInvariants } from './invariants.ts'
 import { messageKey } from './message-keys.ts'
 import { ParticipantProcess } from './participant-process.ts'
 import { tracesOf } from './recorded.ts'
@@ -59,6 +59,5 @@ export function commitCluster(
       return new Map<Name, Process<CommitTypes>>([[COORDINATOR, coordinator], ...participants])
     },
     messageKey,
-    invariantOf: (): CommitInvariant => 'allOrNone',
   }
 }

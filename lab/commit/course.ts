@@ -32,7 +32,7 @@ export function commitCourse(
       {
         id: 'oneNo',
         title: 'One no is enough',
-        means: 'Nobody deletes unless all said yes.',
+        means: 'Nobody decides to delete unless all said yes.',
       },
       {
         id: 'final',
@@ -60,6 +60,7 @@ export function commitCourse(
     requestCodec,
     controls,
     keys: {},
+    isClientRequest: ({ kind }) => kind === 'deleteAll',
     clientRequest,
   }
 }

@@ -5,8 +5,6 @@ import { unanimity } from '../../picture-2pc/invariants/unanimity.ts'
 import type { Decision, TransactionId } from '../../picture-2pc/protocol/messages.ts'
 import type { Name, ReportViolation } from '../world/process.ts'
 
-export type CommitInvariant = 'allOrNone' | 'final' | 'oneNo'
-
 const CHECKERS = { allOrNone: agreement, final: noReversal, oneNo: unanimity } as const
 
 /**

@@ -1,3 +1,5 @@
+import type { CountedVote } from '../../picture-2pc/protocol/coordinator-io.ts'
+import type { Decision } from '../../picture-2pc/protocol/messages.ts'
 import type { Seen } from '../run/lesson.ts'
 import type { Name } from '../world/process.ts'
 import { countUntil, type Recording } from '../world/recording.ts'
@@ -41,7 +43,7 @@ function isParticipant(view: Watched['view']): view is ParticipantView {
 
 /** All events of one kind. */
 export function eventsOfKind<K extends CommitEvent['kind']>(
-  { recording }: CommitSeen,
+  { recording }: Pick<Seen<Watched>, 'recording'>,
   kind: K,
 ): readonly { at: number; node: Name; event: Extract<CommitEvent, { kind: K }> }[] {
   return recording.events.filter(
@@ -50,11 +52,42 @@ export function eventsOfKind<K extends CommitEvent['kind']>(
   )
 }
 
+/** What each node has decided about a transaction. `isAsked`: it asked for the decision. `isGuessed`: nobody told it. */
+export function decisionsOn(seen: Seen<Watched>, id: string) {
+  return eventsOfKind(seen, 'decided').flatMap(({ at, node, event }) => {
+    if (event.transactionId !== id || !('by' in event)) return []
+    const { decision, by, asked: isAsked } = event
+    const isGuessed = isAsked && !receivedDecision(seen.recording, id, node, at)
+    return { at, node, decision, by, isAsked, isGuessed }
+  })
+}
+
+/** What the coordinator that began a transaction has decided. */
+export function verdictOn(seen: Seen<Watched>, id: string): Decision | undefined {
+  return eventsOfKind(seen, 'decided').find(
+    ({ event }) => event.transactionId === id && !('by' in event),
+  )?.event.decision
+}
+
+/** The ids of all transactions that were to delete this picture. */
+export function deletesOf(seen: Seen<Watched>, picture: string): readonly string[] {
+  return eventsOfKind(seen, 'began').flatMap(({ event }) =>
+    event.filename === picture ? event.transactionId : [],
+  )
+}
+
+/** The participants that have this picture now. */
+export function holdersOf({ recording, now }: Seen<Watched>, picture: string): readonly Name[] {
+  return participants(recording, now).flatMap(({ name, view }) =>
+    view.pictures.includes(picture) ? name : [],
+  )
+}
+
 export function isUp({ recording, now }: CommitSeen, node: Name): boolean {
   return recording.moment(node, now)?.health === 'up'
 }
 
-export function isViolated({ recording }: CommitSeen, invariant: string): boolean {
+export function isViolated({ recording }: Seen<Watched>, invariant: string): boolean {
   return recording.violations.some((broken) => broken.invariant === invariant)
 }
 
@@ -74,11 +107,17 @@ export function eventsOf(
   return events
 }
 
+/** The last vote of each node in the events of `eventsOf`. A yes no longer counts when its node has restarted. */
+export function lastVotes(events: readonly CommitEvent[]): readonly CountedVote['vote'][] {
+  const all = events.filter((event) => event.kind === 'voted').toReversed()
+  return [...new Map(all.map(({ from, vote }) => [from, vote.vote])).values()]
+}
+
 /** The votes that the coordinator has counted, in words, such as `2 yes, 1 no`. */
 export function votesIn(events: readonly CommitEvent[]): string {
-  const votes = events.flatMap((event) => (event.kind === 'voted' ? event.vote.vote : []))
+  const votes = lastVotes(events)
   const count = (kind: (typeof votes)[number]) => votes.filter((vote) => vote === kind).length
-  const silent = count('none') === 0 ? '' : `, and nothing from ${count('none')} of them`
+  const silent = count('none') === 0 ? '' : `, and no vote from ${count('none')} of them`
   return `${count('commit')} yes, ${count('abort')} no${silent}`
 }
 

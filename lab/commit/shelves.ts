@@ -1,5 +1,5 @@
 import type { Name } from '../world/process.ts'
-import type { Recording } from '../world/recording.ts'
+import { isOff, type Recording } from '../world/recording.ts'
 import { participants, type Watched } from './queries.ts'
 import { labelOf, type Transaction, transactionsOf } from './transactions.ts'
 import type { ShownRecord } from './types.ts'
@@ -31,19 +31,22 @@ export function shownPictures(recording: Recording<Watched>, at: number) {
 export interface LogLine {
   readonly transactionId: string
   readonly label: string
-  /** Empty for a transaction that the coordinator has aborted: it writes no record of that. */
+  /** Empty for a transaction that this coordinator has aborted since its start: it writes no record of that. */
   readonly types: readonly string[]
 }
 
 /** The last transactions in the log of a node, oldest first. */
 export function logLines(recording: Recording<Watched>, node: Name, at: number): LogLine[] {
   const view = recording.moment(node, at)?.view as
-    | { readonly kind: string; readonly records: readonly ShownRecord[] }
+    | { readonly records: readonly ShownRecord[] }
     | undefined
   if (view === undefined) return []
+  const hasStoppedSince = (since: number) =>
+    recording.moments
+      .get(node)
+      ?.some((each) => each.at >= since && each.at <= at && isOff(each.health))
   const aborted = lastTransactions(recording, at).filter(
-    ({ decided }) =>
-      view.kind !== 'participant' && decided?.decision === 'abort' && decided.at <= at,
+    ({ abortedBy: by }) => by?.node === node && by.at <= at && !hasStoppedSince(by.at),
   )
   const ids = new Set([
     ...view.records.map((each) => each.transactionId),

@@ -1,6 +1,7 @@
 import type { CoordinatorRecord } from '../../picture-2pc/protocol/coordinator-io.ts'
 import type { Decision, Operation, TransactionId } from '../../picture-2pc/protocol/messages.ts'
 import type { ParticipantRecord } from '../../picture-2pc/protocol/participant-records.ts'
+import type { Name } from '../world/process.ts'
 import type { Recording } from '../world/recording.ts'
 import type { Watched } from './queries.ts'
 import type { CommitEvent, CommitHost, ShownRecord } from './types.ts'
@@ -16,6 +17,8 @@ export interface Transaction {
   readonly operation: Operation['kind'] | null
   /** The first decision of any node. */
   decided: { readonly at: number; readonly decision: Decision } | null
+  /** The coordinator that has decided to abort it. Only its memory has that. */
+  abortedBy?: { readonly at: number; readonly node: Name }
 }
 
 const indexes = new WeakMap<object, { read: number; readonly all: Map<string, Transaction> }>()
@@ -36,6 +39,8 @@ export function transactionsOf(recording: Recording<Watched>): ReadonlyMap<strin
     const transaction = index.all.get(id)
     if (transaction !== undefined && event.kind === 'decided') {
       transaction.decided ??= { at, decision: event.decision }
+      if (event.decision === 'abort' && !('by' in event))
+        transaction.abortedBy = { at, node: timed.node }
     }
   }
   index.read = recording.events.length

@@ -6,9 +6,16 @@ import type { Name } from '../world/process.ts'
 import type { Recording, TimedEvent } from '../world/recording.ts'
 import type { TimedAction } from '../world/world.ts'
 import { COORDINATOR } from './coordinator-driver.ts'
-import { eventsOf, participants, receivedDecision, votesIn, type Watched } from './queries.ts'
+import {
+  eventsOf,
+  lastVotes,
+  participants,
+  receivedDecision,
+  votesIn,
+  type Watched,
+} from './queries.ts'
 import { labelOf, type Transaction } from './transactions.ts'
-import type { Answer, CommitEvent, CommitMessage, CommitRequest } from './types.ts'
+import type { Answer, CommitEvent, CommitMessage, CommitRequest, ShownRecord } from './types.ts'
 
 const PRESUMED_ABORT =
   '“Transaction Management in the R* Distributed Database Management System” (Mohan, Lindsay, Obermarck 1986)'
@@ -132,7 +139,7 @@ function doubtWords(answers: readonly Answer[]): string {
       if (answer !== 'unknown')
         return `${who} said ${answer}, but I have had no handshake with it yet.`
       return from === COORDINATOR
-        ? `${who} has no record. It may presume abort only when a handshake (Hello) with all three shows that its disk lacks nothing.`
+        ? `${who} knows of no decision. It may presume abort only when a handshake (Hello) with all three shows that its disk lacks nothing.`
         : `${who} does not know.`
     })
   return reasons.join(' ')
@@ -162,7 +169,7 @@ function decisionWords(
     case 'voted':
       if (event.vote.vote !== 'none') return null
       return {
-        text: `${who} heard nothing from ${nodeWords(event.from).toLowerCase()} in time, and takes that for a no.`,
+        text: `${who} ${silenceWords(nodeWords(event.from).toLowerCase(), event.vote.reason)}, and takes that for a no.`,
         weight: 'plain',
         rule: RULES.decide,
       }
@@ -177,12 +184,12 @@ function decisionWords(
         const { text, why, weight, rule } = toldWords({ at, node, event }, recording)
         return { text: `${who} ${text}${does}.`, why: `${why} ${written}`.trim(), weight, rule }
       }
-      const heard = `${who} heard ${votesIn(events)}.`
+      const counted = `${who} counts ${votesIn(events)}.`
       const all = participants(recording, at).length
-      const yes = events.filter((each) => each.kind === 'voted' && each.vote.vote === 'commit')
+      const yes = lastVotes(events).filter((vote) => vote === 'commit')
       const count = `${yes.length} of ${all} said yes`
       if (event.decision === 'commit') {
-        const text = `${heard} It writes “commit” to its disk: now it is decided.`
+        const text = `${counted} It writes “commit” to its disk: now it is decided.`
         const verdict = yes.length < all ? `Commit, although only ${count}.` : `Commit: ${count}.`
         const why = `${verdict} ${written} This is the point of no return.`
         return { text, why, weight: 'main', rule: RULES.decide }
@@ -191,7 +198,7 @@ function decisionWords(
         yes.length < all ? `Abort: ${count}, and it takes all.` : `Abort, although ${count}.`
       const why = `${verdict} I write no record of that (presumed abort).`
       return {
-        text: `${heard} So nobody may ${operation.asks}.`,
+        text: `${counted} So nobody may ${operation.asks}.`,
         why,
         weight: 'main',
         rule: RULES.decide,
@@ -200,6 +207,14 @@ function decisionWords(
     default:
       return null
   }
+}
+
+/** Why the coordinator has no vote of a node. `reason` is in the words of the core. */
+function silenceWords(node: string, reason: string): string {
+  if (reason === 'it has restarted') return `learns that ${node} has restarted during the vote`
+  return reason.startsWith('no answer')
+    ? `heard nothing from ${node} in time`
+    : `has no vote of ${node} (${reason})`
 }
 
 /** How a participant came to know the decision. `text` stands between its name and what it does. */
@@ -235,8 +250,34 @@ function toldWords(
     const why = `The coordinator has a commit record of ${label}.`
     return { text, why, weight: 'main', rule: RULES.askedAgain }
   }
-  const why = `The coordinator has no commit record of ${label}, and no record means abort (presumed abort).`
-  return { text, why, weight: 'main', rule: RULES.presumed }
+  return {
+    text,
+    why: presumedWords(recording, transactionId, at),
+    weight: 'main',
+    rule: RULES.presumed,
+  }
+}
+
+/** Of several coordinators, only the active one answers. */
+interface LogView {
+  readonly kind: string
+  readonly records: readonly ShownRecord[]
+  readonly isActive?: boolean
+}
+
+/** Why the coordinator said abort. With a rule switched off, its log may say otherwise. */
+function presumedWords(recording: Recording<Watched>, id: string, at: number): string {
+  const label = labelOf(recording, id)
+  const types = [...recording.moments.keys()].flatMap((node) => {
+    const view = recording.moment(node, at)?.view as LogView | undefined
+    if (view === undefined || view.kind === 'participant' || view.isActive === false) return []
+    return view.records.flatMap(({ transactionId, type }) => (transactionId === id ? type : []))
+  })
+  if (types.includes('end'))
+    return `The coordinator has forgotten ${label}, because all had said “done”. For what it does not know, it says abort (presumed abort).`
+  if (types.includes('commit'))
+    return `The coordinator said abort, although its log has a commit record of ${label}: it has not read that far.`
+  return `The coordinator has no commit record of ${label}, and no record means abort (presumed abort).`
 }
 
 /** Describes an action of the viewer in words. Null if an event of a node says the same. */

@@ -1,6 +1,5 @@
-import { COORDINATOR } from '../commit/coordinator-driver.ts'
 import type { CommitLesson } from '../commit/lesson.ts'
-import { eventsOfKind } from '../commit/queries.ts'
+import { deletesOf, eventsOfKind, holdersOf, verdictOn } from '../commit/queries.ts'
 import { isHalfway } from '../run/lesson.ts'
 
 export const allSayYes: CommitLesson = {
@@ -21,26 +20,36 @@ export const allSayYes: CommitLesson = {
     },
     {
       text: 'Phase 1: the coordinator asks all three (VoteRequest). Click a message to read it. Then press play.',
-      done: (seen) => {
-        const prepared = eventsOfKind(seen, 'prepared')
-        return new Set(prepared.map(({ node }) => node)).size === 3 && isHalfway(prepared, seen)
-      },
+      done: (seen) =>
+        deletesOf(seen, 'sun').some((id) => {
+          const prepared = eventsOfKind(seen, 'prepared').filter(
+            ({ event }) => event.transactionId === id,
+          )
+          return prepared.length === 3 && isHalfway(prepared, seen)
+        }),
       stops: true,
     },
     {
       text: 'Each forced “prepare” to its disk before it said yes. Click one to see its record and its lock. Then press play.',
-      done: (seen) =>
-        eventsOfKind(seen, 'decided').some(
-          ({ node, event }) => node === COORDINATOR && event.decision === 'commit',
-        ),
+      done: (seen) => deletesOf(seen, 'sun').some((id) => verdictOn(seen, id) === 'commit'),
       stops: true,
     },
     {
       text: 'The coordinator forced “commit” to its disk. That is the point of no return, although nobody has deleted yet. Press play for phase 2.',
-      done: (seen) => eventsOfKind(seen, 'forgotten').some(({ event }) => event.complete),
+      done: (seen) =>
+        holdersOf(seen, 'sun').length === 0 &&
+        deletesOf(seen, 'sun').some((id) => {
+          const logged = eventsOfKind(seen, 'logged').flatMap(({ event }) =>
+            event.transactionId === id ? event : [],
+          )
+          return (
+            logged.filter(({ isForced }) => isForced).length === 7 &&
+            logged.some(({ type }) => type === 'end')
+          )
+        }),
     },
   ],
-  needs: 'All three must say yes in time, and then hear the decision.',
+  needs: 'All three must say yes in time, and then hear the decision with their own disks.',
   learned:
-    'A forced write is on the disk before the next message leaves. There were seven: three “prepare”, the coordinator’s “commit”, and three more “commit”. Before the coordinator’s record, its crash means abort. After it, the sun goes, whoever crashes.',
+    'A forced write is on the disk before the next message leaves. This delete took seven: three “prepare”, the coordinator’s “commit”, and three more “commit”. Before the coordinator’s record, its crash means abort. After it, the sun goes, whoever crashes.',
 }

@@ -1,5 +1,5 @@
 import type { RaftLesson } from '../raft/lesson.ts'
-import { eventsOfKind, isCutOff, isViolated, leaders, running } from '../raft/queries.ts'
+import { eventsOfKind, holdersOf, isCutOff, isViolated, leaders, running } from '../raft/queries.ts'
 import type { RaftTypes } from '../raft/raft-process.ts'
 import { cuts, type Seen } from '../run/lesson.ts'
 
@@ -8,6 +8,16 @@ function takenAlone(seen: Seen<RaftTypes>) {
   return eventsOfKind(seen, 'taken', 0).findLast(
     ({ node, at }) => isCutOff(seen, node, at) && isCutOff(seen, node, seen.now),
   )
+}
+
+/** Whether a song was called safe on two disks, and then a node that never had it became the leader. */
+function isForgotten(seen: Seen<RaftTypes>): boolean {
+  return eventsOfKind(seen, 'acknowledged', 0).some(({ at, event: { song } }) => {
+    const holders = holdersOf(seen, song, at)
+    const isWithout = (won: { at: number; node: string }) =>
+      !holders.includes(won.node) && !holdersOf(seen, song, won.at).includes(won.node)
+    return holders.length === 2 && eventsOfKind(seen, 'becameLeader', at).some(isWithout)
+  })
 }
 
 export const cutOffLeader: RaftLesson = {
@@ -39,17 +49,18 @@ export const cutOffLeader: RaftLesson = {
     {
       text: 'Press play, and watch the other four.',
       done: (seen) => {
-        const term = takenAlone(seen)?.event.term ?? Number.POSITIVE_INFINITY
+        const taken = takenAlone(seen)
+        if (taken === undefined || holdersOf(seen, taken.event.song).length !== 1) return false
         return leaders(seen.recording, seen.now).some(
-          (leader) => (running(seen, leader, seen.now)?.term ?? 0) > term,
+          (leader) => (running(seen, leader, seen.now)?.term ?? 0) > taken.event.term,
         )
       },
     },
   ],
   needs:
-    'The leader must take your song while it is cut off and still leads, and three others must be able to elect a new one.',
+    'The leader must take your song while it is cut off and still leads, and keep it. Three others must be able to elect a new one.',
   learned:
-    'Your song is worth nothing yet. It is on one disk of five, so its box stays dashed, and nobody called it safe (committed). The others chose a leader of their own. The old one stops leading as soon as it has heard too few of the others for three seconds.',
+    'Your song is worth nothing yet. It is on one disk of five, so its box stays dashed, and nobody called it safe (committed). The others chose a leader of their own. A leader stops leading as soon as it has heard too few of the others for three seconds.',
   without: {
     bug: 'O1-commit-on-one-ack',
     rule: 'A song is safe (committed) when more than half of the disks have it.',
@@ -61,7 +72,7 @@ export const cutOffLeader: RaftLesson = {
       },
       {
         text: 'Time stands still for you. Add a song, and press play.',
-        done: (seen) => isViolated(seen, 'kept'),
+        done: (seen) => isViolated(seen, 'kept') && isForgotten(seen),
         next: (seen) => (eventsOfKind(seen, 'taken', seen.since).length === 0 ? 'add' : null),
       },
     ],

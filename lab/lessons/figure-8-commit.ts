@@ -1,6 +1,6 @@
 import { bringsTerm } from '../raft/cluster.ts'
 import type { RaftLesson } from '../raft/lesson.ts'
-import { eventsOfKind, running } from '../raft/queries.ts'
+import { eventsOfKind, holdersOf, running, whoThrewAway } from '../raft/queries.ts'
 import { figure8, wake } from './figure-8.ts'
 
 const { without: _without, nextLabel: _nextLabel, ...beginning } = figure8
@@ -19,7 +19,10 @@ export const figure8Commit: RaftLesson = {
   steps: [
     {
       text: 'Press play, and watch the ★ of term 4 reach a third disk.',
-      done: (seen) => (running(seen, 'n1', seen.now)?.commitIndex ?? 0) >= 3,
+      done: (seen) => {
+        const view = running(seen, 'n1', seen.now)
+        return view?.term === 4 && view.commitIndex >= 3
+      },
       stops: true,
     },
     {
@@ -35,14 +38,20 @@ export const figure8Commit: RaftLesson = {
         ['n2', 'n3'].every((voter) =>
           eventsOfKind(seen, 'voteDecided', 0).some(
             ({ node, event }) =>
-              node === voter && event.request.from === 5 && event.reason === 'logBehind',
+              node === voter &&
+              event.request.from === 5 &&
+              event.request.lastLogTerm === 3 &&
+              event.reason === 'logBehind',
           ),
         ),
       stops: true,
     },
     {
       text: 'Nodes 2 and 3 refuse, so node 5 loses. Click node 2 to see why. Then press play, and watch C.',
-      done: (seen) => (running(seen, 'n5', seen.now)?.commitIndex ?? 0) >= 3,
+      done: (seen) =>
+        (running(seen, 'n5', seen.now)?.commitIndex ?? 0) >= 3 &&
+        holdersOf(seen, 'B').includes('n5') &&
+        whoThrewAway(seen, 'C').includes('n5'),
       stops: true,
     },
   ],

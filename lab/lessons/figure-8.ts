@@ -1,19 +1,43 @@
 import { bringsTerm } from '../raft/cluster.ts'
+import { nodesWords } from '../raft/decision-words.ts'
 import type { RaftLesson } from '../raft/lesson.ts'
-import { asleep, eventsOfKind, isViolated, running } from '../raft/queries.ts'
+import {
+  asleep,
+  eventsOfKind,
+  holdersOf,
+  isViolated,
+  running,
+  whoThrewAway,
+} from '../raft/queries.ts'
 import type { RaftTypes } from '../raft/raft-process.ts'
+import { capitalized } from '../raft/requests.ts'
 import type { Seen, Step } from '../run/lesson.ts'
 import type { TimedAction } from '../world/world.ts'
 
 const isTimeout = (action: TimedAction<RaftTypes['request']>) =>
   action.kind === 'ask' && action.request.kind === 'timeout' && action.node === 'n5'
 
-/** Whether a majority runs, and none of them has song B. */
-function isGone({ recording, now }: Seen<RaftTypes>): boolean {
-  const views = [...recording.moments.keys()].flatMap(
-    (node) => running({ recording }, node, now) ?? [],
+/** Whether no node that runs has song B. */
+function isGone(seen: Seen<RaftTypes>): boolean {
+  return holdersOf(seen, 'B').every((node) => running(seen, node, seen.now) === null)
+}
+
+/** What the nodes with song B did when the new leader wanted to replace it. Empty: nothing yet. */
+function fateOfB(seen: Seen<RaftTypes>): string {
+  const stopped = holdersOf(seen, 'B').filter(
+    (node) => seen.recording.moment(node, seen.now)?.health === 'stopped',
   )
-  return views.length > 2 && !views.some(({ log }) => log.some(({ song }) => song === 'B'))
+  const fates = [
+    [whoThrewAway(seen, 'B'), 'threw away a song that was called safe.'],
+    [stopped, 'had heard that B is safe, and gave up rather than delete it.'],
+  ] as const
+  return fates
+    .filter(([nodes]) => nodes.length > 0)
+    .map(
+      ([nodes, what]) =>
+        `${capitalized(nodesWords(nodes.map((node) => Number(node.slice(1)))))} ${what}`,
+    )
+    .join(' ')
 }
 
 const spread: Step<RaftTypes> = {
@@ -47,7 +71,11 @@ export const wake: Step<RaftTypes> = {
 
 const vote: Step<RaftTypes> = {
   text: 'Press play. Who votes for node 5, which lacks song B?',
-  done: (seen) => eventsOfKind(seen, 'becameLeader', 0).some(({ node }) => node === 'n5'),
+  done: (seen) =>
+    eventsOfKind(seen, 'becameLeader', 0).some(({ at, node }) => {
+      const view = seen.recording.moment(node, at)?.view
+      return node === 'n5' && view?.log.at(-1)?.song === 'C'
+    }),
   stops: true,
 }
 
@@ -109,7 +137,10 @@ export const figure8: RaftLesson = {
     vote,
     {
       text: `${WON} Then press play, and watch B.`,
-      done: isGone,
+      done: (seen) =>
+        isGone(seen) &&
+        seen.recording.violations.length === 0 &&
+        whoThrewAway(seen, 'B').length > 0,
       stops: true,
     },
   ],
@@ -128,11 +159,13 @@ export const figure8: RaftLesson = {
       vote,
       {
         text: `${WON} Then press play, and watch the lamps.`,
-        done: (seen) => isViolated(seen, 'kept'),
+        done: (seen) => isViolated(seen, 'kept') && isGone(seen) && fateOfB(seen) !== '',
       },
     ],
     needs: 'Node 5 must win the next election with song C on its disk, after B was called safe.',
-    learned:
-      'Song B was called safe (committed) because it was on three disks, although it is of an old term. Then node 5 won without it: its last term 3 is higher than 2. The others stop themselves before they delete a song that was called safe.',
+    learned: {
+      of: (seen) =>
+        `Song B was called safe (committed) because it was on three disks, although it is of an old term. Then node 5 won without it: its last term 3 is higher than 2. ${fateOfB(seen)}`,
+    },
   },
 }

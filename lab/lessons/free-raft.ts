@@ -4,7 +4,7 @@ export const freeRaft: RaftLesson = {
   id: 'free-raft',
   title: 'Free play: Raft',
   situation:
-    'Do what you like. As long as most disks remember, no lamp goes out. Or switch a rule off, and see what it was for.',
+    'Do what you like. As long as most disks remember, no lamp turns red. Or switch a rule off, and see what it was for.',
   cluster: { size: 5 },
   seed: 10,
   begin: 0,

@@ -1,7 +1,42 @@
 import { COORDINATOR } from '../commit/coordinator-driver.ts'
 import type { CommitLesson } from '../commit/lesson.ts'
-import { allVotedYes, eventsOfKind, isUp, isViolated, participants } from '../commit/queries.ts'
-import { cuts } from '../run/lesson.ts'
+import {
+  allVotedYes,
+  decisionsOn,
+  deletesOf,
+  eventsOfKind,
+  holdersOf,
+  isUp,
+  isViolated,
+  verdictOn,
+} from '../commit/queries.ts'
+import type { CommitTypes } from '../commit/types.ts'
+import { cuts, type Seen } from '../run/lesson.ts'
+
+/** A delete of the sun that was never decided, and about which all three have asked in vain. */
+function undecided(seen: Seen<CommitTypes>): string | undefined {
+  return deletesOf(seen, 'sun').find((id) => {
+    const asked = eventsOfKind(seen, 'stillInDoubt').filter(
+      ({ event }) => event.transactionId === id,
+    )
+    return verdictOn(seen, id) === undefined && new Set(asked.map(({ node }) => node)).size === 3
+  })
+}
+
+/** Whether one node was told to delete the sun, and another one guessed that it should keep it. */
+function hasGuessedWrong(seen: Seen<CommitTypes>): boolean {
+  const holders = holdersOf(seen, 'sun')
+  return deletesOf(seen, 'sun').some((id) => {
+    const all = decisionsOn(seen, id)
+    return (
+      all.some(({ decision, isGuessed }) => decision === 'commit' && !isGuessed) &&
+      all.some(
+        ({ node, decision, isGuessed }) =>
+          decision === 'abort' && isGuessed && holders.includes(node),
+      )
+    )
+  })
+}
 
 export const inDoubt: CommitLesson = {
   id: 'in-doubt',
@@ -21,21 +56,19 @@ export const inDoubt: CommitLesson = {
     },
     {
       text: 'All three have said yes, and time stands still for you. Turn the coordinator off.',
-      done: (seen) => !isUp(seen, COORDINATOR),
+      done: ({ recording, now }) => recording.moment(COORDINATOR, now)?.health === 'down',
       next: () => `${COORDINATOR} crash`,
     },
     {
       text: 'Press play. Who waits, and for whom?',
-      done: (seen) =>
-        new Set(eventsOfKind(seen, 'stillInDoubt').map(({ node }) => node)).size === 3,
+      done: (seen) => !isUp(seen, COORDINATOR) && undecided(seen) !== undefined,
     },
     {
       text: 'They will wait for ever. Wake the coordinator.',
       done: (seen) =>
-        isUp(seen, COORDINATOR) &&
-        participants(seen.recording, seen.now).every(
-          ({ view }) => view.inDoubtSince === null && view.pictures.includes('sun'),
-        ),
+        holdersOf(seen, 'sun').length === 3 &&
+        decisionsOn(seen, undecided(seen) ?? '').length === 3 &&
+        decisionsOn(seen, undecided(seen) ?? '').some(({ by }) => by === COORDINATOR),
       next: (seen) => (isUp(seen, COORDINATOR) ? null : COORDINATOR),
     },
   ],
@@ -49,7 +82,7 @@ export const inDoubt: CommitLesson = {
     steps: [
       {
         text: 'Delete the sun everywhere.',
-        done: (seen) => eventsOfKind(seen, 'decided').length > 0,
+        done: (seen) => deletesOf(seen, 'sun').some((id) => verdictOn(seen, id) === 'commit'),
         stops: true,
         next: () => 'add',
       },
@@ -59,11 +92,11 @@ export const inDoubt: CommitLesson = {
       },
       {
         text: 'Press play. What do they guess?',
-        done: (seen) => isViolated(seen, 'allOrNone'),
+        done: (seen) => isViolated(seen, 'allOrNone') && hasGuessedWrong(seen),
       },
     ],
     needs: 'One computer must hear the decision to delete, and another one must hear nothing.',
     learned:
-      'One computer was told to delete the sun, and did. Another heard nothing, guessed “no”, and keeps it for ever. A guess is wrong sooner or later.',
+      'One computer was told to delete the sun, and did. Another heard nothing, guessed “no”, and keeps it. A guess is wrong sooner or later.',
   },
 }

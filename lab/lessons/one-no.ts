@@ -1,10 +1,17 @@
 import type { CommitLesson } from '../commit/lesson.ts'
-import { eventsOfKind, isViolated, participants } from '../commit/queries.ts'
+import { decisionsOn, eventsOfKind, holdersOf, participants } from '../commit/queries.ts'
 import type { CommitTypes } from '../commit/types.ts'
 import type { Seen, Step } from '../run/lesson.ts'
 
-const refused = (seen: Seen<CommitTypes>) =>
-  eventsOfKind(seen, 'votedNo').filter(({ node, at }) => node === 'n2' && at >= seen.since)
+/** The deletes for which the coordinator has counted the no of node 2, whose disk was full. */
+function refused(seen: Seen<CommitTypes>) {
+  const ids = eventsOfKind(seen, 'voted').flatMap(({ event: { transactionId, from, vote } }) =>
+    from === 'n2' && vote.vote === 'abort' && vote.reason === 'DISK_FULL' ? transactionId : [],
+  )
+  return eventsOfKind(seen, 'began').flatMap(({ event }) =>
+    ids.includes(event.transactionId) ? event : [],
+  )
+}
 
 const fill: Step<CommitTypes> = {
   text: 'Click node 2, and fill its disk.',
@@ -27,18 +34,18 @@ export const oneNo: CommitLesson = {
     {
       text: 'Now delete a picture everywhere, and watch the votes.',
       done: (seen) =>
-        refused(seen).some(({ event }) =>
-          eventsOfKind(seen, 'answered').some(
-            ({ event: { outcome } }) => outcome.transactionId === event.transactionId,
-          ),
+        refused(seen).some(
+          ({ transactionId: id, filename }) =>
+            holdersOf(seen, filename).length === 3 &&
+            eventsOfKind(seen, 'answered').some(({ event }) => event.outcome.transactionId === id),
         ),
       next: () => 'add',
     },
   ],
   needs:
-    'Node 2 must be asked about a picture while its disk is full, and its no must reach the coordinator.',
+    'All three must have the picture. Node 2 must be asked about it while its disk is full, and its no must reach the coordinator.',
   learned:
-    'Node 2 said no: a yes is a promise that must be on its disk, and the disk is full. So the coordinator told everybody to keep the picture: one no is enough. It writes no record of that, because no record means abort (presumed abort).',
+    'Node 2 said no: a yes is a promise that must be on its disk, and the disk is full. So the coordinator aborted, and all three keep the picture: one no is enough. It writes no record of that, because no record means abort (presumed abort).',
   without: {
     bug: 'P6-no-taken-for-yes',
     rule: 'The coordinator needs a yes from everybody.',
@@ -46,17 +53,18 @@ export const oneNo: CommitLesson = {
       fill,
       {
         text: 'Now delete a picture everywhere.',
-        done: (seen) => {
-          const held = participants(seen.recording, seen.now).map(
-            ({ view }) => view.pictures.length,
-          )
-          return isViolated(seen, 'oneNo') && new Set(held).size > 1
-        },
+        done: (seen) =>
+          refused(seen).some(
+            ({ transactionId: id, filename }) =>
+              holdersOf(seen, filename).join() === 'n2' &&
+              decisionsOn(seen, id).filter(({ decision }) => decision === 'commit').length === 2,
+          ),
         next: () => 'add',
       },
     ],
-    needs: 'Node 2 must say no to a picture that the other two then delete.',
+    needs:
+      'Node 2 must say no, because its disk is full, to a picture that the other two then delete.',
     learned:
-      'The coordinator did not listen to the no. Others deleted the picture, and node 2 still has it: neither all nor none.',
+      'The coordinator did not listen to the no. The other two deleted the picture, and node 2 still has it: neither all nor none.',
   },
 }

@@ -3,6 +3,9 @@ import { eventsOfKind, running } from '../raft/queries.ts'
 import type { RaftTypes } from '../raft/raft-process.ts'
 import { isHalfway, type Seen } from '../run/lesson.ts'
 
+/** The longest time for a message, a write to a disk and the reply. Two round trips take longer. */
+const ROUND_TRIP_MS = 600
+
 /** The index of the viewer's last song. */
 function indexOf(seen: Seen<RaftTypes>): number {
   return eventsOfKind(seen, 'taken', 0).at(-1)?.event.index ?? Number.POSITIVE_INFINITY
@@ -43,15 +46,22 @@ export const oneWrite: RaftLesson = {
     {
       text: 'Two: with its own disk, that is a majority. The song is safe (committed), and you have your answer. Press play: when do the followers know?',
       done: (seen) => {
-        const [first] = eventsOfKind(seen, 'acknowledged', 0)
-        const views = [...seen.recording.moments.keys()].flatMap(
-          (node) => running(seen, node, seen.now) ?? [],
+        const [answer] = eventsOfKind(seen, 'acknowledged', 0)
+        if (answer === undefined) return false
+        const { index, term } = answer.event
+        const isPrompt = eventsOfKind(seen, 'taken', answer.at - ROUND_TRIP_MS).some(
+          ({ event }) => event.index === index && event.term === term,
         )
-        return first !== undefined && views.every((view) => view.commitIndex >= first.event.index)
+        const isKnown = [...seen.recording.moments.keys()].every((node) => {
+          const view = running(seen, node, seen.now)
+          return view?.term === term && view.commitIndex >= index
+        })
+        return isPrompt && isKnown
       },
     },
   ],
-  needs: 'The leader must reach every computer that runs, and at least two of them.',
+  needs:
+    'Two followers must answer the first message with your song, and then the leader must reach all four.',
   learned:
-    'The leader answered you after one round trip, as soon as it knew of three disks with your song. It did not wait for the other two. The followers learned it later, from leaderCommit in its next message.',
+    'The leader answered you after one round trip, as soon as it knew of three disks with your song. It did not wait for the other two. The followers learned it later, from the leaderCommit that its messages carry.',
 }

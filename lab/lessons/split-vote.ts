@@ -12,10 +12,24 @@ function waiting({ actions }: Seen<RaftTypes>): string | null {
   return ['n1', 'n2'].find((node) => !isOut(node)) ?? null
 }
 
-function wasSplit(seen: Seen<RaftTypes>): boolean {
-  return eventsOfKind(seen, 'voteReceived', 0).some(
+function firstSplit(seen: Seen<RaftTypes>) {
+  return eventsOfKind(seen, 'voteReceived', 0).find(
     ({ at, event }) => splitVotes(seen.recording, event.term, at) !== null,
   )
+}
+
+const wasSplit = (seen: Seen<RaftTypes>) => firstSplit(seen) !== undefined
+
+/** Whether the first leader is of a later term than the split vote, and its own timer made it a candidate. */
+function hasWonByChance(seen: Seen<RaftTypes>): boolean {
+  const [winner] = eventsOfKind(seen, 'becameLeader', 0)
+  if (winner === undefined || leaders(seen.recording, seen.now).length === 0) return false
+  const { at = seen.now, event: { term } = winner.event } = firstSplit(seen) ?? {}
+  const wasPushed = seen.actions.some(
+    (each) =>
+      each.at >= at && each.kind === 'ask' && each.node === winner.node && each.at < winner.at,
+  )
+  return winner.event.term > term && !wasPushed
 }
 
 const runOut: Step<RaftTypes> = {
@@ -48,11 +62,11 @@ export const splitVote: RaftLesson = {
     },
     {
       text: 'Nobody! Wait for the next try.',
-      done: ({ recording, now }) => leaders(recording, now).length > 0,
+      done: hasWonByChance,
     },
   ],
   needs:
-    'A vote is split only if two candidates ask at the same time and neither gets three votes. With a head start, one of them wins.',
+    'A vote is split only if two candidates ask at the same time and neither gets three votes. With a head start, one of them wins. The next try must come by itself.',
   learned:
     'Three votes are needed, and no candidate had three. So the term ended without a leader. Then each waited for a random time. One was first, and the others had time to vote for it.',
   without: {

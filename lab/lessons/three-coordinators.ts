@@ -1,5 +1,13 @@
-import { allVotedYes, participants } from '../commit/queries.ts'
-import { costOf } from '../replicated/cost.ts'
+import {
+  allVotedYes,
+  decisionsOn,
+  deletesOf,
+  eventsOfKind,
+  isViolated,
+  participants,
+  verdictOn,
+} from '../commit/queries.ts'
+import { type Cost, costOf, SINGLE_COST } from '../replicated/cost.ts'
 import { HASTY } from '../replicated/course.ts'
 import type { ReplicatedLesson, ReplicatedTypes } from '../replicated/types.ts'
 import { cuts, type Seen } from '../run/lesson.ts'
@@ -20,6 +28,41 @@ const turnOff = (seen: ReplicatedSeen) => {
 
 const isOff = (seen: ReplicatedSeen) =>
   seen.recording.moment(inCharge(seen, seen.since - 1) ?? '', seen.now)?.health === 'down'
+
+function isDearer({ recording, now }: ReplicatedSeen): boolean {
+  const cost = costOf(recording, now)
+  return Object.entries(SINGLE_COST).every(
+    ([key, single]) => (cost?.[key as keyof Cost] ?? 0) > single,
+  )
+}
+
+/** What a successor has told the nodes about the delete that the dead coordinator left undecided. */
+function endsOfDoubt(seen: ReplicatedSeen) {
+  const { recording, since } = seen
+  const [[, id = ''] = []] = participants(recording, since)[0]?.view.locks ?? []
+  const dead = eventsOfKind(seen, 'began').find(({ event }) => event.transactionId === id)?.node
+  const successors = recording.events.filter(
+    ({ at, event }) => at > since && event.kind === 'tookOffice',
+  )
+  if (successors.length !== 1 || successors[0]?.node === dead || verdictOn(seen, id) !== undefined)
+    return []
+  return decisionsOn(seen, id).filter(({ at }) => at > (successors[0]?.at ?? at))
+}
+
+/** Whether a node has kept the sun after node 1 deleted it, on the word of a successor whose log has the commit. */
+function hasOverlookedCommit(seen: ReplicatedSeen): boolean {
+  return deletesOf(seen, 'sun').some((id) => {
+    const all = decisionsOn(seen, id)
+    const deleted = all.find(({ node, decision }) => node === 'n1' && decision === 'commit')
+    const kept = all.find(({ decision }) => decision === 'abort')
+    if (deleted === undefined || kept === undefined || kept.at < deleted.at) return false
+    const took = seen.recording.events.findLast(
+      ({ at, event }) => at < kept.at && event.kind === 'tookOffice',
+    )
+    const { records = [] } = (took && seen.recording.moment(took.node, took.at)?.view) ?? {}
+    return records.some(({ transactionId, type }) => transactionId === id && type === 'commit')
+  })
+}
 
 export const threeCoordinators: ReplicatedLesson = {
   id: 'three-coordinators',
@@ -50,26 +93,26 @@ export const threeCoordinators: ReplicatedLesson = {
     },
     {
       text: 'Press play. Who waits for ever now?',
-      done: (seen) => {
-        const [before, now] = [inCharge(seen, seen.since - 1), inCharge(seen, seen.now)]
-        const isAnother = now !== undefined && now !== before
-        const all = participants(seen.recording, seen.now)
-        return isAnother && all.every(({ view }) => view.inDoubtSince === null)
-      },
+      done: (seen) => isDearer(seen) && endsOfDoubt(seen).length === 3,
     },
   ],
   needs:
-    'One delete must go through, the one with the crown must die during the next, and the other two must be able to elect a successor.',
-  learned:
-    'Nobody. Another coordinator was elected. It found the shared log on its own disk, and told everybody how it ended. The price is on the bill: more messages, more steps in a row, and more forced writes for every delete.',
+    'One delete must go through, the one with the crown must die during the next, before it decides, and the other two must be able to elect a successor.',
+  learned: {
+    of(seen) {
+      const told = endsOfDoubt(seen).every(({ isAsked }) => isAsked)
+        ? 'Each node asked it how the delete had ended, and got the answer.'
+        : 'All three nodes learned from it how the delete had ended.'
+      return `Nobody. Another coordinator was elected, and found the shared log on its own disk. ${told} The price is on the bill: more messages, more steps in a row, and more forced writes for every delete.`
+    },
+  },
   without: {
     bug: HASTY,
     rule: 'A new coordinator first finds out which decisions were agreed on.',
     steps: [
       {
         text: 'Delete the sun everywhere.',
-        done: ({ recording }) =>
-          recording.events.some(({ node, event }) => node === 'c1' && event.kind === 'decided'),
+        done: (seen) => deletesOf(seen, 'sun').some((id) => verdictOn(seen, id) === 'commit'),
         stops: true,
         next: () => 'add',
       },
@@ -84,8 +127,7 @@ export const threeCoordinators: ReplicatedLesson = {
       },
       {
         text: 'Press play, and watch the lamps.',
-        done: ({ recording }) =>
-          recording.violations.some(({ invariant }) => invariant === 'allOrNone'),
+        done: (seen) => isViolated(seen, 'allOrNone') && hasOverlookedCommit(seen),
       },
     ],
     needs: 'Only node 1 may hear the decision, and another coordinator must take over afterwards.',

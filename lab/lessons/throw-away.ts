@@ -1,5 +1,5 @@
 import type { RaftLesson } from '../raft/lesson.ts'
-import { eventsOfKind, isCutOff, running } from '../raft/queries.ts'
+import { eventsOfKind, isCutOff, whoThrewAway } from '../raft/queries.ts'
 import type { RaftTypes } from '../raft/raft-process.ts'
 import type { Seen } from '../run/lesson.ts'
 
@@ -59,9 +59,7 @@ export const throwAway: RaftLesson = {
     },
     {
       text: 'The entry before the arrow was of another term, so the arrow went back again. Press play, and watch C and D.',
-      done: (seen) =>
-        hasTruncated(seen) &&
-        running(seen, 'n1', seen.now)?.log.every(({ song }) => song !== 'C') === true,
+      done: (seen) => ['C', 'D'].every((song) => whoThrewAway(seen, song).includes('n1')),
     },
   ],
   needs:

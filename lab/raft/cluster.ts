@@ -5,7 +5,7 @@ import type { Options } from '../../music-raft/raft/options.ts'
 import type { Name, Protocol } from '../world/process.ts'
 import { Disk } from './disk.ts'
 import { inferencesOf, Witness } from './inference.ts'
-import { Invariants, type RaftInvariant } from './invariants.ts'
+import { Invariants } from './invariants.ts'
 import { messageKey, traceOf } from './message-keys.ts'
 import { nameOf, type RaftPart, RaftProcess, type RaftTypes } from './raft-process.ts'
 import { RequestWords } from './requests.ts'
@@ -50,7 +50,6 @@ export function raftCluster(core: typeof RaftNode, setup: ClusterSetup): Protoco
       )
     },
     messageKey: ({ message }) => messageKey(message),
-    invariantOf: ({ message }): RaftInvariant => (/committed/.test(message) ? 'kept' : 'same'),
   }
 }
 

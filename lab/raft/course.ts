@@ -33,13 +33,13 @@ export function raftCourse(
         id: 'kept',
         title: 'Safe songs stay',
         means:
-          'A song that was called safe (committed) is in the playlist of every later leader (Leader Completeness).',
+          'A song or ★ that was called safe (committed) is in the playlist of every later leader (Leader Completeness).',
       },
       {
         id: 'same',
         title: 'All play the same',
         means:
-          'No two computers play different songs at the same place, or index (State Machine Safety, Log Matching).',
+          'No two computers play different entries at the same place, or index (State Machine Safety). Playlists that share an entry are equal up to it (Log Matching).',
       },
       {
         id: 'majority',
@@ -68,6 +68,7 @@ export function raftCourse(
     requestCodec,
     controls,
     keys: { r: restartLeader, a: timeOutAll },
+    isClientRequest: ({ kind }) => kind === 'add',
     clientRequest: (recording, at) => {
       const [leader] = leaders(recording, at)
       const control = addSong(leader ?? '', recording)

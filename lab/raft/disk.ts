@@ -9,6 +9,7 @@ export class Disk {
   hardState: HardState | null = null
   snapshot: SnapshotMetadata | null = null
   entries: readonly Entry[] = []
+  #wasWiped = false
 
   write(save: Save): void {
     if (save.hardState !== null) this.hardState = save.hardState
@@ -42,13 +43,14 @@ export class Disk {
   }
 
   wipe(): void {
+    this.#wasWiped = true
     this.hardState = null
     this.snapshot = null
     this.entries = []
   }
 
-  /** Whether the disk still holds all votes and entries that the node has acknowledged. A wiped disk does not. */
+  /** Whether the disk still holds all votes and entries that the node has acknowledged. A new one does, and a wiped one does not. */
   get remembers(): boolean {
-    return this.hardState !== null && this.hardState.recovering === 0
+    return this.hardState === null ? !this.#wasWiped : this.hardState.recovering === 0
   }
 }

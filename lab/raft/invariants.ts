@@ -1,13 +1,11 @@
 import { FiveProperties, type Property } from '../../music-raft/invariants/five-properties.ts'
-import type { NodeId } from '../../music-raft/raft/messages.ts'
 import type { ReportViolation } from '../world/process.ts'
 import type { Disk } from './disk.ts'
 
-export type RaftInvariant = 'oneLeader' | 'kept' | 'same' | 'majority'
-
-const INVARIANTS: Readonly<Record<Property, RaftInvariant>> = {
+/** The lamp of each property. Null: no lamp promises it. */
+const LAMPS: Readonly<Record<Property, string | null>> = {
   electionSafety: 'oneLeader',
-  leaderAppendOnly: 'kept',
+  leaderAppendOnly: null,
   leaderCompleteness: 'kept',
   logMatching: 'same',
   stateMachineSafety: 'same',
@@ -18,13 +16,15 @@ export class Invariants extends FiveProperties {
   readonly #fail: ReportViolation
 
   constructor(fail: ReportViolation) {
-    super((what, property) => fail(INVARIANTS[property], what))
+    super((what, property) => {
+      const lamp = LAMPS[property]
+      if (lamp !== null) fail(lamp, what)
+    })
     this.#fail = fail
   }
 
-  /** `disks` are the disks of all nodes, after this one was wiped. */
-  losesDisk(id: NodeId, disks: readonly Disk[]): void {
-    this.wiped(id)
+  /** `disks` are the disks of all nodes, after one was wiped. */
+  losesDisk(disks: readonly Disk[]): void {
     const remember = disks.filter((disk) => disk.remembers).length
     const quorum = Math.floor(disks.length / 2) + 1
     if (remember >= quorum) return

@@ -17,6 +17,24 @@ export function running(
   return moment?.health === 'up' ? moment.view : null
 }
 
+/** The nodes that have this song on their disks, whether they run or not. */
+export function holdersOf({ recording, now }: RaftSeen, song: string, at = now): readonly Name[] {
+  return [...recording.moments.keys()].filter((node) =>
+    recording.moment(node, at)?.view.log.some((cell) => cell.song === song),
+  )
+}
+
+/** The nodes that have deleted this song for the entry of a leader. */
+export function whoThrewAway(seen: RaftSeen, song: string): readonly Name[] {
+  const holders = holdersOf(seen, song)
+  const all = eventsOfKind(seen, 'replaced', 0).filter(({ at, node, event }) =>
+    seen.recording
+      .moment(node, at)
+      ?.view.log.some((cell) => cell.song === song && cell.index >= event.index),
+  )
+  return [...new Set(all.map(({ node }) => node))].filter((node) => !holders.includes(node)).sort()
+}
+
 /** The nodes that think they are the leader. The one with the highest term comes first. */
 export function leaders(recording: Recording<RaftTypes>, at: number): readonly Name[] {
   const leading = [...recording.moments.keys()].flatMap((node) => {

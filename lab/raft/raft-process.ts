@@ -211,13 +211,12 @@ export class RaftProcess implements Process<RaftTypes> {
 
   /** Restores the state that the recorded process started with. */
   #restore({ start, held }: RaftPart): void {
-    const { id, disk, invariants } = this.#setup
+    const { disk } = this.#setup
     const { hardState, snapshot, initialConfiguration, lostDisk = false } = start.restart
     this.#options = start.options
     this.#tickMs = start.tickMs
     this.#configuration = initialConfiguration
     this.#lostDisk = lostDisk
-    if (lostDisk && hardState === null) invariants.wiped(id)
     disk.hardState = hardState
     disk.snapshot = snapshot
     disk.entries = held.map(fromRecordedEntry)
@@ -271,11 +270,11 @@ export class RaftProcess implements Process<RaftTypes> {
   }
 
   wipe(): void {
-    const { disk, invariants, disks, id } = this.#setup
+    const { disk, invariants, disks } = this.#setup
     disk.wipe()
     this.#lostDisk = true
     this.#committed = 0
-    invariants.losesDisk(id, disks)
+    invariants.losesDisk(disks)
   }
 
   receive(_from: Name, message: Message): void {
@@ -471,7 +470,6 @@ export class RaftProcess implements Process<RaftTypes> {
   }
 
   #send(message: Message): void {
-    this.#setup.invariants.sends(message)
     this.#host?.send(nameOf(message.to), message)
   }
 }

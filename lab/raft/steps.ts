@@ -11,7 +11,7 @@ import type { Name } from '../world/process.ts'
 import type { TimedEvent } from '../world/recording.ts'
 import { decisionWords } from './decision-words.ts'
 import type { LabRaftEvent, RaftTypes } from './raft-process.ts'
-import { ADD } from './songs.ts'
+import { ADD, type Cell } from './songs.ts'
 import { nodeWords } from './words.ts'
 
 /** What happened in a Raft cluster, as the steps of a sequence diagram. */
@@ -21,7 +21,45 @@ export function stepsOf(stretch: Stretch<RaftTypes>): readonly Step[] {
     bodiesOf(each).map((body) => traceEvent(each.node, each.at, body)),
   )
   const steps = stepsWith(ends, [...storedIn(stretch), ...told], (id) => nodeWords(`n${id}`))
-  return [...steps, ...stretch.events.flatMap(oldTermNote)]
+  const all = [...steps, ...stretch.events.flatMap(oldTermNote)]
+  return [...songsAtFirst(stretch), ...all.map((step) => withSongs(step, stretch))]
+}
+
+/** What the disks of a lesson hold when the diagram begins. */
+function songsAtFirst({ recording, from }: Stretch<RaftTypes>): readonly NoteStep[] {
+  if (recording.clock.length > 0) return []
+  return [...recording.moments.keys()].flatMap((node) => {
+    const songs = songsIn(recording.moment(node, from)?.view.log ?? [])
+    const text = `begins with ${songs}`
+    return songs === ''
+      ? []
+      : { kind: 'note', lane: nodeWords(node), time: from, tone: 'plain', text }
+  })
+}
+
+/** Adds the songs to a note that names entries by their indexes. */
+function withSongs(step: Step, { recording }: Stretch<RaftTypes>): Step {
+  if (step.kind !== 'note' || step.text.startsWith('appends')) return step
+  const [named, first, last = first, later] =
+    /log\[(\d+)(?:\.\.(\d+))?\]( and later)?/.exec(step.text) ?? []
+  const node = [...recording.moments.keys()].find((each) => nodeWords(each) === step.lane) ?? ''
+  const log = recording.moment(node, step.time)?.view.log ?? []
+  const songs = songsIn(
+    log.filter(({ index }) => index >= Number(first) && (later || index <= Number(last))),
+  )
+  return songs === ''
+    ? step
+    : { ...step, text: step.text.replace(`${named}`, () => `${named} (${songs})`) }
+}
+
+/** So many songs are named in one note, the last ones. */
+const MAX_SONGS = 4
+
+function songsIn(cells: readonly Cell[]): string {
+  const songs = cells.flatMap(({ song, term }) =>
+    song === null ? [] : `song ${song} of term ${term}`,
+  )
+  return [...(songs.length > MAX_SONGS ? ['…'] : []), ...songs.slice(-MAX_SONGS)].join(', ')
 }
 
 /** Whether a follower only confirms what its leader knew before the diagram begins. */

@@ -53,6 +53,5 @@ export function replicatedCluster(
       })
       return new Map([...coordinators, ...participants])
     },
-    invariantOf: () => 'allOrNone',
   }
 }

@@ -1,8 +1,8 @@
 import type { Message } from '../../music-raft/raft/messages.ts'
 import type { TransactionId } from '../../picture-2pc/protocol/messages.ts'
-import type { CommitMessage, ShownRecord } from '../commit/types.ts'
+import type { CommitEvent, CommitMessage, ShownRecord } from '../commit/types.ts'
 import { type Flight, sentAt } from '../world/flight.ts'
-import { latest, type Recording } from '../world/recording.ts'
+import type { Recording, TimedEvent } from '../world/recording.ts'
 
 /** The cost of one delete on which all participants voted yes. */
 export interface Cost {
@@ -25,20 +25,26 @@ type CostFlight = Flight<CostTypes['message']>
 /** After this time, all replicas of the last record are durable. */
 const AFTER_MS = 1_500
 
-/** The cost of the first delete in a run. Null if it has not ended yet. */
+/** With one coordinator, and without faults. */
+export const SINGLE_COST: Cost = { messages: 12, messageDelays: 4, forcedWrites: 7 }
+
+/** The cost of the first delete that all participants have carried out. Null if there is none yet. */
 export function costOf(recording: Recording<CostTypes>, now: number): Cost | null {
-  const end = recording.events.find(({ event }) => event.kind === 'forgotten')?.at
-  if (end === undefined || end + AFTER_MS > now) return null
-  const until = recording.flights.filter((flight) => sentAt(flight) <= end)
-  const first = until.find(({ message }) => 'kind' in message && message.kind === 'VoteRequest')
-  if (first === undefined || !('kind' in first.message) || !('transactionId' in first.message)) {
-    return null
-  }
-  const counted = flightsOf(until, first.message.transactionId)
-  // A node writes each kind of record once for a delete. More of them belong to the next one.
-  const records = [...recording.moments.values()].flatMap((moments) => [
-    ...new Set(latest(moments, end + AFTER_MS)?.view.records.map(({ type }) => type)),
-  ])
+  const events = recording.events as readonly TimedEvent<CommitEvent>[]
+  const ended = events.find(({ event }) => event.kind === 'logged' && event.type === 'end')
+  if (ended?.event.kind !== 'logged' || ended.at + AFTER_MS > now) return null
+  const id = ended.event.transactionId
+  const counted = flightsOf(
+    recording.flights.filter((flight) => sentAt(flight) <= ended.at),
+    id,
+  )
+  // A node writes each kind of record once, and a disk may have been emptied since.
+  const records = [...recording.moments.values()].flatMap((moments) => {
+    const seen = moments.flatMap(({ at, view }) => (at <= ended.at + AFTER_MS ? view.records : []))
+    return [
+      ...new Set(seen.flatMap(({ transactionId, type }) => (transactionId === id ? type : []))),
+    ]
+  })
   return {
     messages: counted.length,
     messageDelays: longestChain(counted),

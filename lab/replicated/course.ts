@@ -26,7 +26,16 @@ export function replicatedCourse(
   const single = commitCourse(cores, { Coordinator: {}, Participant: {} })
   return {
     hello: 'Three coordinators share one log. The one with the crown is in charge.',
-    lamps: single.lamps,
+    lamps: [
+      ...single.lamps,
+      {
+        id: 'majority',
+        title: 'Most disks remember',
+        hasLimit: true,
+        means:
+          'The shared log survives the loss of one disk of three. With two lost at a time nobody can take charge, and decisions may be gone.',
+      },
+    ],
     hasBug: (bug) => bug === HASTY,
     protocol: (lesson, bug) => replicatedCluster(cores, lesson, bug === HASTY),
     layout: (names) =>
@@ -53,6 +62,7 @@ export function replicatedCourse(
     } satisfies RequestCodec<Request>,
     controls,
     keys: {},
+    isClientRequest: ({ kind }) => kind === 'deleteAll',
     clientRequest,
   }
 }

@@ -114,6 +114,8 @@ export interface Course<T extends Types, L extends Lesson<T>> {
   readonly keys: Readonly<
     Record<string, (recording: Recording<T>, at: number) => readonly Action<T['request']>[]>
   >
+  /** False for what is done to a node, such as filling its disk. */
+  isClientRequest(request: T['request']): boolean
   /** The client request to the whole cluster. `why` says why this is not possible at the moment, or is null. */
   clientRequest(
     recording: Recording<T>,

@@ -39,11 +39,18 @@ export interface Step<T extends Types> {
 const REQUEST_MS = 3000
 
 /** Whether the viewer has done what the step asks for, so that only time must pass. */
-export function isOnlyWaiting<T extends Types>(step: Step<T>, seen: Seen<T>): boolean {
+export function isOnlyWaiting<T extends Types>(
+  course: { isClientRequest(request: T['request']): boolean },
+  step: Step<T>,
+  seen: Seen<T>,
+): boolean {
   const click = step.next?.(seen)
   if (click !== 'add') return click === null
   const from = Math.max(seen.since, seen.now - REQUEST_MS)
-  return seen.actions.some(({ kind, at }) => kind === 'ask' && at >= from)
+  return seen.actions.some(
+    (action) =>
+      action.at >= from && action.kind === 'ask' && course.isClientRequest(action.request),
+  )
 }
 
 /** About half the time that a message takes. */
@@ -70,6 +77,9 @@ export function cuts(...lines: readonly string[]) {
   }
 }
 
+/** A closing text. All that it claims is a condition of the last step, or comes from what that step has seen. */
+type Learned<T extends Types> = string | { of(seen: Seen<T>): string }
+
 /** A rule of the protocol that can be switched off. Without it, the core has a known bug of `npm run repro`. */
 export interface Rule {
   /** The id of the bug in test/proof/mutations. */
@@ -83,7 +93,7 @@ export interface MissingRule<T extends Types> extends Rule {
   /** What these steps need. See `Lesson.needs`. */
   readonly needs: string
   /** Explains at the end what happened without the rule. */
-  readonly learned: string
+  readonly learned: Learned<T>
 }
 
 /** A lesson is data. lab/README.md says how to write one. */
@@ -99,7 +109,7 @@ export interface Lesson<T extends Types> {
   /** What the goal needs, in one sentence. The page gives it as the reason when the goal is out of reach. */
   readonly needs?: string
   /** Explains what happened and why. It is shown when every step is done. */
-  readonly learned: string
+  readonly learned: Learned<T>
   /** The words on the button to the next lesson, if that continues this one. */
   readonly nextLabel?: string
   readonly without?: MissingRule<T>

@@ -20,7 +20,8 @@ export interface Line {
   /** For a decision: the comparison that made it. */
   readonly why?: string
   /**
-   * `main` is important enough to stop there. `deed` is an action of the viewer. `broken` is an invariant violation.
+   * `main` is important enough to stop there. `deed` is an action of the viewer. `broken` is an invariant violation
+   * or a failed assertion.
    */
   readonly weight: 'main' | 'plain' | 'deed' | 'broken'
   readonly rule: Rule | null

@@ -1,5 +1,6 @@
 import type { Types } from '../world/process.ts'
 import type { TimedAction } from '../world/world.ts'
+import { assertionWords, brokenPromises } from './breaks.ts'
 import type { Course } from './course.ts'
 import type { Lesson } from './lesson.ts'
 import type { Line } from './line.ts'
@@ -13,7 +14,8 @@ export class Lines<T extends Types, L extends Lesson<T>> {
   readonly #lines: Line[] = []
   #events = 0
   #actions = 0
-  #violations = 0
+  #promises = 0
+  #assertions = 0
   #power = 0
   #hasEnded = false
 
@@ -25,7 +27,7 @@ export class Lines<T extends Types, L extends Lesson<T>> {
   /** All lines, oldest first. */
   all(): readonly Line[] {
     const { world, actions } = this.#run
-    const { events, violations, power, real } = world.recording
+    const { events, assertions, power, real } = world.recording
     const fresh: Line[] = []
     for (const { at, text } of describeActions(
       this.#course,
@@ -38,11 +40,13 @@ export class Lines<T extends Types, L extends Lesson<T>> {
       const words = this.#course.words(each, world.recording)
       if (words !== null) fresh.push({ at: each.at, ...words })
     }
-    for (const { at, invariant } of violations.slice(this.#violations)) {
-      const isFirst = violations.find((each) => each.invariant === invariant)?.at === at
-      const title = this.#course.lamps.find(({ id }) => id === invariant)?.title ?? invariant
-      const text = `Broken promise: “${title}”.`
-      if (isFirst) fresh.push({ at, text, weight: 'broken', rule: null })
+    const promises = brokenPromises(this.#course.lamps, world.recording)
+    for (const each of assertions.slice(this.#assertions)) {
+      const { at, text, why } = assertionWords(each, this.#course.nameOf(each.node))
+      fresh.push({ at, text, why, weight: 'broken', rule: null })
+    }
+    for (const { at, text } of promises.slice(this.#promises)) {
+      fresh.push({ at, text, weight: 'broken', rule: null })
     }
     for (const change of power.slice(this.#power)) {
       const what = change.isOn ? 'started again' : `stopped${spanWords(change)}`
@@ -56,7 +60,8 @@ export class Lines<T extends Types, L extends Lesson<T>> {
     this.#power = power.length
     this.#actions = actions.length
     this.#events = events.length
-    this.#violations = violations.length
+    this.#promises = promises.length
+    this.#assertions = assertions.length
     // New lines are never earlier than the ones before, so only these must be sorted.
     for (const line of fresh.sort((a, b) => a.at - b.at)) this.#lines.push(line)
     return this.#lines

@@ -73,13 +73,12 @@ export class Outlook<T extends Types, L extends Lesson<T>> {
 
   /** Why the goal is out of reach: what the viewer did since it was in reach, and what the goal needs. */
   why(): string {
-    const { lesson, bug, actions } = this.run
+    const { goal, actions } = this.run
     const since = actions.slice(this.lastReachable.actions.length)
     const deeds = describeActions(this.#course, since, this.run.world.names.length)
     const [deed] = deeds.map(({ text }) => text.replace(/\. .*/, '.'))
     const cause =
       deed ?? (this.hasClicked ? 'Your request came in between.' : 'Too much time has passed.')
-    const { needs = '' } = lesson.without?.bug === bug ? lesson.without : lesson
-    return `${cause} ${needs}`
+    return `${cause} ${goal.needs ?? ''}`
   }
 }

@@ -1,6 +1,6 @@
 import type { Protocol, Types } from '../world/process.ts'
 import { type Action, type TimedAction, World } from '../world/world.ts'
-import type { Lesson, Seen, Step } from './lesson.ts'
+import type { Lesson, MissingRule, Seen, Step } from './lesson.ts'
 
 /** How often a run checks whether a step is done, in milliseconds of the run. */
 export const CHECK_MS = 20
@@ -27,6 +27,8 @@ export class Run<T extends Types> implements RunPlan<T> {
   readonly #actions: TimedAction<T['request']>[] = []
   readonly #done: number[] = []
   #checkedAt: number
+  /** The closing text. Null until the last step is done. */
+  learned: string | null = null
 
   constructor({ lesson, bug, actions }: RunPlan<T>, protocol: Protocol<T>) {
     this.lesson = lesson
@@ -60,10 +62,14 @@ export class Run<T extends Types> implements RunPlan<T> {
     return this.#done
   }
 
-  /** The steps of the lesson, or other steps if its rule is switched off. */
+  /** The goal of the lesson, or another one if its rule is switched off. */
+  get goal(): Lesson<T> | MissingRule<T> {
+    const { without } = this.lesson
+    return without !== undefined && this.bug === without.bug ? without : this.lesson
+  }
+
   get steps(): readonly Step<T>[] {
-    const { without, steps } = this.lesson
-    return without !== undefined && this.bug === without.bug ? without.steps : steps
+    return this.goal.steps
   }
 
   get seen(): Seen<T> {
@@ -112,6 +118,10 @@ export class Run<T extends Types> implements RunPlan<T> {
   #checkStep(): boolean {
     const step = this.steps[this.#done.length]
     if (step?.done(this.seen) !== true) return true
+    const { learned } = this.goal
+    if (step === this.steps.at(-1)) {
+      this.learned = typeof learned === 'string' ? learned : learned.of(this.seen)
+    }
     this.#done.push(this.now)
     return step.stops !== true
   }

@@ -20,6 +20,8 @@ export interface SearchState<Request> {
   readonly tries: number
   /** The shortest list of actions so far that violates an invariant. Null if none was found yet. */
   readonly found: readonly TimedAction<Request>[] | null
+  /** When they violate it. */
+  readonly at: number
 }
 
 /**
@@ -37,21 +39,25 @@ export function* search<T extends Types, L extends Lesson<T>>(
   for (let tries = 1; tries <= MAX_TRIES; tries += 1) {
     const run = play([])
     fuzz(course, run, new Random(seed + tries, 'clicks').next, LONGEST_MS)
-    yield { tries, found: null }
+    yield { tries, found: null, at: 0 }
     const end = firstViolationAt(course, run)
     if (end === null) continue
+    let at = end
     const isEnough = (actions: readonly TimedAction<T['request']>[]) => {
       const shorter = play(actions)
       shorter.advanceTo(end + SLACK_MS)
-      return firstViolationAt(course, shorter) !== null
+      const violatedAt = firstViolationAt(course, shorter)
+      at = violatedAt ?? at
+      return violatedAt !== null
     }
-    let found: readonly TimedAction<T['request']>[] = run.actions.filter(({ at }) => at <= end)
+    let found: readonly TimedAction<T['request']>[] = run.actions.filter((each) => each.at <= end)
+    yield { tries, found, at }
     for (let length = Number.POSITIVE_INFINITY; found.length < length; ) {
       length = found.length
       for (let index = length - 1; index >= 0; index -= 1) {
         const fewer = found.toSpliced(index, 1)
         if (isEnough(fewer)) found = fewer
-        yield { tries, found }
+        yield { tries, found, at }
       }
     }
     return
@@ -59,19 +65,21 @@ export function* search<T extends Types, L extends Lesson<T>>(
 }
 
 /**
- * When the first invariant was violated. Null if none was. An invariant with a limit does not count, because the viewer
- * can exceed its limit.
+ * When the first invariant was violated, or the first node stopped on an assertion, which may keep it from a violation.
+ * Null if neither has happened. An invariant with a limit does not count, because the viewer can exceed its limit.
  */
 export function firstViolationAt<T extends Types, L extends Lesson<T>>(
   { lamps }: Course<T, L>,
   { world }: Run<T>,
 ): number | null {
-  const [first] = world.recording.violations
-  const lamp = lamps.find(({ id }) => id === first?.invariant)
-  return first === undefined || lamp?.hasLimit === true ? null : first.at
+  const [[violated], [failed]] = [world.recording.violations, world.recording.assertions]
+  if (failed !== undefined && failed.at < (violated?.at ?? Number.POSITIVE_INFINITY))
+    return failed.at
+  const lamp = lamps.find(({ id }) => id === violated?.invariant)
+  return violated === undefined || lamp?.hasLimit === true ? null : violated.at
 }
 
-/** Does random things that a viewer could do, at random times, until that time or until an invariant is violated. */
+/** Does random things that a viewer could do, at random times, until that time or until something breaks. */
 export function fuzz<T extends Types, L extends Lesson<T>>(
   course: Course<T, L>,
   run: Run<T>,
@@ -80,7 +88,7 @@ export function fuzz<T extends Types, L extends Lesson<T>>(
 ): void {
   const { recording } = run.world
   const pick = <Item>(items: readonly Item[]) => items[Math.floor(random() * items.length)]
-  while (run.now < until && recording.violations.length === 0) {
+  while (run.now < until && recording.violations.length + recording.assertions.length === 0) {
     // Most waits are short, because many bugs appear only when things happen close together.
     run.advanceTo(run.now + Math.ceil(random() ** 3 * LONGEST_PAUSE_MS))
     const clientRequest = course.clientRequest(recording, run.now)

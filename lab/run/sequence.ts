@@ -1,12 +1,19 @@
 import { rowsOf } from '../../common/sequence/rows.ts'
-import { CLIENT, type Lane, type Row, type Sequence } from '../../common/sequence/sequence.ts'
+import {
+  CLIENT,
+  type Lane,
+  type NoteStep,
+  type Row,
+  type Sequence,
+} from '../../common/sequence/sequence.ts'
 import type { Types } from '../world/process.ts'
+import { assertionWords, brokenPromises } from './breaks.ts'
 import type { Course } from './course.ts'
 import { faultSteps } from './fault-steps.ts'
 import type { Lesson } from './lesson.ts'
 import type { Run } from './run.ts'
 import { MAX_EVENTS, type Stretch, stretchOf } from './stretch.ts'
-import { clockOf } from './time-words.ts'
+import { clockOf, spanWords } from './time-words.ts'
 
 /** The run up to that moment, as the sequence diagram of the live pages. The id of a lane is the name that people see. */
 export function sequenceOf<T extends Types, L extends Lesson<T>>(
@@ -19,10 +26,12 @@ export function sequenceOf<T extends Types, L extends Lesson<T>>(
   const stretch = stretchOf(recording, begin, until)
   const { first, last } = faultSteps(course, run, stretch)
   const own = course.steps(stretch).toSorted((a, b) => ORDER[a.kind] - ORDER[b.kind])
-  const steps = [...first, ...own, ...last].sort((a, b) => a.time - b.time)
+  const steps = [...first, ...own, ...breakNotes(course, stretch), ...last].sort(
+    (a, b) => a.time - b.time,
+  )
   const isReal = recording.clock.length > 0
   const rows = withLosses(course, rowsOf(steps), stretch).map((row) => ({
-    ...row,
+    ...withSpan(course, row, stretch),
     time: isReal ? recording.clockAt(row.time) : row.time - begin,
   }))
   const lanes = run.world.names.map((node): Lane => {
@@ -43,6 +52,33 @@ export function sequenceOf<T extends Types, L extends Lesson<T>>(
 
 /** Within one moment, a node receives, then acts, and then sends. */
 const ORDER = { received: 0, note: 1, sent: 2 } as const
+
+/** The broken promises, and the assertions on which nodes have stopped. */
+function breakNotes<T extends Types, L extends Lesson<T>>(
+  { lamps, nameOf }: Course<T, L>,
+  { recording, from, until }: Stretch<T>,
+): readonly NoteStep[] {
+  const failed = recording.assertions.map((each) => assertionWords(each, nameOf(each.node)))
+  return [...brokenPromises(lamps, recording), ...failed]
+    .filter(({ at }) => at <= until)
+    .map(({ at, node, text, why }) => {
+      const time = Math.max(at, from)
+      return { kind: 'note', lane: nameOf(node), time, tone: 'bad', text: `${text} ${why}` }
+    })
+}
+
+/** A recording does not say how a node ended, and often not exactly when. */
+function withSpan<T extends Types, L extends Lesson<T>>(
+  { nameOf }: Course<T, L>,
+  row: Row,
+  { recording }: Stretch<T>,
+): Row {
+  if (row.kind !== 'note' || row.mark !== 'kill') return row
+  const end = recording.power.find(({ at, node }) => at === row.time && nameOf(node) === row.lane)
+  if (end === undefined) return row
+  const span = spanWords(end)
+  return { ...row, text: `stops${span}`, isTimeUnknown: span !== '' }
+}
 
 /** The lab knows which messages its own network has lost. Of a real network, it knows only what has arrived. */
 function withLosses<T extends Types, L extends Lesson<T>>(
@@ -72,8 +108,11 @@ function remarksOf<T extends Types>(
     .filter(({ isUnknown }) => isUnknown)
     .map(({ name }) => `${name} is missing in the recording, so what it did and sent is unknown.`)
   const realUntil = recording.real?.until ?? Number.POSITIVE_INFINITY
-  if (recording.clock.length === 0) remarks.push('The network and the disks are simulated.')
-  else if (until > Math.ceil(realUntil)) {
+  if (recording.clock.length === 0) {
+    remarks.push(
+      'The network and the disks are simulated. Rows are in causal order, so their times need not rise.',
+    )
+  } else if (until > Math.ceil(realUntil)) {
     remarks.push(`From ${clockOf(recording.clockAt(realUntil))} on, the run is simulated.`)
   }
   const off = [lesson.without, ...(lesson.rules ?? [])].find((each) => each?.bug === bug)

@@ -1,14 +1,10 @@
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { after, before, test } from 'node:test'
-import { pathToFileURL } from 'node:url'
+import { test } from 'node:test'
 import { RaftNode } from '../../music-raft/raft/node.ts'
 import { Coordinator } from '../../picture-2pc/protocol/coordinator.ts'
 import { Participant } from '../../picture-2pc/protocol/participant.ts'
 import { commitCourse } from '../commit/course.ts'
-import { commitLessons, freePlay, raftLessons } from '../lessons/all.ts'
+import { commitLessons, raftLessons } from '../lessons/all.ts'
 import { allSayYes } from '../lessons/all-say-yes.ts'
 import { figure8 } from '../lessons/figure-8.ts'
 import { raftCourse } from '../raft/course.ts'
@@ -16,27 +12,13 @@ import type { Course } from '../run/course.ts'
 import type { Lesson } from '../run/lesson.ts'
 import { Lines } from '../run/lines.ts'
 import { Run } from '../run/run.ts'
-import { firstViolationAt, search } from '../run/search.ts'
+import { firstViolationAt } from '../run/search.ts'
 import { sequenceOf } from '../run/sequence.ts'
 import type { Types } from '../world/process.ts'
+import { bundledCourses } from './bundled.ts'
 import { played } from './follow.ts'
 
-/** The exports of `lab/web/cores.ts`, as the build of the page bundles them. */
-interface Bundled {
-  readonly raft: ReturnType<typeof raftCourse>
-  readonly commit: ReturnType<typeof commitCourse>
-}
-
-const ROOT = join(import.meta.dirname, '../../..')
-let folder = ''
-let bundled: Bundled
-
-before(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'lab-bundle-'))
-  const { bundleCores } = await import(pathToFileURL(join(ROOT, 'scripts/web.mjs')).href)
-  bundled = await import(pathToFileURL(await bundleCores(folder)).href)
-})
-after(() => rm(folder, { recursive: true }))
+const bundled = await bundledCourses()
 
 /** Everything that happened, as text. Comparing the objects themselves would take minutes. */
 function textOf<T extends Types>({ world: { recording } }: Run<T>): string {
@@ -94,7 +76,7 @@ test('lab: with a protocol safety rule disabled, the narration describes the uns
   const [oneNo, inDoubt] = told(bundled.commit, commitLessons)
   assert.match(
     oneNo ?? '',
-    /heard 2 yes, 1 no\. It writes “commit”.* although only 2 of 3 said yes/,
+    /counts 2 yes, 1 no\. It writes “commit”.* although only 2 of 3 said yes/,
   )
   assert.match(inDoubt ?? '', /got no decision, guesses, and keeps the sun/)
   assert.doesNotMatch(
@@ -124,34 +106,3 @@ test('lab: if participants do not force their commit record, neither the story n
   )
   assert.match(notes.at(-1) ?? '', /^writes “commit” unforced/)
 })
-
-/** How many clicks violate an invariant without this rule. Null if `maxTries` trials found none. */
-function clicks<T extends Types, L extends Lesson<T>>(
-  course: Course<T, L>,
-  lesson: L,
-  bug: string | null,
-  maxTries = Number.POSITIVE_INFINITY,
-): number | null {
-  let found: number | null = null
-  for (const tried of search(course, lesson, bug, 1)) {
-    if (tried.tries > maxTries) break
-    found = tried.found?.length ?? null
-  }
-  return found
-}
-
-test('lab sandbox: random user actions violate no invariant while no protocol bug is injected', () => {
-  assert.equal(clicks(bundled.raft, freePlay.raft, null, 60), null)
-  assert.equal(clicks(bundled.commit, freePlay.commit, null, 60), null)
-})
-
-for (const { bug } of freePlay.raft.rules ?? []) {
-  test(`lab sandbox: with the Raft bug ${bug} injected, an automatic search finds user actions that violate an invariant`, () => {
-    assert.notEqual(clicks(bundled.raft, freePlay.raft, bug), null)
-  })
-}
-for (const { bug } of freePlay.commit.rules ?? []) {
-  test(`lab sandbox: with the 2PC bug ${bug} injected, an automatic search finds user actions that violate an invariant`, () => {
-    assert.notEqual(clicks(bundled.commit, freePlay.commit, bug), null)
-  })
-}

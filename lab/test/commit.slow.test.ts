@@ -39,14 +39,14 @@ test('lab: a picture that all participants can delete is deleted on all of them'
     assert.deepEqual(pictures, ['sea', 'hill'])
     assert.deepEqual(locks, [])
   }
-  assert.deepEqual(world.recording.violations, [])
+  assert.deepEqual([...world.recording.violations, ...world.recording.assertions], [])
 })
 
 test('lab: if one participant votes no, nobody deletes the picture', () => {
   const fill = { at: 500, kind: 'ask', node: 'n2', request: { kind: 'fill' } } as const
   const world = run(1, 6_000, [fill, deleteAll(1_000)])
   for (const { pictures } of participants(world)) assert.deepEqual(pictures, PICTURES)
-  assert.deepEqual(world.recording.violations, [])
+  assert.deepEqual([...world.recording.violations, ...world.recording.assertions], [])
 })
 
 test('lab: participants in doubt wait for the coordinator, however long it is away, and then agree', () => {
@@ -64,7 +64,7 @@ test('lab: participants in doubt wait for the coordinator, however long it is aw
     assert.equal(inDoubtSince, null)
     assert.deepEqual(pictures, PICTURES, 'what has no record is aborted')
   }
-  assert.deepEqual(back.recording.violations, [])
+  assert.deepEqual([...back.recording.violations, ...back.recording.assertions], [])
 })
 
 test('lab: random crashes and partitions violate no invariant, and no participant stays in doubt', () => {
@@ -83,7 +83,11 @@ test('lab: random crashes and partitions violate no invariant, and no participan
       actions.push({ at: strike + 4_000, kind: 'join', a: COORDINATOR, b: other })
     }
     const world = run(seed, 45_000, actions)
-    assert.deepEqual(world.recording.violations, [], `seed ${seed}`)
+    assert.deepEqual(
+      [...world.recording.violations, ...world.recording.assertions],
+      [],
+      `seed ${seed}`,
+    )
     const [first, ...rest] = participants(world)
     for (const view of [first, ...rest]) {
       assert.equal(view?.inDoubtSince, null, `seed ${seed}`)

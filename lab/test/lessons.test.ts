@@ -13,7 +13,7 @@ import { commitLessons, freePlay, raftLessons, replicatedLessons } from '../less
 import { oneNo } from '../lessons/one-no.ts'
 import { raftCourse } from '../raft/course.ts'
 import { replicatedCluster } from '../replicated/cluster.ts'
-import { costOf } from '../replicated/cost.ts'
+import { costOf, SINGLE_COST } from '../replicated/cost.ts'
 import { replicatedCourse } from '../replicated/course.ts'
 import type { ReplicatedTypes } from '../replicated/types.ts'
 import type { Course } from '../run/course.ts'
@@ -30,7 +30,7 @@ function testLesson<T extends Types, L extends Lesson<T>>(course: Course<T, L>, 
   test(`lesson ${lesson.id}: following the tutorial’s instructions completes all its steps and violates no protocol invariant`, () => {
     const run = played(course, lesson)
     assert.equal(run.done.length, lesson.steps.length)
-    assert.deepEqual(run.world.recording.violations, [])
+    assert.deepEqual([...run.world.recording.violations, ...run.world.recording.assertions], [])
   })
 
   test(`lesson ${lesson.id}: no step keeps prompting for a click that was already made`, () => {
@@ -43,7 +43,8 @@ function testLesson<T extends Types, L extends Lesson<T>>(course: Course<T, L>, 
       run.act(action)
       if (step?.next === undefined || step !== run.steps[run.done.length]) continue
       const isLast = actions[place + 1]?.at !== action.at
-      if (isLast && !isOnlyWaiting(step, run.seen)) assert.notEqual(step.next?.(run.seen), asked)
+      if (isLast && !isOnlyWaiting(course, step, run.seen))
+        assert.notEqual(step.next?.(run.seen), asked)
     }
   })
 
@@ -117,6 +118,7 @@ test('lab: a 2PC delete takes more messages and forced writes with three Raft-re
     messageDelays: 4,
     forcedWrites: 7,
   })
+  assert.deepEqual(SINGLE_COST, costOf(one.recording, one.now))
   const protocol = replicatedCluster(cores, setup, false)
   const three = new World<ReplicatedTypes>({ seed: 1, protocol, delay: [160, 220] })
   three.act({ at: 0, kind: 'ask', node: 'c1', request: { kind: 'timeout' } })
@@ -138,7 +140,7 @@ test('lab: the narration of a simulated 2PC run describes a partitioned particip
   run.advanceTo(8_000)
   const told = new Lines(course, run).all().map(({ text }) => text)
   assert.equal(told[0], 'You cut node 3 off.')
-  assert.match(told.join(), /heard 2 yes, 0 no, and nothing from 1 of them/)
+  assert.match(told.join(), /counts 2 yes, 0 no, and no vote from 1 of them/)
 })
 
 test('lab: if two 2PC deletes run back to back, the cost shown (messages and forced log writes) is that of one, not of both', () => {

@@ -41,7 +41,6 @@ const protocol: Protocol<Mail> = {
       ['a', new Mailbox()],
       ['b', new Mailbox()],
     ]),
-  invariantOf: () => '',
 }
 
 /** The messages that `b` has received at the end, with the time of each. */

@@ -44,7 +44,7 @@ test('lab: a Raft cluster elects one leader, which replicates an added song to e
   }
   const told = world.recording.events.map(({ event }) => event)
   assert.ok(told.some((event) => event.kind === 'acknowledged' && event.song === 'A'))
-  assert.deepEqual(world.recording.violations, [])
+  assert.deepEqual([...world.recording.violations, ...world.recording.assertions], [])
 })
 
 test('lab: the same seed and actions give the same simulation trace, whether time advances in small steps or large ones', () => {
@@ -85,7 +85,11 @@ test('lab: simulated Raft keeps its invariants under crashes, partitions and the
       if (a !== b) actions.push({ at: at + 2_500, kind: 'join', a, b })
     }
     const world = run(seed, 75_000, actions)
-    assert.deepEqual(world.recording.violations, [], `seed ${seed}`)
+    assert.deepEqual(
+      [...world.recording.violations, ...world.recording.assertions],
+      [],
+      `seed ${seed}`,
+    )
     assert.equal(leaders(world).length, 1, `seed ${seed}`)
   }
 })

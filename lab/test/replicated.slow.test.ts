@@ -56,7 +56,7 @@ test('lab: with Raft-replicated coordinators, a 2PC delete removes the picture o
       name,
     )
   }
-  assert.deepEqual(world.recording.violations, [])
+  assert.deepEqual([...world.recording.violations, ...world.recording.assertions], [])
 })
 
 test('lab: with a Raft-replicated 2PC coordinator, no participant stays in doubt if the coordinator’s leader crashes in mid-transaction', () => {
@@ -70,7 +70,7 @@ test('lab: with a Raft-replicated 2PC coordinator, no participant stays in doubt
     assert.equal(view?.inDoubtSince, null)
     assert.deepEqual(view.pictures, first?.pictures)
   }
-  assert.deepEqual(world.recording.violations, [])
+  assert.deepEqual([...world.recording.violations, ...world.recording.assertions], [])
 })
 
 /** Crashes and partitions around each of three deletes. At the end all faults are healed. */
@@ -97,7 +97,11 @@ test('lab: 2PC with Raft-replicated coordinators keeps its invariants under rand
   let broken = 0
   for (let seed = 1; seed <= 25; seed += 1) {
     const world = run(seed, 60_000, faultSchedule(seed))
-    assert.deepEqual(world.recording.violations, [], `seed ${seed}`)
+    assert.deepEqual(
+      [...world.recording.violations, ...world.recording.assertions],
+      [],
+      `seed ${seed}`,
+    )
     const [first, ...rest] = participants(world)
     for (const view of rest) assert.deepEqual(view.pictures, first?.pictures, `seed ${seed}`)
     if (run(seed, 60_000, faultSchedule(seed), true).recording.violations.length > 0) broken += 1

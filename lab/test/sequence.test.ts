@@ -120,7 +120,7 @@ test('lab: the diagram of a replay has the times of the real cluster, and calls 
     sequence,
     'Node 3: wins',
     'Heartbeat',
-    'Node 3: is killed',
+    'Node 3: stops',
     'Node 4: wins',
     'Node 3: starts',
   )

@@ -27,6 +27,7 @@ export interface Opened {
     | 'link'
     | 'follow'
     | 'holds'
+    | 'restarts'
     | 'sequence'
   >
   /** `next` opens the next lesson. It is null for the last one. */

@@ -10,7 +10,7 @@ import { commitCourse } from '../commit/course.ts'
 import { raftCourse } from '../raft/course.ts'
 import { replicatedCourse } from '../replicated/course.ts'
 
-export const cores = { RaftNode, Coordinator, Participant } as const
+const cores = { RaftNode, Coordinator, Participant } as const
 
 /** The protocols, each with its correct core and with the cores that have a known bug. */
 export const raft = raftCourse(RaftNode, brokenRaftNode)

@@ -55,6 +55,8 @@ export class Player<T extends Types, L extends Lesson<T>> {
   readonly holds = signal(false)
   /** Grows with every action of the viewer. */
   readonly actionCount = signal(0)
+  /** Grows whenever all runs are given up, so that a link to one of them no longer shows what is here. */
+  readonly restarts = signal(0)
   /** Like `at`, but changes less often. It is for parts of the page that need not be drawn in every frame. */
   readonly calmAt = computed(() => {
     const at = this.at.value
@@ -71,6 +73,8 @@ export class Player<T extends Types, L extends Lesson<T>> {
   /** The chapters of the real run. A lesson has none. */
   readonly chapters: readonly Chapter[]
   #outlook: Outlook<T, L> | null = null
+  /** From this moment on, the viewer plays. Before it, the viewer has only watched the run of a link. */
+  #playsFrom = 0
   readonly #lines = new WeakMap<Run<T>, Lines<T, L>>()
 
   constructor(course: Course<T, L>, lesson: L) {
@@ -139,6 +143,7 @@ export class Player<T extends Types, L extends Lesson<T>> {
     if (link.build !== build || !known.includes(link.bug)) return false
     if (link.bug !== null && !this.course.hasBug(link.bug)) return false
     this.#show(link.bug, link.actions, link.until)
+    this.#playsFrom = Number.POSITIVE_INFINITY
     return true
   }
 
@@ -181,8 +186,10 @@ export class Player<T extends Types, L extends Lesson<T>> {
     const { bug } = this.run.value
     const seed = this.actionCount.value + 1
     let found: readonly TimedAction<T['request']>[] | null = null
+    let violatedAt = 0
     for (const tried of search(this.course, this.lesson, bug, seed)) {
       found = tried.found
+      violatedAt = tried.at
       this.searchProgress.value = {
         tries: tried.tries,
         clicks: found?.length ?? null,
@@ -195,9 +202,10 @@ export class Player<T extends Types, L extends Lesson<T>> {
     if (this.searchProgress.value !== null)
       this.searchProgress.value = { ...this.searchProgress.value, isOver: true }
     if (found === null) return
-    this.#show(bug, found, (found.at(-1)?.at ?? 0) + AFTER_MS)
-    // The viewer need not wait long until a lamp goes out.
-    this.seek((this.run.value.world.recording.violations[0]?.at ?? 0) - BEFORE_MS)
+    this.#show(bug, found, Math.ceil(violatedAt))
+    this.restarts.value += 1
+    // The viewer need not wait long until it happens.
+    this.seek(violatedAt - BEFORE_MS)
   }
 
   /** All lines of the run that is shown, also those after the moment that is shown. */
@@ -259,6 +267,11 @@ export class Player<T extends Types, L extends Lesson<T>> {
     this.detour.value = isPast ? null : detour
   }
 
+  /** Whether the viewer had a part in the steps that are done. */
+  get hasPlayed(): boolean {
+    return this.#playsFrom <= (this.run.value.done.at(-1) ?? 0)
+  }
+
   /** Whether a click made the goal impossible. If not, it was the time that passed. */
   get isLostByClick(): boolean {
     return this.#outlook?.hasClicked === true
@@ -283,6 +296,7 @@ export class Player<T extends Types, L extends Lesson<T>> {
     batch(() => {
       const at = Math.floor(this.at.value)
       const { now, actions } = this.run.value
+      this.#playsFrom = Math.min(this.#playsFrom, at)
       const isKept = at < now || this.run.value === this.real
       if (isKept) this.#branch(actions.filter((action) => action.at <= at))
       this.run.value.advanceTo(at)
@@ -341,6 +355,8 @@ export class Player<T extends Types, L extends Lesson<T>> {
 
   restart(bug: string | null): void {
     batch(() => {
+      this.#playsFrom = 0
+      this.restarts.value += 1
       this.searchProgress.value = null
       this.run.value = this.real ?? this.#begin(bug, [])
       this.left.value = []
@@ -399,7 +415,5 @@ export class Player<T extends Types, L extends Lesson<T>> {
   }
 }
 
-/** An invariant is violated at the latest this long after the last click. */
-const AFTER_MS = 3_000
 const BEFORE_MS = 2_500
 const MAX_RUNS = 4

@@ -5,9 +5,13 @@ const KEY = 'lab-finished'
 /** The lessons whose goal was reached in this browser. */
 export const finished = signal<ReadonlySet<string>>(stored())
 
+addEventListener('storage', () => {
+  finished.value = stored()
+})
+
 export function finish(lesson: string): void {
-  if (finished.value.has(lesson)) return
-  finished.value = new Set([...finished.value, lesson])
+  // Another tab may have added a mark.
+  finished.value = new Set([...finished.value, ...stored(), lesson])
   try {
     localStorage.setItem(KEY, [...finished.value].join(' '))
   } catch {

@@ -10,6 +10,8 @@ export interface NodeEnvironment<T extends Types> {
   readonly scheduler: Scheduler
   readonly recording: Recording<T>
   readonly protocol: Protocol<T>
+  /** The node whose code runs, or ran last. */
+  active: Name
   send(envelope: Envelope<T['message']>): void
 }
 
@@ -49,6 +51,7 @@ export class Node<T extends Types> extends Machine {
   }
 
   wipe(): void {
+    this.#world.active = this.name
     this.crash()
     this.process.wipe()
     this.start()
@@ -65,14 +68,14 @@ export class Node<T extends Types> extends Machine {
   }
 
   protected override run(work: () => void): void {
+    this.#world.active = this.name
     try {
       work()
     } catch (error) {
       // An assertion of the core has failed, so it stops before a wrong state reaches its disk.
       if (!(error instanceof Error)) throw error
-      const { recording, protocol, now } = this.#world
-      const what = `${this.name}: ${error.message}`
-      recording.violations.push({ at: now, invariant: protocol.invariantOf(error), what })
+      const { recording, now } = this.#world
+      recording.assertions.push({ at: now, node: this.name, sentence: error.message })
       this.#hasStopped = true
       this.crash()
     }

@@ -85,6 +85,4 @@ export interface Protocol<T extends Types> {
   processes(fail: ReportViolation): ReadonlyMap<Name, Process<T>>
   /** Only for recorded processes: a key for the message that its sender and its receiver both derive. */
   messageKey?(envelope: Envelope<T['message']>): string
-  /** Which invariant is violated if a core stops with this error. */
-  invariantOf(error: Error): string
 }

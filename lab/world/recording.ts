@@ -29,8 +29,17 @@ export interface TimedEvent<Event> {
 /** An invariant violation. */
 export interface Violation {
   readonly at: number
+  /** Where it showed. */
+  readonly node: Name
   readonly invariant: string
   readonly what: string
+}
+
+/** A node has stopped, because a check in its core has failed. That alone violates no invariant. */
+export interface FailedAssertion {
+  readonly at: number
+  readonly node: Name
+  readonly sentence: string
 }
 
 export interface PowerChange {
@@ -49,6 +58,7 @@ export class Recording<T extends Types> {
   /** The requests of clients, also those that no node accepted. */
   readonly requests: T['request'][] = []
   readonly violations: Violation[] = []
+  readonly assertions: FailedAssertion[] = []
   /** The links that were cut from a certain time on. Their names are those of `lineOf`. */
   readonly cuts: { readonly at: number; readonly lines: ReadonlySet<string> }[] = []
   /** When nodes of a real cluster ended, and when they started again. */

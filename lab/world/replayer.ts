@@ -99,8 +99,8 @@ export class Replayer<T extends Types> {
       const isAgain = recording.power.some((each) => each.node === name)
       if (isAgain) recording.power.push({ at, node: name, isOn: true })
       node.start()
-      // No core can start from this state, so it is not an invariant violation.
-      if (!node.isUp) other = recording.violations.pop()?.what ?? ''
+      // No core can start from this state, so the real one did not stop here.
+      if (!node.isUp) other = `cannot start: ${recording.assertions.pop()?.sentence}`
     } else if (kind === 'end') {
       recording.power.push({ at, node: name, isOn: false, stop })
       node.crash()

@@ -36,6 +36,7 @@ export class World<T extends Types> {
   readonly scheduler = new Scheduler()
   readonly recording = new Recording<T>()
   readonly protocol: Protocol<T>
+  active: Name = ''
   readonly #network: Network<T['message']>
   readonly #nodes = new Map<Name, Node<T>>()
   /** Replays the nodes of a recorded cluster. Null: from here on, everything is simulated. */
@@ -49,7 +50,7 @@ export class World<T extends Types> {
     })
     this.#network.intercept = ({ message }) => [loses?.(message) === true ? null : 0]
     const processes = protocol.processes((invariant, what) => {
-      this.recording.violations.push({ at: this.now, invariant, what })
+      this.recording.violations.push({ at: this.now, node: this.active, invariant, what })
     })
     for (const [name, process] of processes) {
       this.#nodes.set(name, new Node(name, process, new Random(seed, name).next, this))

@@ -26,7 +26,7 @@ export class LeaderCompleteness {
       const found = termAt(position.index)
       if (found === null || found === position.term) continue
       this.#fail(
-        `Leader Completeness: n${id} leads in term ${term} without ${position.index}/${position.term}, committed in term ${inTerm} (it holds ${found})`,
+        `Leader Completeness: n${id} leads in term ${term} without ${position.index}/${position.term}, committed in term ${inTerm} (${found === undefined ? 'its log ends before' : `its entry there is of term ${found}`})`,
       )
     }
   }

@@ -67,7 +67,7 @@ function forkRaft(
     run.advanceTo(before)
     run.act(action)
     run.advanceTo(before + 10_000)
-    assert.deepEqual(run.world.recording.violations, [])
+    assert.deepEqual([...run.world.recording.violations, ...run.world.recording.assertions], [])
     return run
   }
   const other = ['n1', 'n2'].find((name) => name !== kill.node) ?? ''
@@ -135,7 +135,8 @@ test('lab: a recording of a real 2PC delete, in which the coordinator crashed af
   quiet.act({ kind: 'ask', node: 'c', request: { kind: 'deleteAll', filename: 'kept.png' } })
   quiet.advanceTo(quiet.now + 3_000)
   assert.deepEqual(pictures(quiet), [[], [], []])
-  for (const { world } of [earlier, quiet]) assert.deepEqual(world.recording.violations, [])
+  for (const { world } of [earlier, quiet])
+    assert.deepEqual([...world.recording.violations, ...world.recording.assertions], [])
 })
 
 /** The pictures that each participant has at the end. */

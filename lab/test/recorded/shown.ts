@@ -41,7 +41,7 @@ export function repeated<R extends ReturnType<typeof openRaft> | ReturnType<type
 ) {
   run.replayAll()
   const { recording } = run.world
-  assert.deepEqual(recording.violations, [])
+  assert.deepEqual([...recording.violations, ...recording.assertions], [])
   return { recording: recording as R['world']['recording'], why: recording.real?.why ?? '' }
 }
 

@@ -1,10 +1,6 @@
-import { commitCluster } from '../../commit/cluster.ts'
-import { COORDINATOR } from '../../commit/coordinator-driver.ts'
-import { type Cost, costOf } from '../../replicated/cost.ts'
+import { costOf, SINGLE_COST } from '../../replicated/cost.ts'
 import type { ReplicatedTypes } from '../../replicated/types.ts'
 import type { Recording } from '../../world/recording.ts'
-import { World } from '../../world/world.ts'
-import { cores } from '../cores.ts'
 import { Shelves } from './Shelves.tsx'
 
 const ROWS = [
@@ -46,25 +42,11 @@ export function ShelvesAndCost({ recording, at }: CostProps) {
                 {title}
               </th>
               <td class="bill-cell sum">{cost === null ? '…' : cost[key]}</td>
-              <td class="bill-cell sum">{cost === null ? '…' : singleCost()?.[key]}</td>
+              <td class="bill-cell sum">{cost === null ? '…' : SINGLE_COST[key]}</td>
             </tr>
           ))}
         </tbody>
       </table>
     </>
   )
-}
-
-let single: Cost | null = null
-
-/** The cost with one coordinator. It is counted in the same way, from a run of its own. */
-function singleCost(): Cost | null {
-  if (single !== null) return single
-  const protocol = commitCluster(cores, { pictures: ['sun'] })
-  const world = new World({ seed: 1, protocol, delay: [160, 220] })
-  const request = { kind: 'deleteAll', filename: 'sun' } as const
-  world.act({ at: 500, kind: 'ask', node: COORDINATOR, request })
-  world.runTo(10_000)
-  single = costOf(world.recording, world.now)
-  return single
 }

@@ -1,5 +1,5 @@
 import { build } from 'virtual:broken-cores'
-import { signal } from '@preact/signals'
+import { effect, signal } from '@preact/signals'
 import { RecordingError } from '../../../common/recording/format.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { Button } from '../../../common/web/view/parts.tsx'
@@ -28,6 +28,12 @@ function show(entry: Entry): void {
   shown.value = { entry, opened: entry.open() }
   awaitedLink.value = null
 }
+
+// A link in the address must not outlive its run.
+effect(() => {
+  const { entry, opened } = shown.value ?? {}
+  if (opened?.player.restarts.value) history.replaceState(null, '', `#${entry?.id}`)
+})
 
 /** Opens what the viewer has chosen, as a new entry of the browser's history. */
 function open(entry: Entry): void {
@@ -146,9 +152,15 @@ const KEYS: Readonly<Record<string, (player: Opened['player']) => void>> = {
 const KEY_USERS = 'input, select, dialog, [role=dialog]'
 
 export function beginKeys(): void {
+  // Space presses a button that the keyboard has reached. After a click, it plays.
+  let hasClicked = false
+  addEventListener('pointerdown', () => {
+    hasClicked = true
+  })
   addEventListener('keydown', (event) => {
     const { target, key, ctrlKey, altKey, metaKey } = event
-    const users = key === ' ' ? `${KEY_USERS}, button, summary` : KEY_USERS
+    if (key === 'Tab' || key === 'Enter') hasClicked = false
+    const users = key === ' ' && !hasClicked ? `${KEY_USERS}, button, summary` : KEY_USERS
     const isTaken = target instanceof Element && target.closest(users) !== null
     const player = shown.peek()?.opened.player
     if (isTaken || ctrlKey || altKey || metaKey || player === undefined) return

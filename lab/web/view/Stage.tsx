@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useCallback, useEffect, useState } from 'preact/hooks'
 import { Icon } from '../../../common/web/view/Icon.tsx'
+import { assertionWords } from '../../run/breaks.ts'
 import { targetOf } from '../../run/click.ts'
 import type { Lesson } from '../../run/lesson.ts'
 import { progressOf } from '../../world/flight.ts'
@@ -185,10 +186,17 @@ function PickedMenu<T extends Types, L extends Lesson<T>>(props: PickedMenuProps
     const choices = controls.map(
       (control): Choice => ({ ...control, choose: () => player.act(control.actions) }),
     )
+    const title = player.course.nameOf(node)
+    const details = player.course.nodeDetails(node, recording, at)
+    const failed = recording.assertions.findLast((each) => each.node === node && each.at <= at)
+    const decision =
+      failed !== undefined && recording.moment(node, at)?.health === 'stopped'
+        ? ({ ...assertionWords(failed, title), weight: 'broken', rule: null } as const)
+        : details.decision
     return (
       <Menu
-        title={player.course.nameOf(node)}
-        details={player.course.nodeDetails(node, recording, at)}
+        title={title}
+        details={{ ...details, decision }}
         choices={choices}
         close={close}
         {...percent(spot, geometry)}
