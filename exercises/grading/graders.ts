@@ -6,7 +6,7 @@ import { type Grade, type Job, UNGRADED } from './grade.ts'
 const AT_ONCE = Math.min(4, availableParallelism())
 const HEAP_MB = 1024
 /** For what no loop shows, such as a regular expression that never ends. The effort multiplies it. */
-const STAGE_SECONDS = 60
+const STAGE_SECONDS = 120
 
 /** `program` takes a job as its argument, and sends its grades. The promises are in the order of the jobs, and never reject. */
 export function gradeAll(program: string, jobs: readonly Job[]): readonly Promise<Grade>[] {

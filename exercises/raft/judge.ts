@@ -35,10 +35,10 @@ export class RaftJudge implements Judge {
   turningPoint: string | null = null
   /** Whether `state()` has ever answered another role than follower. */
   hasSeenElection = false
+  readonly hasLog: boolean
   readonly committed: Committed[] = []
   readonly lastApplied = new Map<string, number>()
   readonly #cluster: Cluster
-  readonly #hasLog: boolean
   readonly #states = new Map<string, State>()
   readonly #leaderOfTerm = new Map<number, string>()
   /** Every entry that any log has ever had: by its place in the log, and then by its term. */
@@ -49,7 +49,7 @@ export class RaftJudge implements Judge {
   /** Without `hasLog`, it looks neither at logs nor at what is applied. */
   constructor(cluster: Cluster, { hasLog = true } = {}) {
     this.#cluster = cluster
-    this.#hasLog = hasLog
+    this.hasLog = hasLog
   }
 
   stateOf(id: string): State {
@@ -83,11 +83,11 @@ export class RaftJudge implements Judge {
   }
 
   describe({ id }: Node): string {
-    return describeState(this.stateOf(id), this.#hasLog)
+    return describeState(this.stateOf(id), this.hasLog)
   }
 
   inspect({ id, handlers }: Node): void {
-    const state = checkedState(handlers?.state(), this.#hasLog)
+    const state = checkedState(handlers?.state(), this.hasLog)
     this.#states.set(id, state)
     this.hasSeenElection ||= state.role !== 'follower'
     if (state.role === 'leader') this.#checkElection(id, state)
@@ -153,7 +153,7 @@ export class RaftJudge implements Judge {
   }
 
   #apply({ id, handlers }: Node, index: unknown, command: unknown): void {
-    if (!this.#cluster.effect(`apply(${index}, ${nameOf(command)})`) || !this.#hasLog) return
+    if (!this.#cluster.effect(`apply(${index}, ${nameOf(command)})`) || !this.hasLog) return
     const fail = (reason: string) => {
       const text = `${id} applies ${nameOf(command)} at index ${shown(index)}, but ${reason}.`
       this.#cluster.fail(STATE_MACHINE_SAFETY, text)

@@ -33,6 +33,8 @@ export interface Cluster {
 export interface Judge {
   /** A node that has just won, committed or decided. That is a good moment for a fault. */
   turningPoint: string | null
+  /** Whether `describe` shows a log. */
+  readonly hasLog?: boolean
   /** Is called at every start of a node. Returns what this protocol adds to `io`. */
   start(node: Node): object
   /** A request that one of these nodes could get now. */

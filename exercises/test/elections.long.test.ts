@@ -56,7 +56,7 @@ for (const wrong of MISTAKES) {
       assert.match(failure.rule.name, /^(Election Safety|Progress)$/)
       const diagram = diagramOf(run)
       assert(diagram.rows.length <= 60, `${diagram.rows.length} rows with seed ${seed}`)
-      assert.doesNotMatch(JSON.stringify(diagram.rows), /\blog\b|client/)
+      assert.doesNotMatch(JSON.stringify(diagram), /\blog\b|client/)
       const read = readReplayCode(writeReplayCode(run), elections, run.setup.solution)
       assert(read !== null)
       assert.deepEqual(diagramOf(replay(read.setup, read.steps, { isTraced: true })), diagram)
