@@ -21,7 +21,7 @@ export function trackText(track: Track__Output, forTerminal = false, indent = ''
 }
 
 export function queueResponseText(
-  { message, queue }: QueueResponse__Output,
+  { message, queue }: Pick<QueueResponse__Output, 'message' | 'queue'>,
   forTerminal = false,
 ): string {
   const head = textField('message', message, forTerminal).map((field) => `${field}\n`)

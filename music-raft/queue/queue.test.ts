@@ -16,6 +16,7 @@ test('queue: a new track is queued last with no votes, and the reply is "Queued 
     code: 'OK',
     id: 'a',
     track: added,
+    order: 1,
     position: 1,
     total: 1,
     codes: [],

@@ -60,15 +60,18 @@ export class ResponseEncoder {
    * `message`, `position` and `total` are those of the moment when the change was applied, also if that was an
    * earlier attempt of the same request. The tracks are the current ones.
    */
-  #changed({ code, id, position, total }: Outcome, message: string, brief: boolean): Buffer {
+  #changed({ code, id, position, total, order }: Outcome, message: string, brief: boolean): Buffer {
     const { machine } = this.#replica
-    const head = brief ? [] : machine.queuePage({ offset: 0, limit: LISTED }).tracks
+    const head: readonly Track[] = brief
+      ? []
+      : machine.queuePage({ offset: 0, limit: LISTED }).tracks
     const about = machine.track(id)
     const answer = queueResponse.serialize({
       message,
       code: codeForClients(code),
       position,
       total,
+      order,
       queue: about === null || head.includes(about) ? [] : [about],
     })
     // In protobuf, two encoded messages in a row are one message with both lists.

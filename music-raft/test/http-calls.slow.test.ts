@@ -89,7 +89,7 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     for (const node of cluster.nodes) {
       const { json: list } = await post(node, 'queue/GetQueue', {})
       const queue = [{ ...track, votes: 0, duration: 0 }]
-      assert.deepEqual(list, { queue, total: '1', more: false })
+      assert.deepEqual(list, { queue, total: '1', more: false, orders: ['1'] })
     }
     await follower.child.line(/ runs RPC AddTrack called by Node page$/)
     await follower.child.line(new RegExp(` sends RPC AddTrack to Node ${leader.id}$`))

@@ -5,7 +5,7 @@ import type { Track } from '../queue/track.ts'
 import { base, findNode, untilMoved } from './failover.ts'
 import { MonotonicReads } from './model/monotonic-reads.ts'
 import { type Outcome, outcomeOf } from './model/outbox.ts'
-import type { Listed } from './model/whole-queue.ts'
+import type { Listed, ListedTrack } from './model/whole-queue.ts'
 
 export type ListName = 'GetQueue' | 'GetHistory'
 
@@ -14,9 +14,6 @@ const TIMEOUT_MS = 8000
 
 /** The page cannot know whether the node or the network has failed. */
 const NO_ANSWER = 'no answer came'
-
-/** The id under which the cluster knows this page. A page that is opened again gets a new one. */
-export const clientId = uuid()
 
 const reads = new MonotonicReads()
 
@@ -48,27 +45,35 @@ export async function readList(
 }
 
 /** Resolves with an empty track if this id is not queued. Rejects without a confirmed answer. */
-export async function readTrack(id: string): Promise<Track> {
+export async function readTrack(id: string): Promise<ListedTrack> {
   const { status, body } = await callQueue('GetMetadata', { id }, {})
   if (status !== 200) throw new Error(`answer ${status}`)
-  return trackOf(body)
+  return trackOf(body, 0)
 }
 
-/** The last write, and when it was first sent. Writes are sent one after the other. */
-let last = { requestId: 0, since: 0 }
+/** The idempotency key of a write. */
+interface RequestKey {
+  readonly clientId: string
+  readonly requestId: number
+  /** How long ago it was first sent. Null: this is the first attempt. */
+  readonly triedAgoMs: number | null
+}
 
-/** One attempt at a write. The client id and the request id are its idempotency key. */
+/** One attempt at a write. */
 export async function sendChange(
   rpc: string,
   body: unknown,
-  requestId: number,
+  { clientId, requestId, triedAgoMs }: RequestKey,
   signal: AbortSignal,
 ): Promise<Outcome> {
   const headers = {
     'x-client-id': clientId,
     'x-request-id': String(requestId),
     'x-answer': 'brief',
-    ...triedAgo(requestId),
+    // The call may still take TIMEOUT_MS to arrive.
+    ...(triedAgoMs !== null && {
+      'x-first-tried-ms': String(Math.ceil(Math.max(0, triedAgoMs) + TIMEOUT_MS)),
+    }),
   }
   try {
     const answer = await callQueue(rpc, body, headers, signal)
@@ -76,16 +81,6 @@ export async function sendChange(
   } catch {
     return { kind: 'unknown', message: NO_ANSWER }
   }
-}
-
-/** Tells the cluster how long ago a retried write was first sent. The call may still take TIMEOUT_MS to arrive. */
-function triedAgo(requestId: number): Readonly<Record<string, string>> {
-  const now = performance.now()
-  if (last.requestId !== requestId) {
-    last = { requestId, since: now }
-    return {}
-  }
-  return { 'x-first-tried-ms': String(Math.ceil(now - last.since + TIMEOUT_MS)) }
 }
 
 /** The token that the cluster may ask for before a membership change. It is kept as long as the page is open. */
@@ -162,12 +157,13 @@ async function post(
 }
 
 function listOf(body: unknown, confirmed: boolean): Listed {
-  const { queue, total } = fieldsOf(body)
-  const items = Array.isArray(queue) ? queue.map(trackOf) : []
+  const { queue, total, orders } = fieldsOf(body)
+  const orderAt = (at: number) => Number((Array.isArray(orders) && orders[at]) || 0)
+  const items = Array.isArray(queue) ? queue.map((each, at) => trackOf(each, orderAt(at))) : []
   return { items, total: Number(total ?? items.length), confirmed }
 }
 
-function trackOf(value: unknown): Track {
+function trackOf(value: unknown, order: number): ListedTrack {
   const given: Partial<Track> = fieldsOf(value)
   return {
     id: String(given.id ?? ''),
@@ -175,11 +171,12 @@ function trackOf(value: unknown): Track {
     artist: String(given.artist ?? ''),
     votes: Number(given.votes ?? 0),
     duration: Number(given.duration ?? 0),
+    order,
   }
 }
 
 /** Browsers have crypto.randomUUID() only for pages that come over HTTPS or from localhost. */
-function uuid(): string {
+export function uuid(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(16))
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80

@@ -9,11 +9,16 @@ import { restMs } from './pace.ts'
 /** How current a list is. */
 export type Freshness =
   | { readonly kind: 'asking' }
-  /** A linearizable read: the leader has confirmed it. */
-  | { readonly kind: 'confirmed'; readonly at: number }
+  /** A linearizable read: the leader has confirmed it. `behindSince`: when the page heard of a later change. */
+  | { readonly kind: 'confirmed'; readonly at: number; readonly behindSince?: number }
   /** A local read, which may be stale. There is no leader that could confirm it. */
   | { readonly kind: 'unconfirmed'; readonly at: number }
   | { readonly kind: 'failed'; readonly since: number; readonly before: number | null }
+
+/** The cluster has changed since this read. */
+export function overtaken(freshness: Freshness): Freshness {
+  return freshness.kind === 'confirmed' ? { behindSince: Date.now(), ...freshness } : freshness
+}
 
 const RETRY_MS = 1500
 /** Tracks that are shown at first. */
@@ -55,6 +60,7 @@ class RemoteList {
   }
 
   changed(): void {
+    this.freshness.value = overtaken(this.freshness.peek())
     this.#again = true
     if (!this.#asking) void this.#readOn()
   }
@@ -87,7 +93,8 @@ class RemoteList {
       this.listed.value = listed
       this.#readAt = Date.now()
       const kind = listed.confirmed ? 'confirmed' : 'unconfirmed'
-      this.freshness.value = { kind, at: this.#readAt }
+      const freshness: Freshness = { kind, at: this.#readAt }
+      this.freshness.value = this.#again ? overtaken(freshness) : freshness
       return true
     } catch {
       const known = this.freshness.peek()
@@ -106,7 +113,9 @@ class RemoteList {
       1,
     )
     const endsAlike = JSON.stringify(items[0]) === JSON.stringify(known?.items.at(-1))
-    if (total === known?.total && endsAlike) return { ...known, confirmed }
+    if (total === known?.total && endsAlike && known.items.length >= Math.min(total, length)) {
+      return { ...known, confirmed }
+    }
     return readList(this.#name, Math.max(0, total - length), length)
   }
 }

@@ -4,7 +4,7 @@ import { ownAnswers } from './failover.ts'
 import { remedyOf, type Starter } from './model/remedy.ts'
 import { view } from './store.ts'
 
-/** If no majority answers, what this viewer is told. Otherwise ''. */
+/** If no node reaches a majority, what this viewer is told. Otherwise ''. */
 export const noMajority = computed<string>(() => remedyOf(view.value, starter()))
 
 /** Who can start a node. The buttons of a node's own page need that node. */

@@ -1,12 +1,12 @@
 import { effect, signal } from '@preact/signals'
-import type { Track } from '../queue/track.ts'
 import { readTrack } from './api.ts'
 import { queue } from './lists.ts'
+import type { ListedTrack } from './model/whole-queue.ts'
 
 /** The id of the song that this page has added last. '' if there is none, or if it has left the queue. */
 export const newSongId = signal('')
 /** That song, while it is further down the queue than the page has read. */
-export const newSongBelow = signal<Track | null>(null)
+export const newSongBelow = signal<ListedTrack | null>(null)
 
 /** Looks for the new song whenever the queue was read. Call it once. */
 export function watchNewSong(): void {

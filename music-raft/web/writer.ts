@@ -3,10 +3,12 @@ import { anySignal } from '../../common/web/model/any-signal.ts'
 import { backOffMs } from '../../common/web/model/back-off.ts'
 import { toast } from '../../common/web/view/Toasts.tsx'
 import { waited } from '../../common/web/waited.ts'
-import { sendChange } from './api.ts'
+import { sendChange, uuid } from './api.ts'
 import { untilMoved } from './failover.ts'
-import { type Change, isOpen, Outbox, type Write } from './model/outbox.ts'
+import { type Change, isOpen, Outbox, type Outcome, type Write } from './model/outbox.ts'
 
+/** The id under which the cluster knows this page. A page that is opened again gets a new one. */
+const clientId = uuid()
 const outbox = new Outbox()
 const BACK_OFF = { firstMs: 250, mostMs: 4000 }
 
@@ -16,22 +18,53 @@ export const writes = signal<readonly Write[]>([])
 let running = false
 let abandonCurrent: (requestId: number) => void = () => undefined
 
-/** The callers of `change` that wait for their write to end. */
-const callers = new Map<Write, (ended: Write) => void>()
+type Attempt = (stop: AbortSignal) => Promise<Outcome>
 
-/** Adds a write after those that already wait. Resolves when it is answered or given up. */
-export function change(asked: Change): Promise<Write> {
+/** The callers of `change` that wait for their write to end, by its request id. */
+const callers = new Map<number, { attempt: Attempt; resolve(ended: Write): void; begun: Write }>()
+
+/**
+ * Adds a write after those that already wait. Resolves when it is answered or given up. `attempt` sends a write that
+ * has an idempotency key of its own.
+ */
+export function change(asked: Change, attempt?: Attempt): Promise<Write> {
   const write = outbox.add(asked)
   if (write === null) {
-    toast('bad', 'Too many changes wait for an answer already. Nothing was begun.')
+    sayFull()
     const message = 'too many changes wait for an answer'
     return Promise.resolve({ ...asked, requestId: 0, state: 'refused', attempts: 0, message })
   }
   return new Promise((resolve) => {
-    callers.set(write, resolve)
+    callers.set(write.requestId, { attempt: attempt ?? attemptsAt(write), resolve, begun: write })
     show()
     void run()
   })
+}
+
+function attemptsAt({ rpc, body, requestId }: Write): Attempt {
+  let sentAt: number | null = null
+  return (stop) => {
+    const triedAgoMs = sentAt === null ? null : performance.now() - sentAt
+    sentAt ??= performance.now()
+    return sendChange(rpc, body, { clientId, requestId, triedAgoMs }, stop)
+  }
+}
+
+export function isFull(): boolean {
+  return outbox.isFull
+}
+
+export function sayFull(): void {
+  toast('bad', 'Too many changes wait for an answer already. Nothing was begun.')
+}
+
+/** Takes the write with this very body off the list. */
+export function withdraw(body: object): void {
+  const write = outbox.open.find((each) => each.body === body)
+  if (write === undefined) return
+  outbox.withdraw(write.requestId)
+  show()
+  abandonCurrent(write.requestId)
 }
 
 /** Gives up a write: it is not retried. */
@@ -61,16 +94,17 @@ async function run(): Promise<void> {
   running = false
 }
 
-async function settle({ rpc, body, requestId }: Write): Promise<void> {
+async function settle({ requestId }: Write): Promise<void> {
+  const attempt = callers.get(requestId)?.attempt
   const stop = new AbortController()
   abandonCurrent = (id) => {
     if (id === requestId) stop.abort()
   }
-  for (let attempts = 1; isNext(requestId); attempts += 1) {
+  for (let attempts = 1; attempt !== undefined && isNext(requestId); attempts += 1) {
     outbox.sent(requestId)
     show()
     const moved = untilMoved()
-    const outcome = await sendChange(rpc, body, requestId, stop.signal)
+    const outcome = await attempt(stop.signal)
     outbox.ended(requestId, outcome)
     show()
     if (!isNext(requestId)) break
@@ -85,10 +119,10 @@ function isNext(requestId: number): boolean {
 
 function show(): void {
   writes.value = outbox.writes
-  for (const [begun, resolve] of callers) {
+  for (const { begun, resolve } of callers.values()) {
     const write = outbox.writes.find(({ requestId }) => requestId === begun.requestId)
     if (write !== undefined && isOpen(write)) continue
-    callers.delete(begun)
+    callers.delete(begun.requestId)
     resolve(write ?? { ...begun, state: 'abandoned' })
   }
 }

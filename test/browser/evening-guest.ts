@@ -100,7 +100,7 @@ export class Guest {
   async useQueue(evening: AbortSignal): Promise<void> {
     for (let round = 0; !evening.aborted; round += 1) {
       for (const side of 'AB') await this.addAndVote(`${round}${side}`, round)
-      await this.#changeQueue(() => this.#press('.playing button:enabled', 0))
+      await this.#changeQueue(() => this.#press('.playing button:enabled:not([aria-disabled])', 0))
       if (!this.#isCurious) continue
       await this.#queue.show('Cluster')
       await this.#queue.show('Queue')

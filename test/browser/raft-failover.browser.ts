@@ -90,6 +90,7 @@ for (const [fault, { says, begin, end }] of Object.entries(FAULTS)) {
     await raft.assertLooksRight('the queue at another node')
     await raft.show('Cluster')
     const kill = page.getByRole('button', { name: `Kill node ${leader.id}` })
+    await raft.noticed()
     assert.equal(await kill.isEnabled(), fault === 'cut off', 'only its own node takes commands')
 
     await end(own)

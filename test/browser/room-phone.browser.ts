@@ -57,7 +57,7 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
     await room[Symbol.asyncDispose]()
   })
 
-  test('queue page: songs stay listed while the cluster has no majority, and a reload discards an upvote that reached no node', async () => {
+  test('queue page: songs stay listed while the cluster has no majority, and an upvote that reached no node is counted once after a reload', async () => {
     await using steady = await open()
     await using reloaded = await open()
     const up = (pressed: boolean) =>
@@ -66,7 +66,8 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
     const songs = await steady.queue()
 
     await command('kill', [1, 2, 3, 4, 5])
-    await steady.page.getByTestId('stranded').waitFor()
+    for (const { page } of [steady, reloaded]) await page.getByTestId('stranded').waitFor()
+    await reloaded.noticed()
     await up(false).tap()
     await up(true).waitFor()
     reloaded.page.on('dialog', (dialog) => void dialog.accept())
@@ -88,7 +89,7 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
 
     await command('start', [2, 3, 4, 5])
     await room.ready()
-    await up(false).tap()
+    await up(true).waitFor()
     await steady.track(idOf(3)).getByTestId('votes').getByText('1', { exact: true }).waitFor()
     await steady.page.getByTestId('connection').getByText('Live').waitFor()
   })

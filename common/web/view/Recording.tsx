@@ -104,7 +104,11 @@ function MissingNodes() {
   }
   const { missing, fromFolder, control } = completeness
   const start = (node: string) =>
-    control && <Button onClick={() => void sendCommand(node, 'start')}>Start {nameOf(node)}</Button>
+    control && (
+      <Button subject={node} onClick={() => void sendCommand(node, 'start')}>
+        Start {nameOf(node)}
+      </Button>
+    )
   return (
     <>
       {missing.length === 0 && <Notice tone="good">The file has the part of every node.</Notice>}

@@ -32,6 +32,7 @@ async function watched(t: TestContext) {
     cluster,
     add,
     views,
+    terminal,
     interrupt: () => stop.abort(),
     watch: (...words: string[]) =>
       run(['watch', '--json', '--interval', '10ms', ...words], terminal.environment, terminal),
@@ -64,6 +65,19 @@ describe('music-queue watch', { concurrency: true }, () => {
     elect(5)
     await shows('5 ab')
     assert.doesNotMatch(views().join(), /failed/)
+  })
+
+  test('a queue that no leader confirms is marked with its age, until one does', async (t) => {
+    const { terminal, loseLeader, elect } = await watched(t)
+    void run(['watch', '--interval', '10ms', ...NEVER], terminal.environment, terminal)
+    const isMarked = () =>
+      /Not confirmed: this is the queue of \d+ s ago\.\n#[^#]*$/.test(terminal.stdout)
+    await eventually('the queue is shown', () => terminal.stdout.includes('VOTES'))
+    assert.equal(isMarked(), false)
+    await loseLeader()
+    await eventually('it is marked', isMarked)
+    elect(2)
+    await eventually('the mark goes', () => !isMarked())
   })
 
   test('the queue goes when a read has failed, and comes back when one succeeds', async (t) => {

@@ -20,14 +20,16 @@ interface View {
   readonly nodes: readonly NodeStatus[]
   /** null: it cannot be read. */
   readonly queue: QueueList__Output | null
+  /** When that queue was read, in ISO 8601. Only there while no leader confirms it. */
+  readonly staleSince?: string
 }
 
 const STATUS_TIMEOUT_MS = 1000
 /** A view waits at least this long for its queue, however short the interval is. */
 const MIN_WAIT_MS = 1000
 const PIPE_TRACKS = 20
-/** Lines on the screen besides nodes and tracks: headings, empty lines, the prompt. */
-const OTHER_LINES = 6
+/** Lines on the screen besides nodes and tracks: headings, empty lines, the mark of an old queue, the prompt. */
+const OTHER_LINES = 7
 
 /**
  * Shows the cluster until it is interrupted. It polls for every view, and only when the last view was
@@ -37,6 +39,7 @@ export async function watch(session: Session, options: WatchOptions): Promise<nu
   const { terminal, json } = session
   let before = ''
   let queue: View['queue'] = null
+  let readAt = new Date()
   let reading: Promise<View['queue']> | null = null
   for (let shown = 0; !terminal.signal.aborted; ) {
     // Without a leader, a read is retried until --timeout. Meanwhile the nodes are shown with the last queue, unless
@@ -45,8 +48,16 @@ export async function watch(session: Session, options: WatchOptions): Promise<nu
     const waitMs = Math.max(options.intervalMs, shown === 0 ? ATTEMPT_TIMEOUT_MS : MIN_WAIT_MS)
     const late = options.count === 0 ? [sleep(waitMs, 'late' as const, { ref: false })] : []
     const read: View['queue'] | 'late' = await Promise.race([reading, ...late])
-    if (read !== 'late') [queue, reading] = [read, null]
-    const view = { nodes: await fetchStatus(session.client.cluster, STATUS_TIMEOUT_MS), queue }
+    if (read !== 'late') [queue, reading, readAt] = [read, null, new Date()]
+    const nodes = await fetchStatus(session.client.cluster, STATUS_TIMEOUT_MS)
+    // A read that is only slow ends within one attempt.
+    const isOverdue =
+      Date.now() - readAt.getTime() > options.intervalMs + ATTEMPT_TIMEOUT_MS + STATUS_TIMEOUT_MS
+    const isStale =
+      read === 'late' &&
+      queue !== null &&
+      (isOverdue || !nodes.some(({ status }) => status?.leaderId))
+    const view: View = { nodes, queue, ...(isStale && { staleSince: readAt.toISOString() }) }
     const text = json ? escapeControls(JSON.stringify(view)) : draw(view)
     if (terminal.outIsTerminal && !json) {
       await terminal.out(`\u001b[H\u001b[2J${text}`)
@@ -78,7 +89,7 @@ function readQueue({ client }: Session, limit: number): Promise<View['queue']> {
   )
 }
 
-function draw({ nodes, queue }: View): string {
+function draw({ nodes, queue, staleSince }: View): string {
   const warning = diverged(nodes)
   const head = statusTable(nodes) + (warning === null ? '' : `\n${warning}\n`)
   if (queue === null) return `${head}\nThe queue cannot be read now.\n`
@@ -94,11 +105,13 @@ function draw({ nodes, queue }: View): string {
     ]),
   )
   const more = queue.more ? `… ${queue.total} in all\n` : ''
-  return `${head}\n${tracks}${more}`
+  const age = staleSince && Math.round((Date.now() - Date.parse(staleSince)) / 1000)
+  const mark = staleSince ? `Not confirmed: this is the queue of ${age} s ago.\n` : ''
+  return `${head}\n${mark}${tracks}${more}`
 }
 
 /** Two views are the same if these are equal. Memory and times since the last contact always change. */
-function fingerprint({ nodes, queue }: View): string {
+function fingerprint({ nodes, queue, staleSince }: View): string {
   const states = nodes.map(({ status, problem }) =>
     status === null
       ? problem
@@ -111,5 +124,5 @@ function fingerprint({ nodes, queue }: View): string {
           status.snapshotIndex,
         ],
   )
-  return JSON.stringify([states, queue])
+  return JSON.stringify([states, queue, staleSince])
 }

@@ -96,6 +96,7 @@ test('JSON API: a gRPC handler gets the HTTP body and headers as request and met
   assert.deepEqual(json, {
     message: 'Queued by Leader',
     position: '0',
+    order: '0',
     total: '5000000000',
     code: 'APPLIED',
     queue: [{ id: 'a', title: '<b>', artist: '', votes: -1, duration: 0 }],

@@ -128,6 +128,7 @@ test('ProtoJson writes every field, with 64-bit integers as JSON strings and 32-
   assert.deepEqual(queued.write({ queue: [{ id: 'a', votes: -2 }], total: 1 }), {
     message: '',
     position: '0',
+    order: '0',
     total: '1',
     code: '',
     queue: [{ id: 'a', title: '', artist: '', votes: -2, duration: 0 }],

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { loadFastMessage, MAX_MESSAGE_BYTES } from '../../../common/rpc/proto.ts'
 import type { QueueList } from '../../../protos/types/queue/QueueList.ts'
 import type { TrackPage } from '../../queue/queue.ts'
-import type { Track } from '../../queue/track.ts'
+import type { KeptTrack, Track } from '../../queue/track.ts'
 
 const codec = loadFastMessage<QueueList, object>('queue.proto', 'queue.QueueList')
 
@@ -30,7 +30,7 @@ export async function encodeList(
   let bytes = 0
   while (count < tracks.length && bytes <= maxBytes) {
     if (count > 0) await nextTurn()
-    const queue: Track[] = []
+    const queue: KeptTrack[] = []
     for (const track of tracks.slice(count, count + TRACKS_PER_TURN)) {
       bytes += bytesOf(track)
       // Always at least one track. Otherwise a client that reads page by page would get no further.
@@ -38,7 +38,7 @@ export async function encodeList(
       queue.push(track)
       count += 1
     }
-    parts.push(codec.serialize({ queue }))
+    parts.push(codec.serialize({ queue, orders: queue.map(({ order }) => order) }))
   }
   // In protobuf, encoded messages in a row are one message with all their lists.
   return Buffer.concat([...parts, codec.serialize({ total, more: offset + count < total })])

@@ -319,3 +319,51 @@ test('cluster page: every kind of Raft event in the history list is shown as rea
     assert.doesNotMatch(text, /\[object|NaN/)
   }
 })
+
+test('cluster page: a higher term of a minority that is cut off does not hide the leader, but that of a majority does', () => {
+  const { model, tellers, take, now } = cluster()
+  const lonely = { role: 'candidate', term: 4, leaderId: null, cutOff: ['1'] } as const
+  take(tellers[1].status(state(2, lonely)))
+  assert.equal(clusterView(model, now()).leadership.kind, 'leader')
+  take(tellers[2].status(state(3, lonely)))
+  assert.equal(clusterView(model, now()).leadership.kind, 'none')
+})
+
+test('cluster page: a node is not said to lead because of a follower or a learner that is out of date', () => {
+  const { model, tellers, take, now, pass } = cluster()
+  const all = members([1, 2, 3]).map((each) => ({ ...each, voter: each.id !== 3 }))
+  take(tellers[0].status(state(1, { leaderId: null })))
+  assert.equal(clusterView(model, now()).leadership.kind, 'none', 'it has stepped down')
+  pass(4000)
+  take(tellers[0].status(state(1, { leaderId: null, members: all, membershipIndex: 2 })))
+  take(tellers[2].status(state(3, { leaderId: 2, members: all, membershipIndex: 2 })))
+  assert.equal(clusterView(model, now()).leadership.kind, 'none', 'a learner has no timeout')
+})
+
+test('cluster page: if cuts leave no majority, the page says so, and whom to join', () => {
+  const { model, tellers, take, now } = cluster()
+  const cut = (id: 1 | 2 | 3, ...cutOff: string[]) =>
+    take((tellers[id - 1] ?? assert.fail()).status(state(id, { leaderId: null, cutOff })))
+  cut(1)
+  cut(2, '1', '3')
+  assert.equal(remedyOf(clusterView(model, now())), '')
+  cut(3, '1')
+  assert.equal(clusterView(model, now()).votersHeard, 1)
+  assert.match(
+    remedyOf(clusterView(model, now())),
+    /at most 1 of 3 .* Join node 1, 2 or 3 again\.$/,
+  )
+})
+
+test('cluster page: a failed pre-vote is no lost election, and only a hand-over is called one', () => {
+  const { model, tellers, take } = cluster()
+  const becomes = (role: string, reason: string) => {
+    take(tellers[1].tell('roleChanged', { role, term: 3, leaderId: null, reason }))
+    const { event, roleBefore } = model.history.list.at(-1) ?? assert.fail()
+    return lineOf(event, roleBefore).text
+  }
+  becomes('preCandidate', 'electionTimeout')
+  assert.match(becomes('follower', 'lost'), /its pre-vote failed/)
+  assert.doesNotMatch(becomes('candidate', 'transfer'), /hand/)
+  assert.match(becomes('follower', 'lost'), /it lost the election/)
+})

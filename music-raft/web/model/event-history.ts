@@ -8,6 +8,8 @@ export interface TimelineEvent {
   readonly time: number
   readonly sequence: number
   readonly event: AnyEvent
+  /** For a change of role: the role that the node had taken before, if that is known. */
+  readonly roleBefore: unknown
 }
 
 export const MAX_HISTORY_EVENTS = 2000
@@ -35,7 +37,17 @@ export class EventHistory {
     this.#keys.add(key)
     let index = this.#list.length
     while (index > 0 && (this.#list[index - 1]?.time ?? 0) > time) index -= 1
-    this.#list.splice(index, 0, { key, node, time, sequence, event })
+    const isEarlierRole = (each: TimelineEvent, at: number) =>
+      at < index && each.node === node && each.event.kind === kind
+    const before = kind === 'roleChanged' ? this.#list.findLast(isEarlierRole) : undefined
+    this.#list.splice(index, 0, {
+      key,
+      node,
+      time,
+      sequence,
+      event,
+      roleBefore: before?.event['role'],
+    })
     if (this.#list.length > MAX_HISTORY_EVENTS) this.#forget()
   }
 

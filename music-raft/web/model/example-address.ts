@@ -16,3 +16,15 @@ export function exampleAddress(members: readonly Member[], id: number): string {
   }
   return 'host:port'
 }
+
+/** Why a new node cannot have this id or this address. '' if it can. */
+export function clashOf(members: readonly Member[], { id, address }: Member): string {
+  if (members.some((member) => member.id === id)) return `Node ${id} is a member already.`
+  const plain = (text: string) =>
+    text
+      .toLowerCase()
+      .replace(/^localhost:/, '127.0.0.1:')
+      .replace(/:0+(?=\d+$)/, ':')
+  const owner = members.find((member) => plain(member.address) === plain(address))
+  return owner === undefined ? '' : `Node ${owner.id} has this address. Each node needs its own.`
+}

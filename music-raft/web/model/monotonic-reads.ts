@@ -1,6 +1,6 @@
 import type { Listed } from './whole-queue.ts'
 
-/** Which state a node has read. A node of an older release does not say it: then these are '' and 0. */
+/** Which state a node has read. These are '' and 0 if its answer does not say. */
 export interface Version {
   readonly clusterId: string
   readonly appliedIndex: number

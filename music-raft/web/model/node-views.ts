@@ -1,4 +1,4 @@
-import type { Cuts } from '../../../common/web/model/cuts.ts'
+import { type Cuts, cutOffFrom } from '../../../common/web/model/cuts.ts'
 import type { RaftNodeState } from '../../server/event-stream/types.ts'
 import type { MemberStatus } from '../../shell/status.ts'
 import type { ClusterModel } from './cluster-model.ts'
@@ -52,7 +52,7 @@ export interface ClusterView {
   readonly nodes: readonly NodeView[]
   readonly leadership: Leadership
   readonly cuts: Cuts
-  /** How many voters the leader hears, itself included. Without a leader: how many answer this page. */
+  /** How many voters the leader hears, itself included. Without a leader: the most that one voter reaches, of those that answer this page. */
   readonly votersHeard: number
   /** How many there are in the last known configuration. */
   readonly voters: number
@@ -77,20 +77,23 @@ export function clusterView(
   const bare = nodeIds(model, members.length > 0 ? members.map(({ id }) => id) : expected)
     .map((id) => nodeView(model, id, members, now))
     .filter((node) => members.length === 0 || concerns(node, now))
-  const leadership = leadershipOf(bare, model)
+  const live = bare.filter(({ freshness }) => freshness === 'live')
+  const cuts = new Map(live.map(({ name, state }) => [name, state?.cutOff ?? []]))
+  const leadership = leadershipOf(bare, cuts, model)
   const leader = leadership.kind === 'leader' ? bare.find(({ id }) => id === leadership.id) : null
   const nodes = bare.map((node) => seenByLeader(node, leader ?? null, now))
   const voters = nodes.filter(({ member }) => member?.voter === true)
-  const live = nodes.filter(({ freshness }) => freshness === 'live')
   const commits = live.map(({ state }) => state?.commitIndex ?? 0)
   const { clusterId, index } = model.highestCommit
   if (live.some(({ state }) => state?.clusterId === clusterId)) commits.push(index)
   return {
     nodes,
     leadership,
-    cuts: new Map(live.map(({ name, state }) => [name, state?.cutOff ?? []])),
+    cuts,
     voters: voters.length,
-    votersHeard: voters.filter((node) => isHeard(node, leader ?? null)).length,
+    votersHeard: leader
+      ? voters.filter((node) => isHeard(node, leader, cuts)).length
+      : mostInTouch(live, cuts),
     commitIndex: Math.max(0, ...commits) || null,
     clusterId: leader?.state?.clusterId ?? '',
     live: live.length > 0,
@@ -98,16 +101,20 @@ export function clusterView(
 }
 
 /** This page still gets the events of a node that an injected fault has cut off. */
-function isHeard(
-  { name, freshness, leaderContactMs, state }: NodeView,
-  leader: NodeView | null,
-): boolean {
-  if (leader === null) return freshness === 'live'
+function isHeard({ name, leaderContactMs }: NodeView, leader: NodeView, cuts: Cuts): boolean {
   if (name === leader.name) return true
-  const isCutOff =
-    leader.state?.cutOff.includes(name) ||
-    (freshness === 'live' && state?.cutOff.includes(leader.name))
-  return !isCutOff && typeof leaderContactMs === 'number' && leaderContactMs < FRESH_MS
+  if (cutOffFrom(cuts, leader.name).includes(name)) return false
+  return typeof leaderContactMs === 'number' && leaderContactMs < FRESH_MS
+}
+
+/** The most voters of these nodes that one of them can reach, itself included. To lead, it needs a majority. */
+export function mostInTouch(nodes: readonly NodeView[], cuts: Cuts): number {
+  const names = nodes.filter(({ member }) => member?.voter === true).map(({ name }) => name)
+  const counts = names.map((name) => {
+    const cutOff = cutOffFrom(cuts, name)
+    return names.filter((other) => !cutOff.includes(other)).length
+  })
+  return Math.max(0, ...counts)
 }
 
 /** A removed member disappears from the page some time after it has become unresponsive. */
@@ -183,25 +190,46 @@ function reasonOf(model: ClusterModel, name: string, connected: boolean): string
   return name === model.asked || reach !== undefined ? 'it sends nothing' : 'no node has heard it'
 }
 
-function leadershipOf(nodes: readonly NodeView[], model: ClusterModel): Leadership {
+function leadershipOf(nodes: readonly NodeView[], cuts: Cuts, model: ClusterModel): Leadership {
   const live = nodes.filter(({ freshness }) => freshness === 'live')
-  const leading = live.filter(({ state }) => state?.role === 'leader').sort(byTerm)[0]
   const states = live.flatMap(({ state }) => state ?? [])
-  const term = Math.max(0, ...states.map((state) => state.term))
-  // A leader of an old term may not know yet that there is a newer one. Its followers do.
-  const newest = states.filter((state) => state.term === term)
-  if (leading?.state !== undefined && leading.state !== null && leading.state.term === term) {
-    const since = model.offset.toHere(leading.state.leaderSince)
-    return { kind: 'leader', id: leading.id, term, since }
+  if (states.length === 0) return lastKnown(nodes)
+  const claims = states.filter((state) => namesLeader(state, states))
+  const term = Math.max(0, ...claims.map((state) => state.term))
+  const newest = claims.filter((state) => state.term === term)
+  const id = newest[0]?.leaderId ?? null
+  if (id === null || isDeposed(String(id), term, nodes, cuts)) {
+    const since = model.offset.toHere(Math.max(...states.map(({ leaderSince }) => leaderSince)))
+    return { kind: 'none', term: Math.max(...states.map((state) => state.term)), since }
   }
-  if (newest.length === 0) return lastKnown(nodes)
-  const followed = newest.find(({ leaderId }) => leaderId !== null)?.leaderId ?? null
-  if (followed !== null) {
-    const by = newest.filter(({ leaderId }) => leaderId === followed).map(({ id }) => id)
-    return { kind: 'unheard', id: followed, term, by }
-  }
-  const since = model.offset.toHere(Math.max(...newest.map(({ leaderSince }) => leaderSince)))
-  return { kind: 'none', term, since }
+  const leading = newest.find(({ role }) => role === 'leader')
+  if (leading === undefined) return { kind: 'unheard', id, term, by: newest.map((each) => each.id) }
+  return { kind: 'leader', id, term, since: model.offset.toHere(leading.leaderSince) }
+}
+
+/** Whether this node leads, or follows a node that may still lead. */
+function namesLeader(state: RaftNodeState, all: readonly RaftNodeState[]): boolean {
+  if (state.role === 'leader') return true
+  // Only a voter gives up a leader that it does not hear.
+  const isVoter = ({ id, members }: RaftNodeState) => members.some((it) => it.id === id && it.voter)
+  if (state.leaderId === null || (!isVoter(state) && all.some(isVoter))) return false
+  const own = all.find(({ id }) => id === state.leaderId)
+  return (
+    own === undefined ||
+    own.term < state.term ||
+    (own.term === state.term && own.role !== 'follower' && own.role !== 'preCandidate')
+  )
+}
+
+/** A higher term ends a leader's as soon as it hears of it. A minority that is cut off from it may have any term. */
+function isDeposed(leader: string, term: number, nodes: readonly NodeView[], cuts: Cuts): boolean {
+  const later = nodes.filter(
+    ({ freshness, member, state }) => freshness === 'live' && member && (state?.term ?? 0) > term,
+  )
+  const votersOf = (some: readonly NodeView[]) => some.filter(({ member }) => member?.voter).length
+  const cutOff = cutOffFrom(cuts, leader)
+  if (later.some(({ name }) => !cutOff.includes(name))) return true
+  return later.length > 0 && 2 * votersOf(later) >= votersOf(nodes)
 }
 
 function lastKnown(nodes: readonly NodeView[]): Leadership {

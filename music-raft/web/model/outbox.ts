@@ -32,10 +32,12 @@ interface Codes {
   readonly code?: string
   /** Of AddTracks: one for each track. */
   readonly codes?: readonly string[]
+  /** See `QueueResponse.order`. */
+  readonly order?: number
 }
 
 export interface Write extends Change, Codes {
-  /** Together with the client id, this is the idempotency key of the write. */
+  /** Together with the client id, this is the idempotency key of the write. A vote has its own. */
   readonly requestId: number
   readonly state: WriteState
   readonly attempts: number
@@ -82,9 +84,13 @@ export class Outbox {
     return this.#writes.filter(isOpen)
   }
 
+  get isFull(): boolean {
+    return this.open.length >= MAX_OPEN
+  }
+
   /** Returns null if too many are waiting already. */
   add(change: Change): Write | null {
-    if (this.open.length >= MAX_OPEN) return null
+    if (this.isFull) return null
     this.#lastId += 1
     const requestId = this.#lastId
     const write: Write = { ...change, requestId, state: 'waiting', attempts: 0, message: '' }
@@ -127,6 +133,11 @@ export class Outbox {
       return { ...write, state, message: begun ? write.message : 'given up before it was begun' }
     })
     this.#trim()
+  }
+
+  /** Takes a write off the list, because there is nothing left to do for it. */
+  withdraw(requestId: number): void {
+    this.#writes = this.#writes.filter((write) => write.requestId !== requestId)
   }
 
   /** The cluster was replaced. Nobody knows whether the new one has what the old one has done. */
@@ -183,7 +194,8 @@ export function outcomeOf(status: number, body: unknown): Outcome {
     // The cluster has forgotten its answer to this request, which may have been "done".
     if (code === 'STALE_REQUEST') return { kind: 'abandoned', message: FORGOTTEN }
     const codes = Array.isArray(said['codes']) ? said['codes'].map(textOf) : []
-    if (code === 'APPLIED') return { kind: 'done', message: '', code, codes }
+    if (code === 'APPLIED')
+      return { kind: 'done', message: '', code, codes, order: Number(said['order'] ?? 0) }
     return { kind: 'noEffect', message: WORDS.get(code) ?? 'nothing changed', code }
   }
   const explained = code === 'INVALID_ARGUMENT' ? textOf(said['message']) : WORDS.get(code)

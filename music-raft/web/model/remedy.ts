@@ -1,25 +1,45 @@
-import type { ClusterView } from './node-views.ts'
+import { cutOffFrom } from '../../../common/web/model/cuts.ts'
+import { type ClusterView, mostInTouch } from './node-views.ts'
 
-/** Who can start a node: the viewer, the viewer in a terminal only, or another person. */
+/** Who can start and join nodes: the viewer, the viewer in a terminal only, or another person. */
 export type Starter = 'viewer' | 'terminal' | 'another'
 
-/** If no majority answers, says what is wrong and what to do. '' if a majority answers, or may answer. */
+/** If no node reaches a majority, says what is wrong and what to do. '' if one does, or may. */
 export function remedyOf(
-  { nodes, voters }: Pick<ClusterView, 'nodes' | 'voters'>,
+  {
+    nodes,
+    voters,
+    cuts = new Map(),
+  }: Pick<ClusterView, 'nodes' | 'voters'> & Partial<Pick<ClusterView, 'cuts'>>,
   starter: Starter = 'viewer',
 ): string {
   // If this page receives nothing at all, it is the node of this page that is down.
-  if (!nodes.some(({ freshness: knowledge }) => knowledge === 'live')) return ''
-  const silent = nodes.filter((node) => node.silent && node.member?.voter === true)
-  const needed = Math.floor(voters / 2) + 1
-  const answer = voters - silent.length
-  if (silent.length === 0 || answer >= needed) return ''
-  const count = `${answer} of ${voters} nodes ${answer === 1 ? 'answers' : 'answer'}`
-  const ids = silent.map(({ id }) => String(id))
+  if (voters === 0 || !nodes.some(({ freshness }) => freshness === 'live')) return ''
+  const all = nodes.filter(({ member }) => member?.voter === true)
+  const running = all.filter(({ silent }) => !silent)
+  const [needed, answer, inTouch] = [
+    Math.floor(voters / 2) + 1,
+    running.length,
+    mostInTouch(running, cuts),
+  ]
+  if (inTouch >= needed) return ''
+  const count =
+    answer < needed
+      ? `${answer} of ${voters} nodes ${answer === 1 ? 'answers' : 'answer'}`
+      : `Because of the cuts, at most ${inTouch} of ${voters} nodes ${inTouch === 1 ? 'is' : 'are'} connected`
   const trouble = `${count}, ${needed} are needed. Nothing can be written.`
   if (starter === 'another') return `${trouble} Your changes wait until enough nodes are back.`
   const where = starter === 'terminal' ? ' in a terminal' : ''
-  return `${trouble} Start ${choice(ids, needed - answer)}${where}.`
+  if (answer >= needed) {
+    // A node without cuts reaches all that run. Those with the most cuts are the ones that were cut off.
+    const cutsOf = (name: string) => cutOffFrom(cuts, name).length
+    const most = Math.max(...running.map(({ name }) => cutsOf(name)))
+    const ids = running.map(({ name }) => name).filter((name) => cutsOf(name) === most)
+    return `${trouble} Join ${choice(ids, 1)} again${where}.`
+  }
+  const ids = all.filter(({ silent }) => silent).map(({ name }) => name)
+  const join = inTouch < answer ? ', and join the nodes that are cut off' : ''
+  return `${trouble} Start ${choice(ids, needed - answer)}${where}${join}.`
 }
 
 function choice(ids: readonly string[], wanted: number): string {

@@ -19,7 +19,10 @@ function queueOf(length: number): Track[] {
 /** Reads the ids, and calls `between` after each page. */
 async function idsOf(queue: Track[], between: () => unknown = () => undefined, enough?: number) {
   const { items } = await readPages(async (offset, limit) => {
-    const page = { items: queue.slice(offset, offset + limit), total: queue.length }
+    const page = {
+      items: queue.slice(offset, offset + limit).map((track) => ({ ...track, order: 0 })),
+      total: queue.length,
+    }
     between()
     return { ...page, confirmed: true }
   }, enough)

@@ -1,8 +1,13 @@
 import type { Track } from '../../queue/track.ts'
 
+export interface ListedTrack extends Track {
+  /** See `QueueList.orders`. 0: the answer does not say. */
+  readonly order: number
+}
+
 /** A page of a list. */
 export interface Listed {
-  readonly items: readonly Track[]
+  readonly items: readonly ListedTrack[]
   /** Tracks in the whole list. */
   readonly total: number
   /** The read was linearizable: the leader has confirmed it. */
@@ -27,7 +32,7 @@ export async function readPages(
   }
   // A vote can take a track from a page that was still to come to the front.
   if (pages.length > 1) pages.unshift(await read(0, MAX_READ))
-  const tracks = new Map<string, Track>()
+  const tracks = new Map<string, ListedTrack>()
   for (const track of pages.flatMap(({ items }) => items)) {
     if (!tracks.has(track.id)) tracks.set(track.id, track)
   }

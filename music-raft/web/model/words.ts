@@ -13,9 +13,10 @@ export const ROLE_WORDS: Readonly<Record<LaneState, string>> = {
 
 const WHY_ROLE: Readonly<Record<RoleReason, string>> = {
   electionTimeout: 'it heard no leader',
-  transfer: 'leadership was handed over',
+  // By the leader that hands over, or by the button Elect. The event does not say which.
+  transfer: 'it was told to',
   won: 'it won',
-  lost: 'it lost the election',
+  lost: 'too many refused it',
   higherTerm: 'a higher term began',
   leaderFound: 'there is a leader',
   quorumLost: 'it heard no majority',
@@ -54,14 +55,14 @@ export interface Line {
   readonly icon: 'star' | 'triangle' | 'circle' | 'check' | 'cross' | 'warning' | 'info' | 'hand'
 }
 
-/** A line for people about one event. */
-export function lineOf(any: AnyEvent): Line {
+/** A line for people about one event. `roleBefore`: see `TimelineEvent`. */
+export function lineOf(any: AnyEvent, roleBefore?: unknown): Line {
   const event = any as AnyEvent & RaftStreamEvent
   switch (event.kind) {
     case 'becameLeader':
       return { text: `became leader of term ${event.term}`, weight: 'main', icon: 'star' }
     case 'roleChanged':
-      return roleLine(event.role, event.term, event.reason)
+      return roleLine(event.role, event.term, whyRole(event.reason, roleBefore))
     case 'electionTimeout':
       return { text: 'had an election timeout', weight: 'fine', icon: 'warning' }
     case 'leaderSuspected':
@@ -93,8 +94,14 @@ export function lineOf(any: AnyEvent): Line {
   }
 }
 
-function roleLine(role: RoleKind, term: number, reason: RoleReason): Line {
-  const why = WHY_ROLE[reason] ?? reason
+function whyRole(reason: RoleReason, roleBefore: unknown): string {
+  if (reason === 'lost' && roleBefore === 'candidate') return 'it lost the election'
+  if (reason === 'lost' && roleBefore === 'preCandidate')
+    return 'its pre-vote failed, so it began no election'
+  return WHY_ROLE[reason] ?? reason
+}
+
+function roleLine(role: RoleKind, term: number, why: string): Line {
   switch (role) {
     case 'leader':
       return { text: `leads term ${term}: ${why}`, weight: 'fine', icon: 'star' }

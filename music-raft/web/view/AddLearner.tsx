@@ -1,8 +1,13 @@
+import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import { Button, Card, Field } from '../../../common/web/view/parts.tsx'
-import { exampleAddress } from '../model/example-address.ts'
+import { clashOf, exampleAddress } from '../model/example-address.ts'
 import type { NodeView } from '../model/node-views.ts'
 import { confirmAction } from './actions.tsx'
+
+const EMPTY = { id: '', address: '' }
+/** What was typed outlasts a change of view. */
+const typed = signal(EMPTY)
 
 interface AddLearnerProps {
   readonly disabled: boolean
@@ -13,17 +18,25 @@ interface AddLearnerProps {
 export function AddLearner({ disabled, nodes }: AddLearnerProps) {
   const next = Math.max(0, ...nodes.map(({ id }) => id)) + 1
   const members = nodes.flatMap(({ member }) => member ?? [])
-  const [id, setId] = useState('')
-  const [address, setAddress] = useState('')
+  const { id, address } = typed.value
+  const [problem, setProblem] = useState('')
+  const type = (fields: Partial<typeof EMPTY>) => {
+    typed.value = { ...typed.peek(), ...fields }
+    setProblem('')
+  }
   const submit = (event: Event) => {
     event.preventDefault()
     const chosen = id === '' ? String(next) : id
+    const clash = clashOf(members, { id: Number(chosen), address: address.trim() })
+    setProblem(clash)
+    if (clash !== '') return
     confirmAction({
       method: 'AddLearner',
       body: { id: chosen, address: address.trim() },
       title: `Add node ${chosen} as a learner?`,
       act: `Add node ${chosen}`,
-      explain: `The other nodes reach it at ${address.trim()}. It receives the log, and does not vote yet.`,
+      explain: `The other nodes reach it at ${address.trim()}. Once you have started it, it receives the log. It does not vote yet.`,
+      onDone: () => type(EMPTY),
     })
   }
   return (
@@ -39,7 +52,7 @@ export function AddLearner({ disabled, nodes }: AddLearnerProps) {
               max={Number.MAX_SAFE_INTEGER}
               placeholder={String(next)}
               value={id}
-              onInput={(event) => setId(event.currentTarget.value)}
+              onInput={(event) => type({ id: event.currentTarget.value })}
             />
           )}
         </Field>
@@ -53,7 +66,7 @@ export function AddLearner({ disabled, nodes }: AddLearnerProps) {
               pattern="[^\s]+:[0-9]+"
               autocomplete="off"
               value={address}
-              onInput={(event) => setAddress(event.currentTarget.value)}
+              onInput={(event) => type({ address: event.currentTarget.value })}
             />
           )}
         </Field>
@@ -61,6 +74,9 @@ export function AddLearner({ disabled, nodes }: AddLearnerProps) {
           Add learner
         </Button>
       </form>
+      <p class="form-problem" role="alert">
+        {problem}
+      </p>
     </Card>
   )
 }

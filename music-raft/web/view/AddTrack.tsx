@@ -1,3 +1,4 @@
+import { signal } from '@preact/signals'
 import { createRef } from 'preact'
 import { useState } from 'preact/hooks'
 import { Button, Card, Field, UserText } from '../../../common/web/view/parts.tsx'
@@ -7,6 +8,10 @@ import { LoadProgress } from './LoadProgress.tsx'
 import { ChoosePlaylist } from './playlist-file.tsx'
 
 const EMPTY: TrackForm = { id: '', title: '', artist: '', duration: '' }
+
+/** What was typed outlasts a change of view. */
+const typed = signal(EMPTY)
+const setsId = signal(false)
 
 const element = createRef<HTMLFormElement>()
 
@@ -25,8 +30,7 @@ export function GoToForm() {
 
 /** A form that adds one track to the queue, and the way to add a playlist. */
 export function AddTrack() {
-  const [form, setForm] = useState(EMPTY)
-  const [asksForId, setAsksForId] = useState(false)
+  const [form, asksForId] = [typed.value, setsId.value]
   const [problem, setProblem] = useState('')
   const input = (name: keyof TrackForm, placeholder: string) => (id: string) => (
     <input
@@ -36,7 +40,9 @@ export function AddTrack() {
       value={form[name]}
       placeholder={placeholder}
       autocomplete="off"
-      onInput={({ currentTarget: { value } }) => setForm((old) => ({ ...old, [name]: value }))}
+      onInput={({ currentTarget: { value } }) => {
+        typed.value = { ...typed.peek(), [name]: value }
+      }}
     />
   )
   const submit = async (event: Event) => {
@@ -45,7 +51,7 @@ export function AddTrack() {
     const track = trackOfForm({ ...form, id })
     setProblem(typeof track === 'string' ? track : '')
     if (typeof track === 'string') return
-    setForm({ ...EMPTY, artist: form.artist })
+    typed.value = { ...EMPTY, artist: form.artist }
     focusForm()
     const remark = await addTrack(track, id !== '')
     if (remark !== '') setProblem(remark)
@@ -57,7 +63,13 @@ export function AddTrack() {
         <Field label="Artist">{input('artist', 'The Followers')}</Field>
         <div class="add-rest">
           <Field label="Length">{input('duration', '3:05')}</Field>
-          <Button kind="quiet" pressed={asksForId} onClick={() => setAsksForId(!asksForId)}>
+          <Button
+            kind="quiet"
+            pressed={asksForId}
+            onClick={() => {
+              setsId.value = !asksForId
+            }}
+          >
             Set an id
           </Button>
           {asksForId && <Field label="Id">{input('id', 'optional')}</Field>}

@@ -1,5 +1,7 @@
+import { useRef } from 'preact/hooks'
 import type { IconName } from '../../../common/web/view/Icon.tsx'
 import { Badge, Button, Card, type Tone, UserText } from '../../../common/web/view/parts.tsx'
+import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
 import { isOpen, type Write, type WriteState } from '../model/outbox.ts'
 import { abandon, writes } from '../writer.ts'
 
@@ -62,11 +64,17 @@ export function Changes() {
   const open = newest.filter(isOpen).length
   const stuck = newest.some((write) => isOpen(write) && write.attempts > 1)
   const note = open === 0 ? 'each takes effect once' : `${open} not answered yet`
+  // The write that is being sent holds up all others, so it is always shown.
+  const current = newest.findLast(isOpen)
+  const others = newest.filter((write) => write !== current).slice(0, current ? SHOWN - 1 : SHOWN)
+  const shown = newest.filter((write) => write === current || others.includes(write))
+  const box = useRef<HTMLUListElement>(null)
+  useKeptFocus(box)
   return (
     <Card title="Your changes" note={note} testId="changes">
-      <ul class="changes">
+      <ul ref={box} tabIndex={-1} class="changes">
         {newest.length === 0 && <li class="empty">None yet</li>}
-        {newest.slice(0, SHOWN).map((write) => (
+        {shown.map((write) => (
           <ChangeRow key={write.requestId} write={write} stuck={stuck} />
         ))}
       </ul>
@@ -95,6 +103,7 @@ function ChangeRow({ write, stuck }: ChangeRowProps) {
         <Button
           kind="quiet"
           icon="cross"
+          subject={String(requestId)}
           label={`Stop asking: ${words} ${subject}`}
           onClick={() => abandon(requestId)}
         />

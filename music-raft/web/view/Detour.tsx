@@ -1,6 +1,7 @@
 import { causeOf, silenceWords } from '../../../common/web/model/connection.ts'
 import { server } from '../../../common/web/server.ts'
 import { Notice } from '../../../common/web/view/parts.tsx'
+import { useHeld } from '../../../common/web/view/use-held-rows.ts'
 import { about, pageOf, throughGateway } from '../about.ts'
 import { route } from '../failover.ts'
 import { noMajority } from '../majority.ts'
@@ -33,7 +34,7 @@ export function Detour({ view }: { readonly view: string }) {
   const others = [...(about.value?.pages.keys() ?? [])].filter(
     (id) => throughGateway() || String(id) !== about.value?.id,
   )
-  return (
+  return useHeld(
     <div class="detour" role="status">
       {chosen.kind === 'other' && (
         <Notice tone="warn" testId="detour">
@@ -56,6 +57,6 @@ export function Detour({ view }: { readonly view: string }) {
           {noMajority.value}
         </Notice>
       )}
-    </div>
+    </div>,
   )
 }

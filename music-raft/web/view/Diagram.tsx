@@ -29,7 +29,7 @@ function Asked({ subject, which }: Shown) {
   const sequence = useMemo(() => {
     if (body === undefined) return 'Asking the nodes what they have kept…'
     const found = foundIn<RaftTraceEvent>(body)
-    if (found === null) return 'The node does not answer, or runs a release that keeps no events.'
+    if (found === null) return 'The node does not answer.'
     return 'missing' in found ? found.missing : raftSequence(found)
   }, [body])
   return (

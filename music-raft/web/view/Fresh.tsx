@@ -6,20 +6,20 @@ import { view } from '../store.ts'
 
 /** Says how current the shown data is. */
 export function Fresh({ freshness }: { readonly freshness: Freshness }) {
+  const shown = aged(freshness, now.value)
   return (
-    <span class="fresh" data-testid="freshness" data-kind={freshness.kind}>
-      {badgeOf(aged(freshness, now.value), now.value)}
+    <span class="fresh" data-testid="freshness" data-kind={shown.kind}>
+      {badgeOf(shown, now.value)}
     </span>
   )
 }
 
-/**
- * While there is a leader, the page reads the data again after each change. Without a leader, confirmed data gets
- * stale.
- */
+/** Confirmed data stays current as long as a leader is heard, and the page reads it again soon after each change. */
 function aged(freshness: Freshness, at: number): Freshness | Aged {
-  if (freshness.kind !== 'confirmed' || view.value.leadership.kind === 'leader') return freshness
-  return at - freshness.at < OLD_MS ? freshness : { kind: 'aged', at: freshness.at }
+  if (freshness.kind !== 'confirmed') return freshness
+  const since =
+    view.value.leadership.kind === 'leader' ? (freshness.behindSince ?? at) : freshness.at
+  return at - since < OLD_MS ? freshness : { kind: 'aged', at: freshness.at }
 }
 
 interface Aged {
@@ -45,7 +45,7 @@ function badgeOf(freshness: Freshness | Aged, at: number) {
       )
     case 'aged':
       return (
-        <Badge tone="warn" icon="clock" title="No leader is heard now, so it may be old">
+        <Badge tone="warn" icon="clock" title="It may have changed since">
           Confirmed {ageText(at - freshness.at)} ago
         </Badge>
       )

@@ -83,7 +83,7 @@ function Voters({ cluster }: { readonly cluster: ClusterView }) {
   const enough = votersHeard > voters / 2
   return (
     <div class="stat" data-testid="voters">
-      <dt>{leadership.kind === 'leader' ? 'Voters heard' : 'Voters running'}</dt>
+      <dt>{leadership.kind === 'leader' ? 'Voters heard' : 'Voters connected'}</dt>
       <dd class={enough ? '' : 'bad-text'}>
         {votersHeard} of {voters}
         {!enough && voters > 0 && <Icon name="warning" />}

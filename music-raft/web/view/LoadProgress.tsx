@@ -17,7 +17,10 @@ export function LoadProgress() {
       <div class="load-head">
         <UserText text={name} oneLine />
         {!isWhole && (
-          <Button onClick={running ? stopLoad : () => void loadTracks(current, progress)}>
+          <Button
+            subject={running ? 'stop' : 'go on'}
+            onClick={running ? stopLoad : () => void loadTracks(current, progress)}
+          >
             {running ? 'Stop' : 'Go on'}
           </Button>
         )}

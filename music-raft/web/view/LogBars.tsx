@@ -53,7 +53,8 @@ function content() {
       </Button>
     </>
   )
-  const note = `entries ${countText(axis.begin + 1)} to ${countText(axis.end)}`
+  const last = Math.max(0, ...nodes.map(({ state }) => state?.lastIndex ?? 0))
+  const note = last === 0 ? 'no entries' : entriesText(axis.begin, last)
   const body = (
     <>
       <Lanes
@@ -133,12 +134,15 @@ function standingWords(standing: LogComparison): [Tone, IconName, string] {
   }
 }
 
+/** The entries after `from`, up to `to`. */
+function entriesText(from: number, to: number): string {
+  return to === from + 1
+    ? `entry ${countText(to)}`
+    : `entries ${countText(from + 1)} to ${countText(to)}`
+}
+
 function partBars(node: NodeView, axis: LogAxis): readonly Bar[] {
   return logRanges(node).map(({ kind, from, to, term }) => {
-    const entries =
-      to === from + 1
-        ? `entry ${countText(to)}`
-        : `entries ${countText(from + 1)} to ${countText(to)}`
     return {
       key: `${node.id} ${kind} ${from}`,
       lane: node.name,
@@ -146,7 +150,7 @@ function partBars(node: NodeView, axis: LogAxis): readonly Bar[] {
       from: positionOn(axis, from),
       to: positionOn(axis, to),
       height: 0.5,
-      words: `Node ${node.id}, ${entries}: ${PARTS[kind]}${term === null ? '' : `, of term ${term}`}.`,
+      words: `Node ${node.id}, ${entriesText(from, to)}: ${PARTS[kind]}${term === null ? '' : `, of term ${term}`}.`,
       ...(term === null ? {} : { text: String(term) }),
     }
   })

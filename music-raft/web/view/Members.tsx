@@ -1,7 +1,9 @@
+import { useRef } from 'preact/hooks'
 import { countText } from '../../../common/web/model/time-format.ts'
 import { server } from '../../../common/web/server.ts'
 import { Badge, Button, Card, Field, Notice } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
+import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
 import { about, pageOf, throughGateway } from '../about.ts'
 import { adminToken } from '../api.ts'
 import { route } from '../failover.ts'
@@ -44,6 +46,18 @@ export function Members() {
             </tbody>
           </table>
         </Scroll>
+        {members.filter(isAwaited).map(({ id, member }) => (
+          <Notice key={id} tone="warn" testId="not-started">
+            Node {id} does not answer at <code>{member?.address}</code>. Adding a node does not
+            start it: start it there, with <code>NODE_ID={id}</code> and <code>JOIN=true</code>.
+            {id === 6 && server.value.isSupervisor && (
+              <>
+                {' '}
+                Under npm start, run <code>npm run nodes -- start raft-node6</code>.
+              </>
+            )}
+          </Notice>
+        ))}
         <p class="busy" role="status">
           {busy.value}
         </p>
@@ -54,6 +68,11 @@ export function Members() {
       <Confirmation />
     </div>
   )
+}
+
+/** A learner that neither the leader nor this page has ever heard. */
+function isAwaited({ member, freshness, leaderContactMs }: NodeView): boolean {
+  return member?.voter === false && freshness === 'never' && leaderContactMs === 'never'
 }
 
 function countsText(members: readonly NodeView[]): string {
@@ -130,6 +149,8 @@ function MemberRow({ node, may }: MemberRowProps) {
   const leads = knowledge === 'live' && node.state?.role === 'leader'
   // Only a leader that is heard now can say what it does.
   const mode = node.leaderContactMs === null ? '' : (member?.state ?? '')
+  const box = useRef<HTMLDivElement>(null)
+  useKeptFocus(box)
   return (
     <tr data-testid={`member-${id}`}>
       <th scope="row">
@@ -149,7 +170,7 @@ function MemberRow({ node, may }: MemberRowProps) {
         {matchIndex === null ? '–' : countText(matchIndex)}
       </td>
       <td>
-        <div class="deeds">
+        <div ref={box} tabIndex={-1} class="deeds">
           {member !== null && <Actions node={node} may={may} leads={leads} />}
         </div>
       </td>
@@ -181,16 +202,29 @@ function Actions({ node: { id, member }, may, leads }: ActionsProps) {
   return (
     <>
       {voter && !leads && (
-        <Button disabled={!may} onClick={() => confirmAction(transfer(id))}>
+        <Button
+          subject={`transfer ${id}`}
+          disabled={!may}
+          onClick={() => confirmAction(transfer(id))}
+        >
           Make leader
         </Button>
       )}
       {!voter && (
-        <Button disabled={!may} onClick={() => confirmAction(promote(id))}>
+        <Button
+          subject={`promote ${id}`}
+          disabled={!may}
+          onClick={() => confirmAction(promote(id))}
+        >
           Let it vote
         </Button>
       )}
-      <Button kind="danger" disabled={!may} onClick={() => confirmAction(removal(id, voter))}>
+      <Button
+        kind="danger"
+        subject={`remove ${id}`}
+        disabled={!may}
+        onClick={() => confirmAction(removal(id, voter))}
+      >
         Remove
       </Button>
     </>

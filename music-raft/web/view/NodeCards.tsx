@@ -58,7 +58,7 @@ function NodeCard({ node }: { readonly node: NodeView }) {
           disabled={connection.value.kind !== 'live' || !ownAnswers.value}
           canStart={control}
           canCut={faults}
-          canElect={faults && !leads}
+          canElect={faults && !leads && node.member?.voter === true}
           others={view.value.nodes.map(({ name }) => name).filter((name) => name !== node.name)}
           cuts={view.value.cuts}
         />

@@ -1,6 +1,8 @@
+import { useRef } from 'preact/hooks'
 import { lengthText } from '../../../common/web/model/time-format.ts'
 import { server } from '../../../common/web/server.ts'
 import { Button, UserText } from '../../../common/web/view/parts.tsx'
+import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
 import type { Track } from '../../queue/track.ts'
 import { history, queue } from '../lists.ts'
 import { change } from '../writer.ts'
@@ -10,8 +12,10 @@ export function NowPlaying() {
   const played = history.listed.value
   const queued = queue.listed.value
   const next = queued?.items[0]
+  const box = useRef<HTMLElement>(null)
+  useKeptFocus(box)
   return (
-    <section class="playing" aria-label="Player">
+    <section ref={box} tabIndex={-1} class="playing" aria-label="Player">
       <span class="playing-record" />
       <div class="playing-now" data-testid="playing" aria-live="polite" aria-atomic="true">
         <h2>Now playing</h2>

@@ -8,7 +8,7 @@ import { route } from '../failover.ts'
 import { noMajority } from '../majority.ts'
 import { watchClusterId } from '../new-cluster.ts'
 import { watchNewSong } from '../new-song.ts'
-import { connection, startListening } from '../store.ts'
+import { connection, startListening, view } from '../store.ts'
 import { watchVotes } from '../voter.ts'
 import { guardUnload } from '../writer.ts'
 import { Detour } from './Detour.tsx'
@@ -38,6 +38,16 @@ const chosen = computed(
   () => (tabs.value.find(({ id }) => `#${id}` === hash.value) ?? tabs.value[0]).id,
 )
 
+/** An ordinary election takes less. */
+const ELECTION_MS = 5000
+
+/** Why the cluster takes no changes, in two words. Otherwise ''. */
+const trouble = computed(() => {
+  if (noMajority.value !== '') return 'No majority'
+  const { leadership } = view.value
+  return leadership.kind === 'none' && now.value - leadership.since > ELECTION_MS ? 'No leader' : ''
+})
+
 /** Starts what the page needs. Call it once. */
 export function initPage(): void {
   addEventListener('hashchange', () => {
@@ -64,7 +74,7 @@ export function Page() {
       tabs={<Tabs label="Views" tabs={tabs.value} chosen={chosen.value} choose={choose} />}
       intro={{ sentence: introSentence(), other: 'Pictures' }}
       connection={connection.value}
-      trouble={noMajority.value === '' ? '' : 'No majority'}
+      trouble={trouble.value}
       records={about.value?.records === true && chosen.value !== 'queue'}
       now={now.value}
     >

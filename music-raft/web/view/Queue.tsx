@@ -2,15 +2,15 @@ import { useEffect, useRef } from 'preact/hooks'
 import { countText, lengthText } from '../../../common/web/model/time-format.ts'
 import { server } from '../../../common/web/server.ts'
 import { throttled } from '../../../common/web/throttled.ts'
+import { guardingClicks } from '../../../common/web/view/click-guard.ts'
 import { Button, Card, UserText } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
 import { useHeldRows } from '../../../common/web/view/use-held-rows.ts'
 import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
-import type { Track } from '../../queue/track.ts'
 import { base } from '../failover.ts'
 import { history, queue } from '../lists.ts'
 import { load } from '../loader.ts'
-import { MAX_READ } from '../model/whole-queue.ts'
+import { type ListedTrack, MAX_READ } from '../model/whole-queue.ts'
 import { newSongBelow, newSongId } from '../new-song.ts'
 import { addSamples } from '../samples.ts'
 import { view } from '../store.ts'
@@ -28,6 +28,7 @@ import {
   searchFreshness,
   searching,
   searchNow,
+  text as searchText,
 } from './Search.tsx'
 
 /** How often the lists are read again while the cluster applies entries. */
@@ -78,7 +79,11 @@ function QueueCard() {
   const freshness = found === null ? queue.freshness.value : searchFreshness.value
   const box = useRef<HTMLDivElement>(null)
   useKeptFocus(box, '.long-list')
-  const held = useHeldRows(rows.slice(0, shown), ({ track }) => track.id)
+  const held = useHeldRows(
+    rows.slice(0, shown),
+    ({ track }) => track.id,
+    `${searchText.value} ${shown}`,
+  )
   const below = found === null ? newSongBelow.value : null
   const note = total === null ? '' : `${countText(total)} ${total === 1 ? 'track' : 'tracks'}`
   return (
@@ -96,12 +101,13 @@ function QueueCard() {
       </div>
       <div ref={box} {...held.pointer}>
         <Scroll class="long-list" label="Queue, in order" testId="queue-list">
-          {count === 0 ? (
+          {held.rows.length === 0 ? (
             <div class="empty">
               <p>{emptyWords(total, found !== null)}</p>
               {total === 0 && found === null && (
                 <Button
                   kind="primary"
+                  subject="samples"
                   disabled={load.value?.running === true}
                   onClick={() => void addSamples()}
                 >
@@ -146,7 +152,7 @@ function emptyWords(total: number | null, searched: boolean): string {
 }
 
 interface RowProps {
-  readonly track: Track
+  readonly track: ListedTrack
   /** The position in the whole list, from 1. Null if it is not known. */
   readonly position: number | null
 }
@@ -156,14 +162,14 @@ let scrolledTo = ''
 
 function QueueRow({ track, position }: RowProps) {
   const { id, title, artist, duration } = track
-  const mine = voteOn(id)
+  const mine = voteOn(track)
   const name = title === '' ? id : title
   const isNew = id === newSongId.value
   const row = useRef<HTMLLIElement>(null)
   useEffect(() => {
     if (!isNew || scrolledTo === id) return
     scrolledTo = id
-    row.current?.scrollIntoView({ block: 'nearest' })
+    guardingClicks(() => row.current?.scrollIntoView({ block: 'nearest' }))
   }, [isNew, id])
   return (
     <li ref={row} class={isNew ? 'track new' : 'track'} data-testid="track" data-track={id}>
@@ -219,20 +225,35 @@ function placeText(position: number | null): string {
 function HistoryCard() {
   const { items, total } = history.listed.value ?? { items: [], total: null }
   const note = total === null ? '' : `${countText(total)} played, newest first`
+  const older = (total ?? 0) - items.length
+  const box = useRef<HTMLDivElement>(null)
+  useKeptFocus(box, '.long-list')
   return (
     <Card title="History" note={note} testId="history">
-      <Scroll class="long-list" label="History, newest first">
-        {total === null && <p class="empty">Asking for the history…</p>}
-        {total === 0 && <p class="empty">Nothing was played yet.</p>}
-        <ol>
-          {items
-            .map((track, place) => {
-              const position = (total ?? 0) - items.length + place + 1
-              return <HistoryRow key={position} track={track} position={position} />
-            })
-            .toReversed()}
-        </ol>
-      </Scroll>
+      <div ref={box}>
+        <Scroll class="long-list" label="History, newest first">
+          {total === null && <p class="empty">Asking for the history…</p>}
+          {total === 0 && <p class="empty">Nothing was played yet.</p>}
+          <ol>
+            {items
+              .map((track, place) => {
+                const position = older + place + 1
+                return <HistoryRow key={position} track={track} position={position} />
+              })
+              .toReversed()}
+          </ol>
+          {older > 0 && (
+            <p class="empty">
+              {countText(older)} more.{' '}
+              {items.length >= MAX_READ ? (
+                'The page shows no older ones.'
+              ) : (
+                <Button onClick={() => history.showMore()}>Show more</Button>
+              )}
+            </p>
+          )}
+        </Scroll>
+      </div>
     </Card>
   )
 }

@@ -1,3 +1,4 @@
+import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import { Button, UserText } from '../../../common/web/view/parts.tsx'
 import { addTrack } from '../adder.ts'
@@ -6,16 +7,19 @@ import { writes } from '../writer.ts'
 
 const TROUBLES = ['retrying', 'unknown', 'refused', 'abandoned']
 
+/** What was typed outlasts a change of view. */
+const typed = signal('')
+
 /** Adds a song by its title alone, so that a write and its effects are on one screen. */
 export function QuickAdd() {
-  const [title, setTitle] = useState('')
+  const title = typed.value
   const [problem, setProblem] = useState('')
   const submit = async (event: Event) => {
     event.preventDefault()
     const track = await trackOfForm({ id: '', title, artist: '', duration: '3:00' })
     setProblem(typeof track === 'string' ? track : '')
     if (typeof track === 'string') return
-    setTitle('')
+    typed.value = ''
     setProblem(await addTrack(track, false))
   }
   // The list of changes is on the other tab.
@@ -28,7 +32,9 @@ export function QuickAdd() {
         placeholder="Title of a new song"
         autocomplete="off"
         value={title}
-        onInput={({ currentTarget }) => setTitle(currentTarget.value)}
+        onInput={({ currentTarget }) => {
+          typed.value = currentTarget.value
+        }}
       />
       <Button type="submit" icon="plus">
         Add a song

@@ -2,7 +2,6 @@ import { signal } from '@preact/signals'
 import { Confirm } from '../../../common/web/view/Dialog.tsx'
 import { UserText } from '../../../common/web/view/parts.tsx'
 import type { Track } from '../../queue/track.ts'
-import { forgetVotes } from '../voter.ts'
 import { change } from '../writer.ts'
 
 const asked = signal<Track | null>(null)
@@ -20,7 +19,7 @@ export function Removal() {
       title="Remove this song?"
       act="Remove"
       danger
-      onConfirm={() => void remove(track)}
+      onConfirm={() => remove(track)}
       onClose={() => {
         asked.value = null
       }}
@@ -35,8 +34,6 @@ export function Removal() {
   )
 }
 
-async function remove({ id, title }: Track): Promise<void> {
-  const subject = title || id
-  const { state } = await change({ rpc: 'RemoveTrack', body: { id }, words: 'Remove', subject })
-  if (state === 'done') forgetVotes([id])
+function remove({ id, title }: Track): void {
+  void change({ rpc: 'RemoveTrack', body: { id }, words: 'Remove', subject: title || id })
 }

@@ -2,8 +2,9 @@ import { computed, signal } from '@preact/signals'
 import { countText } from '../../../common/web/model/time-format.ts'
 import { waited } from '../../../common/web/waited.ts'
 import type { Track } from '../../queue/track.ts'
-import { type Freshness, queue, readQueue } from '../lists.ts'
+import { type Freshness, overtaken, queue, readQueue } from '../lists.ts'
 import { type Found, searcher } from '../model/search.ts'
+import type { ListedTrack } from '../model/whole-queue.ts'
 import { restMs } from '../pace.ts'
 
 /**
@@ -13,7 +14,8 @@ import { restMs } from '../pace.ts'
 const REST = 4
 const MIN_REST_MS = 1500
 
-const text = signal('')
+/** What the viewer searches for. */
+export const text = signal('')
 /** Counts the changes of the queue that the page has heard of. */
 let version = 0
 /** The version when the viewer last typed or changed something. An older fetch may lack what the viewer looks for. */
@@ -22,7 +24,7 @@ const wanted = signal(0)
 const fetched = signal<{
   readonly version: number
   readonly at: number | null
-  search(text: string): readonly Found<Track>[]
+  search(text: string): readonly Found<ListedTrack>[]
 } | null>(null)
 /** How current the fetched tracks are. */
 export const searchFreshness = signal<Freshness>({ kind: 'asking' })
@@ -32,7 +34,7 @@ let rest = new AbortController()
 export const searching = computed(() => text.value.trim() !== '')
 
 /** Null while the page cannot say yet that nothing fits. */
-export const results = computed<readonly Found<Track>[] | null>(() => {
+export const results = computed<readonly Found<ListedTrack>[] | null>(() => {
   if (fetched.value === null) return null
   const found = fetched.value.search(text.value)
   return found.length === 0 && fetched.value.version < wanted.value ? null : found
@@ -64,6 +66,7 @@ export function SearchBox() {
 /** Call this after a change in the cluster. It fetches the tracks again if the viewer is searching. */
 export function searchAgain(): void {
   version += 1
+  searchFreshness.value = overtaken(searchFreshness.peek())
   void fetchWhileOld()
 }
 
@@ -93,7 +96,8 @@ async function fetchOnce(): Promise<readonly Track[]> {
     const { items, confirmed } = await readQueue()
     const at = Date.now()
     fetched.value = { version: before, at, search: searcher(items) }
-    searchFreshness.value = { kind: confirmed ? 'confirmed' : 'unconfirmed', at }
+    const freshness: Freshness = { kind: confirmed ? 'confirmed' : 'unconfirmed', at }
+    searchFreshness.value = before === version ? freshness : overtaken(freshness)
     return items
   } catch {
     const known = searchFreshness.peek()

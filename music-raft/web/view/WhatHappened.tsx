@@ -68,8 +68,8 @@ function cached<Item extends object>(make: (item: Item) => Row): (item: Item) =>
   }
 }
 
-function eventRow({ key, node, time, event }: TimelineEvent): Row {
-  const { text, weight, icon } = lineOf(event)
+function eventRow({ key, node, time, event, roleBefore }: TimelineEvent): Row {
+  const { text, weight, icon } = lineOf(event, roleBefore)
   const open = () => showDiagram('election', Number(event['term']))
   const words = event.kind === 'becameLeader' ? <Opener open={open}>{text}</Opener> : text
   return rowOf({ key, kind: event.kind, time, weight, icon }, ofNode(node, words))

@@ -11,6 +11,7 @@ export interface Action {
   readonly act: string
   readonly explain: string
   readonly danger?: boolean
+  onDone?(): void
 }
 
 const asked = signal<Action | null>(null)
@@ -74,10 +75,11 @@ export function Confirmation() {
   )
 }
 
-async function execute({ method, body, act }: Action): Promise<void> {
+async function execute({ method, body, act, onDone }: Action): Promise<void> {
   busy.value = `${act}: pending`
   const { kind, message } = await administer(method, body)
   busy.value = ''
+  if (kind === 'done') onDone?.()
   if (kind === 'done') toast('good', `Done: ${act}`)
   else if (kind === 'refused') toast('bad', `Refused: ${act}: ${message}`)
   else toast('bad', `Not known whether it took effect: ${act}: ${message}. See the members.`)

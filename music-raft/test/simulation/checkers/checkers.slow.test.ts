@@ -113,6 +113,7 @@ const done: Outcome = {
   code: 'OK',
   id: 'a',
   track: null,
+  order: 0,
   position: 0,
   total: 0,
   codes: [],
