@@ -22,6 +22,9 @@ export interface Origin {
 /** Which picture a change expects: any picture, or one whose SHA-256 (lower-case hexadecimal) is in the list. */
 export type IfMatch = '*' | readonly string[]
 
+/** In that list, it stands for a participant that has no picture of the name. No known bytes have this hash. */
+export const NO_PICTURE = 'f'.repeat(64)
+
 /** With this many in each request, a full batch of vote requests still fits in one message. */
 export const MAX_IF_MATCH_HASHES = 64
 

@@ -121,3 +121,28 @@ test('If-Match: an idempotent retry gets the first response although the ETag ha
   assert.equal((await remove({ 'if-match': WRONG, 'idempotency-key': 'gone' })).status, 412)
   assert.equal((await remove({ 'if-match': '*', 'idempotency-key': 'gone' })).status, 422)
 })
+
+test('lists and searches give the tag of each copy, and "absent" lets an upload pass only where there is no picture', async () => {
+  const [mine, other] = [await stored('tags.gif', 'mine'), await stored('other.gif', 'other')]
+  const tags = async () => {
+    const listed = (await cluster.get('/list?etags=true')).body['tags.gif'] as Headers
+    const { etag, other_etags } = (await cluster.get('/search/tags.gif')).body
+    assert.deepEqual([listed['etag'], listed['other_etags']], [etag, other_etags])
+    return [etag, other_etags]
+  }
+  assert.deepEqual(await tags(), [mine, undefined])
+  assert.doesNotMatch(JSON.stringify((await cluster.get('/list')).body), /etag/)
+  await cluster.request('DELETE', '/delete/tags.gif?node=grpc-node2')
+  await upload('tags.gif', 'other', {}, '?node=grpc-node3')
+  assert.deepEqual(await tags(), [mine, { 'grpc-node3': other }])
+  for (const refused of [
+    `${mine}, "absent"`,
+    `${mine}, ${other}`,
+    `${mine}, ${other}, W/"absent"`,
+  ]) {
+    assert.equal((await upload('tags.gif', 'new', { 'if-match': refused })).status, 412, refused)
+  }
+  assert.deepEqual(await copies('tags.gif'), ['mine', null, 'other'])
+  await upload('tags.gif', 'new', { 'if-match': `${mine}, ${other}, "absent"` })
+  assert.deepEqual(await copies('tags.gif'), ['new', 'new', 'new'])
+})
