@@ -1,7 +1,15 @@
 import { fieldsOf, parsed, textOf, textsOf } from '../../common/web/model/json.ts'
 import { readAbout } from '../../common/web/server.ts'
 import { type RequestState, type Result, stateOfAnswer, unknown } from './model/answers.ts'
-import { type ListPage, type Picture, pageOf } from './model/shelf.ts'
+import {
+  type Copy,
+  distinct,
+  type Found,
+  type ListPage,
+  type Picture,
+  pageOf,
+  pictureOf,
+} from './model/shelf.ts'
 
 /** A request ends when nothing has moved for this long. The coordinator lets one wait for up to a minute. */
 const IDLE_MS = 90_000
@@ -39,7 +47,9 @@ export interface Change {
   /** The idempotency key. Retries of the request have the same key. */
   readonly key: string
   readonly file: File | null
-  /** Whether an upload may replace a picture. */
+  /** The copies that the change is meant for. A delete or a replacement takes effect on no other bytes. */
+  readonly seen: readonly Copy[]
+  /** Whether an upload may replace them. */
   readonly mayReplace: boolean
 }
 
@@ -67,7 +77,7 @@ function machineOf({ processors, processor, node_js: nodeJs }: Record<string, un
 
 /** The next pictures after a name, with the participants that hold them. Rejects if nobody answers. */
 export async function list(after: string, limit: number, text: string): Promise<ListPage> {
-  const query = new URLSearchParams({ after, limit: String(limit) })
+  const query = new URLSearchParams({ after, limit: String(limit), etags: 'true' })
   if (text !== '') query.set('search', text)
   const response = await get(`list?${query}`)
   if (!response.ok) throw new Error(await sentenceOf(response))
@@ -77,28 +87,11 @@ export async function list(after: string, limit: number, text: string): Promise<
   return pageOf(await response.json(), next === null ? null : decodeURIComponent(next), nodes)
 }
 
-/** One picture. Null if no participant that answers holds it. Rejects if nobody answers. */
-export async function search(name: string): Promise<Omit<Picture, 'generation'> | null> {
-  const { found, likes, nodes, unreachable } = fieldsOf(await json(`search/${path(name)}`))
-  if (found !== true) return null
-  return {
-    name,
-    likes: typeof likes === 'number' ? likes : 0,
-    size: null,
-    uploadedAt: '',
-    nodes: textsOf(nodes),
-    silent: textsOf(unreachable),
-  }
-}
-
-/** Whether the picture of this name has the bytes with this SHA-256. Null: there is none, or no answer. */
-export async function hasBytes(name: string, sha256: Uint8Array): Promise<boolean | null> {
-  const answer = await get(`download/${path(name)}`, 'HEAD').catch(() => null)
-  const etag = answer?.ok === true ? answer.headers.get('etag') : null
-  if (etag === null) return null
-  // The ETag is the hash in base64url.
-  const base64 = btoa(String.fromCharCode(...sha256))
-  return etag.includes(base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''))
+/** Rejects if nobody answers. */
+export async function search(name: string): Promise<Found> {
+  const body = fieldsOf(await json(`search/${path(name)}`))
+  const silent = textsOf(body['unreachable'])
+  return { picture: body['found'] === true ? pictureOf(name, body, silent) : null, silent }
 }
 
 /** The transactions that the coordinator remembers, newest first. */
@@ -120,16 +113,20 @@ export async function allAnswer(): Promise<boolean> {
 
 /** The address of a picture's bytes, for an <img>. */
 export function pictureUrl(picture: Picture): string {
-  return `picture/${versioned(picture)}`
+  return `picture/${versioned(picture.name, picture.copies[0])}`
 }
 
-export function thumbnailUrl(picture: Picture): string {
-  return `thumbnail/${versioned(picture)}`
+export function thumbnailUrl({ name, copies }: Pick<Picture, 'name' | 'copies'>): string {
+  return `thumbnail/${versioned(name, copies[0])}`
+}
+
+export function copyThumbnailUrl(name: string, copy: Copy): string {
+  return `thumbnail/${versioned(name, copy)}&node=${encodeURIComponent(copy.node)}`
 }
 
 /** While a page is open, the browser does not ask again for an image that it has. So new bytes need a new address. */
-function versioned({ name, generation }: Picture): string {
-  return `${path(name)}${generation === 0 ? '' : `?stored=${generation}`}`
+function versioned(name: string, copy: Copy | undefined): string {
+  return `${path(name)}?stored=${encodeURIComponent(copy?.etag.slice(1, -1) ?? '')}`
 }
 
 /** `notNow`: the bytes could not be read, and may be later. */
@@ -148,17 +145,24 @@ export function downloadUrl(name: string, node: string | null): string {
   return `download/${path(name)}${node === null ? '' : `?node=${encodeURIComponent(node)}`}`
 }
 
+export interface Answered {
+  readonly result: Result
+  /** The name under which the coordinator knows the picture. It may differ from the name of the file. */
+  readonly filename: string
+}
+
 /**
  * Sends a change once, and calls `progress` with each new state until it has ended. This uses XMLHttpRequest, because
  * fetch() does not say how much of a body was sent.
  */
-export function change(asked: Change, progress: (state: RequestState) => void): Promise<Result> {
+export function change(asked: Change, progress: (state: RequestState) => void): Promise<Answered> {
   const request = new XMLHttpRequest()
   const { method, url } = target(asked)
   request.open(method, url)
   // Without a transaction there is no idempotency key, so a retry is a new request.
   if (asked.nodes === null) request.setRequestHeader('idempotency-key', asked.key)
-  if (asked.kind === 'upload' && !asked.mayReplace) request.setRequestHeader('if-none-match', '*')
+  for (const [name, value] of Object.entries(conditionOf(asked)))
+    request.setRequestHeader(name, value)
   let idle: ReturnType<typeof setTimeout> | undefined
   const moved = (state: RequestState) => {
     clearTimeout(idle)
@@ -169,10 +173,15 @@ export function change(asked: Change, progress: (state: RequestState) => void): 
     moved(loaded < total ? { kind: 'sending', sent: loaded, total } : { kind: 'waiting' })
   }
   request.upload.onload = () => moved({ kind: 'waiting' })
-  const result = new Promise<Result>((resolve) => {
-    request.onload = () => resolve(stateOfAnswer(request.status, parsed(request.responseText)))
-    request.onerror = () => resolve(unknown('the connection broke'))
-    request.onabort = () => resolve(unknown('no answer came'))
+  const result = new Promise<Answered>((resolve) => {
+    const { filename } = asked
+    request.onload = () => {
+      const body = parsed(request.responseText)
+      const result = stateOfAnswer(request.status, body)
+      resolve({ result, filename: textOf(fieldsOf(body)['filename']) || filename })
+    }
+    request.onerror = () => resolve({ result: unknown('the connection broke'), filename })
+    request.onabort = () => resolve({ result: unknown('no answer came'), filename })
   })
   if (asked.file === null) {
     moved({ kind: 'waiting' })
@@ -184,6 +193,12 @@ export function change(asked: Change, progress: (state: RequestState) => void): 
     request.send(form)
   }
   return result.finally(() => clearTimeout(idle))
+}
+
+function conditionOf({ kind, seen, mayReplace }: Change): Readonly<Record<string, string>> {
+  if (kind === 'like') return {}
+  if (kind === 'upload' && !mayReplace) return { 'if-none-match': '*' }
+  return { 'if-match': [...distinct(seen).map(({ etag }) => etag), '"absent"'].join(', ') }
 }
 
 function target({ kind, filename, nodes }: Change): { method: string; url: string } {
@@ -226,9 +241,14 @@ async function get(url: string, method: 'GET' | 'HEAD' = 'GET'): Promise<Respons
 }
 
 /** Sends a request and reads the whole answer. Returns false if it was refused or not answered. */
-export async function attempt(method: string, url: string, body?: FormData): Promise<boolean> {
+export async function attempt(
+  method: string,
+  url: string,
+  init: RequestInit = {},
+): Promise<boolean> {
   try {
-    const response = await fetch(url, { method, cache: 'no-store', body: body ?? null })
+    const signal = AbortSignal.timeout(IDLE_MS)
+    const response = await fetch(url, { ...init, method, cache: 'no-store', signal })
     await response.arrayBuffer()
     return response.ok
   } catch {

@@ -1,7 +1,9 @@
 import { signal } from '@preact/signals'
-import { attempt, newKey } from './api.ts'
+import { allAnswer, attempt, list, newKey } from './api.ts'
+import { tagsOf } from './file-bytes.ts'
 import { hold } from './gallery.ts'
 import { type Measured, measured } from './model/benchmark.ts'
+import type { ListPage } from './model/shelf.ts'
 
 /** The number of requests of each kind. */
 export const REQUESTS = 60
@@ -11,6 +13,9 @@ export const PICTURE_BYTES = 32 * 1024
 
 /** How often it tries to delete a picture. */
 const CLEAN_UPS = 5
+/** While a node is away, it asks this often whether it is back. */
+const POLL_MS = 1000
+const NAME = /^benchmark-[0-9a-f]{8}-\d+\.png$/
 
 /** The kinds of requests, in this order. The others use the pictures that the first kind has uploaded. */
 export const KINDS = ['Uploads', 'Searches', 'Likes', 'Downloads', 'Deletes'] as const
@@ -20,71 +25,104 @@ export interface Run {
   readonly results: Readonly<Partial<Record<Kind, Measured>>>
   /** The kind that is measured now. Null when the measurements are over. */
   readonly now: Kind | null
+  /** How many requests of that kind have succeeded, and how many have failed. */
   readonly done: number
-  /** How many pictures of the benchmark could not be deleted. */
-  readonly left: number
+  readonly failed: number
+  /** Why it has ended early: the user has stopped it, or a node did not answer. */
+  readonly cutShort: 'stopped' | 'outage' | null
 }
 
 /** The last run; null: none. */
 export const run = signal<Run | null>(null)
+/** Whether pictures of a benchmark are being deleted, or wait for that. */
+export const isCleaning = signal(false)
+/** The names of the pictures that benchmarks have left, also those of earlier pages. */
+export const leftovers = signal<readonly string[]>([])
 
-let stopped = false
+let cutShort: Run['cutShort'] = null
 
 /** Measures one kind after the other. The pictures that it uploads are deleted at its end. */
 export async function start(): Promise<void> {
-  if (run.value !== null && run.value.now !== null) return
-  stopped = false
+  if (run.value?.now != null || isCleaning.value) return
+  cutShort = null
   hold(true) // otherwise the gallery would ask for each new picture
-  const prefix = `benchmark-${newKey().slice(0, 8)}`
-  const names = Array.from({ length: REQUESTS }, (_, index) => `${prefix}-${index + 1}.png`)
-  const stored = new Set<string>()
+  const prefix = `benchmark-${newKey().slice(0, 8)}-`
+  const names = Array.from({ length: REQUESTS }, (_, index) => `${prefix}${index + 1}.png`)
   let results: Run['results'] = {}
   for (const kind of KINDS) {
-    if (stopped && kind !== 'Deletes') continue
-    run.value = { results, now: kind, done: 0, left: 0 }
-    const ask = async (name: string) => {
-      const succeeded = await request(kind, name)
-      if (succeeded && kind === 'Uploads') stored.add(name)
-      if (succeeded && kind === 'Deletes') stored.delete(name)
-      return succeeded
-    }
-    const result = await measure(kind, kind === 'Deletes' ? [...stored] : names, ask, (done) => {
-      run.value = { results, now: kind, done, left: 0 }
+    const result = await measure(kind, names, (done, failed) => {
+      run.value = { results, now: kind, done, failed, cutShort }
     })
     // If a kind was stopped half-way, it has no result.
-    if (!stopped) results = { ...results, [kind]: result }
-  }
-  // On a busy machine a node can vote too late, and the delete aborts.
-  for (let round = 0; round < CLEAN_UPS && stored.size > 0; round += 1) {
-    for (const name of stored) if (await request('Deletes', name)) stored.delete(name)
+    if (cutShort !== null) break
+    results = { ...results, [kind]: result }
   }
   hold(false)
-  run.value = { results, now: null, done: 0, left: stored.size }
+  run.value = { results, now: null, done: 0, failed: 0, cutShort }
+  await cleanUp(prefix)
 }
 
 /** Stops measuring. The pictures are still deleted. */
 export function stop(): void {
-  stopped = true
+  cutShort ??= 'stopped'
+}
+
+/** Deletes the pictures of benchmarks whose names begin so. It waits while a node is away. */
+export async function cleanUp(prefix = ''): Promise<void> {
+  isCleaning.value = true
+  // On a busy machine a node can vote too late, and the delete aborts.
+  for (let round = 0; round < CLEAN_UPS; round += 1) {
+    while (!((await findLeftovers()) && (await allAnswer()))) {
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS))
+    }
+    const names = leftovers.value.filter((name) => name.startsWith(prefix))
+    if (names.length === 0) break
+    for (const name of names) {
+      if (await request('Deletes', name))
+        leftovers.value = leftovers.value.filter((each) => each !== name)
+      else if (!(await allAnswer())) break
+    }
+  }
+  isCleaning.value = false
+}
+
+/** Finds the pictures that have the name and the bytes of a benchmark's. Returns false if the list cannot be read. */
+export async function findLeftovers(): Promise<boolean> {
+  const own = await ownEtag()
+  const names: string[] = []
+  for (let after: string | null = 'benchmark-'; after?.startsWith('benchmark-') === true; ) {
+    const page: ListPage | null = await list(after, REQUESTS, '').catch(() => null)
+    if (page === null) return false
+    for (const { name, copies } of page.pictures) {
+      if (NAME.test(name) && copies.every(({ etag }) => etag === own)) names.push(name)
+    }
+    after = page.next
+  }
+  leftovers.value = names
+  return true
 }
 
 async function measure(
   kind: Kind,
   names: readonly string[],
-  ask: (name: string) => Promise<boolean>,
-  progress: (done: number) => void,
+  progress: (done: number, failed: number) => void,
 ): Promise<Measured> {
   const times: number[] = []
   let [next, failed] = [0, 0]
+  progress(0, 0)
   const began = performance.now()
   const worker = async () => {
     for (;;) {
       const name = names[next]
-      if (name === undefined || (stopped && kind !== 'Deletes')) return
+      if (name === undefined || cutShort !== null) return
       next += 1
       const asked = performance.now()
-      if (await ask(name)) times.push(performance.now() - asked)
-      else failed += 1
-      progress(times.length + failed)
+      if (await request(kind, name)) times.push(performance.now() - asked)
+      else {
+        failed += 1
+        if (!(await allAnswer())) cutShort ??= 'outage'
+      }
+      progress(times.length, failed)
     }
   }
   await Promise.all(Array.from({ length: AT_A_TIME }, worker))
@@ -92,12 +130,12 @@ async function measure(
 }
 
 /** Whether the answer was the expected one. */
-function request(kind: Kind, name: string): Promise<boolean> {
+async function request(kind: Kind, name: string): Promise<boolean> {
   switch (kind) {
     case 'Uploads': {
       const form = new FormData()
       form.append('file', new Blob([picture()]), name)
-      return attempt('POST', 'upload', form)
+      return attempt('POST', 'upload', { body: form })
     }
     case 'Searches':
       return attempt('GET', `search/${name}`)
@@ -106,8 +144,15 @@ function request(kind: Kind, name: string): Promise<boolean> {
     case 'Downloads':
       return attempt('GET', `download/${name}`)
     case 'Deletes':
-      return attempt('DELETE', `delete-2pc/${name}`)
+      return attempt('DELETE', `delete-2pc/${name}`, { headers: { 'if-match': await ownEtag() } })
   }
+}
+
+let etag: Promise<string> | undefined
+
+function ownEtag(): Promise<string> {
+  etag ??= tagsOf(new Blob([picture()])).then((tags) => tags?.etag ?? '')
+  return etag
 }
 
 /** A PNG with one grey pixel. The bytes after its end do not belong to the image, but are stored with it. */

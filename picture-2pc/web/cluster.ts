@@ -1,15 +1,17 @@
 import { signal } from '@preact/signals'
-import type { Trace } from '../../common/sequence/trace.ts'
+import { foundIn, tracePath } from '../../common/sequence/trace.ts'
 import { EventClient } from '../../common/web/event-source.ts'
 import { ClockOffset } from '../../common/web/model/clock-offset.ts'
 import type { Connection } from '../../common/web/model/connection.ts'
 import { isEvent } from '../../common/web/model/stream-reader.ts'
 import { throttled } from '../../common/web/throttled.ts'
+import { fetchJson, rested } from '../../common/web/view/use-fetched.ts'
 import type { PictureTraceEvent } from '../diagram/events.ts'
 import type { PictureStreamEvent } from '../shell/event-stream/types.ts'
 import { type About, about, transactions } from './api.ts'
 import { Board } from './model/board.ts'
 import { summaryOf } from './model/summary.ts'
+import type { Transaction } from './model/transaction.ts'
 
 const board = new Board()
 /** Everything that the events have reported. It is set again whenever the page must be drawn again. */
@@ -32,12 +34,12 @@ export const dropped = signal(0)
 export interface PictureNews {
   /** The names of these pictures. */
   readonly touched: ReadonlySet<string>
-  /** Those of them whose bytes may have changed. */
-  readonly renewed: ReadonlySet<string>
   /** Other pictures may have changed too, but their names are not known. */
   readonly others: boolean
   /** A node can be reached again, so every picture may have changed. */
   readonly begunAnew: boolean
+  /** The coordinator has just said that it reaches all participants. */
+  readonly allAnswer: boolean
 }
 
 export type Listener = (news: PictureNews) => void
@@ -45,6 +47,7 @@ export type Listener = (news: PictureNews) => void
 /** The page is not drawn more often than this. Nobody reads faster, and scrolling stays smooth under load. */
 const DRAW_MS = 60
 const REMEMBERED = 60
+const INQUIRY_REST_MS = 150
 
 const draw = throttled(DRAW_MS, () => {
   heard.value = { board }
@@ -66,9 +69,8 @@ export function beginListening(listener: Listener): void {
 
 function take(events: readonly unknown[], heardAt: number, listener: Listener): void {
   const touched = new Set<string>()
-  const renewed = new Set<string>()
   const absent = board.absent
-  let [begunAnew, others] = [false, false]
+  let [begunAnew, others, hasState] = [false, false, false]
   for (const any of events) {
     if (!isEvent(any)) continue
     const event = any as PictureStreamEvent
@@ -79,11 +81,14 @@ function take(events: readonly unknown[], heardAt: number, listener: Listener): 
     board.apply(event)
     const name = touchedBy(event)
     if (name !== null) touched.add(name)
-    if (name !== null && isUpload(event)) renewed.add(name)
+    hasState ||= event.kind === 'status' && event.node === board.source
+    others ||= event.kind === 'dropped'
     others ||= event.kind === 'forced' && event.records.some(({ type }) => PLAIN.has(type))
   }
   begunAnew ||= absent.some((name) => !board.absent.includes(name))
-  listener({ touched, renewed, others, begunAnew })
+  listener({ touched, others, begunAnew, allAnswer: hasState && board.absent.length === 0 })
+  if (begunAnew) inquired = new WeakMap()
+  if (hasState) void inquire()
   draw()
 }
 
@@ -119,23 +124,40 @@ async function recall(): Promise<void> {
   }
 }
 
-/** Adds what the nodes have kept of a transaction. */
-export function recallTrace(trace: Trace<PictureTraceEvent>): void {
-  board.recall(trace)
+/** Adds what the nodes have kept of a transaction. Returns false if no answer came. */
+export async function recallTrace({ transactionId }: Transaction): Promise<boolean> {
+  const body = await fetchJson(`./${tracePath('transaction', transactionId)}`)
+  const found = foundIn<PictureTraceEvent>(body)
+  if (found !== null && !('missing' in found)) board.recall(found)
   draw()
+  return found !== null
+}
+
+/** The version that each transaction had when the nodes were asked about it. */
+let inquired = new WeakMap<Transaction, number>()
+let isInquiring = false
+
+/**
+ * Participants may learn a decision before this page has found the restarted coordinator again. No event repeats it, so the
+ * page asks them. It asks again when a node is back, or the transaction has changed.
+ */
+async function inquire(): Promise<void> {
+  if (isInquiring) return
+  isInquiring = true
+  for (const transaction of board.withoutOutcome()) {
+    const [asked, { version }] = [inquired, transaction]
+    if (asked.get(transaction) === version) continue
+    if (!(await recallTrace(transaction))) break
+    asked.set(transaction, version)
+    await rested(INQUIRY_REST_MS)
+  }
+  isInquiring = false
 }
 
 /** The name of the picture that a participant has just changed or deleted. Null: it has not. */
 function touchedBy(event: PictureStreamEvent): string | null {
   const isTold = event.kind === 'decided' && 'by' in event && event.decision === 'commit'
   return isTold ? event.filename : null
-}
-
-function isUpload(event: PictureStreamEvent): boolean {
-  return (
-    'transactionId' in event &&
-    board.transactions.get(event.transactionId ?? '')?.operation === 'upload'
-  )
 }
 
 /** The records of local (non-transactional) operations on one participant. */

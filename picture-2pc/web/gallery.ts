@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals'
+import { searchText } from '../../common/search-text.ts'
 import { list, search } from './api.ts'
-import { type Picture, Shelf } from './model/shelf.ts'
+import { type Found, type Picture, Shelf } from './model/shelf.ts'
 
 export interface Listed {
   readonly pictures: readonly Picture[]
@@ -23,8 +24,6 @@ const RETRY_MS = 3000
 /** Reading the whole list takes much work. So after that, the page waits this many times as long as it took. */
 const REST = 4
 const MAX_REST_MS = 2000
-/** The names that wait until the page is visible. */
-const MAX_RENEWED = 1000
 
 /** The content of the gallery. */
 export const listed = signal<Listed>({
@@ -40,16 +39,37 @@ export const contains = signal('')
 /** Grows whenever the grid is to show its beginning. */
 export const rewinds = signal(0)
 
-const shelf = new Shelf()
+/** All pictures. They are kept during a search, because the list may not be readable after it. */
+const all = new Shelf()
+/** What is shown. */
+let shelf = all
 let turn = 0
 let busy = false
 let again = false
 const touched = new Set<string>()
-const renewed = new Set<string>()
 let timer: ReturnType<typeof setTimeout> | null = null
 let retry: ReturnType<typeof setTimeout> | undefined
 let restUntil = 0
 let held = false
+let reading: Promise<unknown> = Promise.resolve()
+
+/** One read at a time, so that no older answer overwrites a newer one. */
+function inTurn<T>(read: () => Promise<T>): Promise<T> {
+  const result = reading.then(read)
+  reading = result.catch(() => undefined)
+  return result
+}
+
+/** Reads the page after this name. Returns where the next one begins; null if there is none, or another search has begun. */
+function readPage(after: string, mine: number): Promise<string | null> {
+  return inTurn(async () => {
+    const page = await list(after, PAGE, contains.value)
+    if (mine !== turn) return null
+    shelf.take(after, page)
+    show('')
+    return page.next
+  })
+}
 
 /** Reads the list again from its beginning, up to the position that was reached before. */
 export async function reload(): Promise<void> {
@@ -63,14 +83,9 @@ export async function reload(): Promise<void> {
   const began = performance.now()
   try {
     let after: string | null = ''
-    do {
-      const page = await list(after, PAGE, contains.value)
-      if (mine !== turn) break
-      shelf.take(after, page)
-      after = page.next
-      show('')
-    } while (after !== null && isToBeReadOn(after))
-    for (const name of shelf.unlisted) await lookAt(name)
+    do after = await readPage(after, mine)
+    while (after !== null && isToBeReadOn(after))
+    for (const name of shelf.unlisted) await lookAt([name])
   } catch (error) {
     if (mine === turn) show(error instanceof Error ? error.message : String(error))
     retry = setTimeout(() => void reload(), RETRY_MS)
@@ -101,12 +116,9 @@ export async function more(): Promise<void> {
   const mine = turn
   try {
     const known = shelf.pictures.length
-    do {
-      const page = await list(shelf.next, PAGE, contains.value)
-      if (mine !== turn) break
-      shelf.take(shelf.next, page)
-      show('')
-    } while (shelf.next !== null && shelf.pictures.length === known)
+    let after: string | null = shelf.next
+    do after = await readPage(after, mine)
+    while (after !== null && shelf.pictures.length === known)
   } catch {
     // The pictures so far stay. When the viewer scrolls, the page asks again.
   } finally {
@@ -120,26 +132,32 @@ export function lookFor(text: string): void {
   contains.value = text
   turn += 1
   rewinds.value += 1
-  shelf.clear()
+  all.unpinAll()
+  // Until the answer comes, the pictures that are known stand in for it.
+  shelf = text === '' ? all : new Shelf(all.pictures.filter(({ name }) => isWanted(name)))
+  show(listed.value.problem)
   void reload()
 }
 
+function isWanted(name: string): boolean {
+  const text = contains.peek()
+  return text === '' || searchText(name).includes(searchText(text))
+}
+
 /** Whether there seems to be a picture of this name. Only an upload can tell for certain. */
-export async function seemsTaken(filename: string): Promise<boolean> {
-  const name = filename.normalize('NFC')
+export async function seemsTaken(name: string): Promise<boolean> {
   const { pictures, complete } = listed.peek()
   if (pictures.some((picture) => picture.name === name)) return true
   if (complete && contains.peek() === '') return false
-  return (await search(name).catch(() => null)) !== null
+  return (await search(name).catch(() => null))?.picture != null
 }
 
 /** Shows a picture that this page has just uploaded before all others. `rewind`: also scrolls there. */
-export function showFirst(filename: string, rewind: boolean): void {
-  const name = filename.normalize('NFC') // as the coordinator stores it
+export function showFirst(name: string, rewind: boolean): void {
+  if (!isWanted(name)) return
   shelf.pin(name)
-  shelf.renew(name)
   if (rewind) rewinds.value += 1
-  lookAt(name).catch(() => touch([name]))
+  lookAt([name]).catch(() => touch([name]))
 }
 
 /** These pictures may have changed. `other`: so may others, whose names are not known. */
@@ -147,7 +165,7 @@ export function touch(names: Iterable<string>, other = false): void {
   for (const name of names) if (touched.size <= MAX_SINGLE) touched.add(name)
   if (other) touched.add('')
   if (touched.size === 0 || timer !== null || held) return
-  timer = setTimeout(catchUp, Math.max(SETTLE_MS, restUntil - performance.now()))
+  timer = setTimeout(() => void catchUp(), Math.max(SETTLE_MS, restUntil - performance.now()))
 }
 
 /** With true, changed pictures are not read any more. With false, all that have changed meanwhile are read. */
@@ -156,27 +174,30 @@ export function hold(on: boolean): void {
   touch([])
 }
 
-function catchUp(): void {
-  timer = null
-  for (const name of renewed) shelf.renew(name)
+async function catchUp(): Promise<void> {
   const now = [...touched]
-  renewed.clear()
   touched.clear()
-  if (now.length > MAX_SINGLE || now.includes('') || contains.value !== '') void reload()
-  else Promise.all(now.map(lookAt)).catch(reload)
+  if (now.length > MAX_SINGLE || now.includes('')) void reload()
+  else await lookAt(now).catch(() => void reload())
+  timer = null
+  touch([])
 }
 
-/** The bytes of this picture may change. Call it before the request is sent. */
-export function renew(name: string): void {
-  if (renewed.size < MAX_RENEWED) renewed.add(name)
+/** Reads these pictures again. Rejects if nobody answers. */
+export function lookAt(names: readonly string[]): Promise<readonly Found[]> {
+  const read = async (name: string) => {
+    const found = await search(name)
+    all.put(name, found)
+    if (shelf !== all && isWanted(name)) shelf.put(name, found)
+    show('')
+    return found
+  }
+  return inTurn(() => Promise.all(names.map(read)))
 }
 
-async function lookAt(name: string): Promise<void> {
-  const mine = turn
-  const found = await search(name)
-  if (mine !== turn) return
-  shelf.put(name, found)
-  show('')
+/** Whether a participant was silent when the list or one of its pictures was read. */
+export function hasGaps(): boolean {
+  return shelf.silent.length > 0 || shelf.shown.some(({ silent }) => silent.length > 0)
 }
 
 function show(problem: string): void {

@@ -4,7 +4,7 @@ import { initTheme } from '../../common/web/theme.ts'
 import { showPage } from '../../common/web/view/show-page.ts'
 import { startClock } from '../../common/web/view/use-now.ts'
 import { beginListening, fetchFacts } from './cluster.ts'
-import { reload, renew, touch } from './gallery.ts'
+import { hasGaps, reload, touch } from './gallery.ts'
 import { followAddress } from './navigation.ts'
 import { guardUnload } from './requests.ts'
 import { Page } from './view/Page.tsx'
@@ -17,10 +17,9 @@ void fetchFacts().then(() => {
   const app = document.getElementById('app')
   if (app === null) return // too-old.js has taken its place
   followAddress()
-  beginListening(({ touched, renewed, others, begunAnew }) => {
-    for (const name of renewed) renew(name)
+  beginListening(({ touched, others, begunAnew, allAnswer }) => {
     if (begunAnew) void reload()
-    touch(touched, others)
+    touch(touched, others || (allAnswer && hasGaps()))
   })
   showPage(Page, app)
 })

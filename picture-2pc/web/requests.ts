@@ -1,19 +1,20 @@
-import { bytesToHex } from '@noble/hashes/utils.js'
 import { signal } from '@preact/signals'
-import { allAnswer, type Change, change, hasBytes, newKey } from './api.ts'
-import { facts } from './cluster.ts'
-import { canBeRead, sha256Of } from './file-bytes.ts'
-import { renew, seemsTaken, showFirst, touch } from './gallery.ts'
+import { server } from '../../common/web/server.ts'
+import { allAnswer, type Change, change, newKey } from './api.ts'
+import { facts, participantNames } from './cluster.ts'
+import { canBeRead, tagsOf } from './file-bytes.ts'
+import { contains, listed, lookAt, seemsTaken, showFirst, touch } from './gallery.ts'
 import {
   afterUnknown,
   FILE_GONE,
   isSettled,
+  metOtherPicture,
   type RequestState,
   type Result,
-  wouldReplace,
 } from './model/answers.ts'
 import { otherName } from './model/other-name.ts'
-import { hasSucceeded, isWorthWaiting } from './model/outcome.ts'
+import { hasFailed, hasSucceeded, isWorthWaiting } from './model/outcome.ts'
+import { areGone, overtakes } from './model/overtaking.ts'
 import { bytesText } from './model/words.ts'
 
 /** A request of this page, and its state. */
@@ -26,6 +27,8 @@ export interface PictureRequest extends Change {
   readonly last: Result | null
   /** When that was. Its outcome is a fact of that time: a restore may have undone it since. */
   readonly endedAt: number
+  /** Whether a later change of this page has stored or deleted the picture since. */
+  readonly isSuperseded: boolean
 }
 
 /** If there are more requests than this, the oldest finished ones are removed, and failed ones last. */
@@ -52,6 +55,7 @@ export function ask(wanted: Omit<Change, 'key' | 'mayReplace'>, mayRename = fals
   lastId += 1
   const request: PictureRequest = {
     ...wanted,
+    filename: wanted.file === null ? wanted.filename : likelyName(wanted.filename),
     mayRename,
     mayReplace: false,
     key: newKey(),
@@ -59,10 +63,25 @@ export function ask(wanted: Omit<Change, 'key' | 'mayReplace'>, mayRename = fals
     state: { kind: 'queued' },
     last: null,
     endedAt: 0,
+    isSuperseded: false,
   }
   requests.value = trimmed([request, ...requests.value])
   begin(request)
   return request.id
+}
+
+/** The name that the coordinator reads from a form, where `%22` stands for a quote. Its answer has the last word. */
+function likelyName(filename: string): string {
+  return filename.normalize('NFC').replaceAll('%22', '"')
+}
+
+/** Whether a request has not succeeded, and the picture has been stored or deleted since, by anybody. */
+export function isOvertaken({ filename, seen, state, isSuperseded }: PictureRequest): boolean {
+  if (isSuperseded || !hasFailed(state) || seen.length === 0) return isSuperseded
+  const { pictures, complete, silent } = listed.value
+  const picture = pictures.find(({ name }) => name === filename) ?? null
+  const isKnown = picture !== null || (complete && silent.length === 0 && contains.value === '')
+  return isKnown && areGone(seen, picture)
 }
 
 /**
@@ -71,7 +90,7 @@ export function ask(wanted: Omit<Change, 'key' | 'mayReplace'>, mayRename = fals
  */
 export function askAgain(id: number, mayReplace = false): void {
   const request = requests.value.find((each) => each.id === id)
-  if (request === undefined || !isSettled(request.state)) return
+  if (request === undefined || !isSettled(request.state) || isOvertaken(request)) return
   const renewed: PictureRequest = {
     ...request,
     mayReplace: mayReplace || request.mayReplace,
@@ -115,12 +134,12 @@ async function uploadAll(): Promise<void> {
     requests.value.findLast(({ kind, state }) => kind === 'upload' && state.kind === 'queued')
   let isFirstStored = true
   for (let next = oldest(); next !== undefined; next = oldest()) {
-    const ended = await uploadUnlessPresent(next, next.mayRename)
+    const ended = await upload(next)
     if (ended === null) continue
     if (hasSucceeded(ended.state)) {
       showFirst(ended.filename, isFirstStored)
       isFirstStored = false
-    } else renew(ended.filename)
+    }
     uploadsDone.value += 1
     settle(ended)
   }
@@ -132,41 +151,60 @@ async function uploadAll(): Promise<void> {
 type Ended = PictureRequest & { readonly state: Result }
 
 /**
- * If the name is taken, the bytes decide. The same ones are there already. Others get a name that is made of their
- * hash, so a file that is chosen again finds itself under that name. Null as for `upload`.
+ * If the name is taken, the bytes decide. The same ones are there already, or are stored where they are missing. Other bytes
+ * stay. With `mayRename` the file then gets a name that is made of its hash, so it finds itself when it is chosen again.
  */
-async function uploadUnlessPresent(
-  request: PictureRequest,
-  mayRename: boolean,
-): Promise<Ended | null> {
+async function store(request: PictureRequest): Promise<Ended> {
   markBegun(request)
+  const { isGuest } = server.peek()
   // Looking first saves a guest from sending the file twice. But an earlier attempt may have stored this very file,
   // and only its key can find that out.
-  const looksFirst = request.mayRename && request.last === null
-  let known = looksFirst && (await seemsTaken(request.filename)) ? await compare(request) : null
-  if (known === null) {
-    const ended = await upload(request)
-    if (ended === null || request.nodes !== null || !wouldReplace(ended.state)) return ended
-    known = await compare(request)
-    if (known === null || !(known.isSame || mayRename)) return ended
+  const looksFirst = isGuest && request.last === null && (await seemsTaken(request.filename))
+  let ended = looksFirst ? endedAs(request, TAKEN) : await attempt(request)
+  for (let round = 0; round < MAX_ATTEMPTS && metOtherPicture(ended.state); round += 1) {
+    const compared = await compare(ended)
+    if ('kind' in compared) return endedAs(ended, compared)
+    const { seen, differs, hex } = compared
+    if (differs && !request.mayRename) return { ...ended, seen, mayReplace: false }
+    if (differs) {
+      const filename = otherName(ended.filename, hex.slice(0, TAG_DIGITS))
+      return store({ ...ended, filename, mayRename: false, key: newKey(), last: null })
+    }
+    if (isGuest && seen.length > 0) return endedAs(ended, ONLY_ON_SOME)
+    ended = await attempt({ ...ended, seen, mayReplace: seen.length > 0 })
   }
-  if (known.isSame) return endedAs(request, { kind: 'present' })
-  if (!mayRename) return upload(request)
-  const filename = otherName(request.filename, known.tag)
-  return uploadUnlessPresent({ ...request, filename, key: newKey(), last: null }, false)
+  return ended
 }
 
-/** Compares the file with the stored picture of its name. Null: one of them cannot be read. */
-async function compare({ file, filename }: PictureRequest) {
-  const hash = file !== null && (await canBeRead(file)) ? await sha256Of(file) : null
-  if (hash === null) return null
-  const isSame = await hasBytes(filename, hash)
-  return isSame === null ? null : { isSame, tag: bytesToHex(hash).slice(0, TAG_DIGITS) }
+const TAKEN: Result = { kind: 'refused', code: 'PICTURE_EXISTS', sentence: '' }
+
+/** The gateway lets no upload of a guest touch a picture that exists. */
+const ONLY_ON_SOME: Result = {
+  kind: 'refused',
+  code: 'NOT_FOR_GUESTS',
+  sentence: 'Only some nodes have this picture, and only the host can store it on the others.',
+}
+
+/** Compares the file with the copies on the nodes that it is for. Returns a result if nothing is to be sent now. */
+async function compare({ file, filename, nodes }: PictureRequest) {
+  const own = file === null ? null : await tagsOf(file)
+  if (own === null) return FILE_GONE
+  const [found] = await lookAt([filename]).catch(() => [])
+  const targets = nodes ?? participantNames()
+  const seen = found?.picture?.copies.filter(({ node }) => targets.includes(node)) ?? []
+  const differs = seen.some(({ etag }) => etag !== own.etag)
+  const silent = targets.filter((node) => found?.silent.includes(node) ?? true)
+  if (!differs && silent.length > 0) {
+    const sentence = `The name is taken, and the copy of ${silent.join(' and ')} cannot be compared now.`
+    return { kind: 'refused', code: 'UNREACHABLE', sentence } satisfies Result
+  }
+  const isPresent = !differs && nodes === null && seen.length > 0 && seen.length === targets.length
+  return isPresent ? ({ kind: 'present' } satisfies Result) : { seen, differs, hex: own.hex }
 }
 
 /** While a node is away, this upload waits, and with it all later ones. Null: the viewer has cancelled it meanwhile. */
 async function upload(request: PictureRequest): Promise<Ended | null> {
-  let ended = await attempt(request)
+  let ended = await store(request)
   let attempts = 1
   while (request.nodes === null && isWorthWaiting(ended.state) && attempts < MAX_ATTEMPTS) {
     const held: PictureRequest = { ...ended, state: { kind: 'held', last: ended.state } }
@@ -179,20 +217,22 @@ async function upload(request: PictureRequest): Promise<Ended | null> {
       isAway &&= !(await allAnswer())
     } while (isAway && isHeld())
     if (!isHeld()) return null
-    ended = await attempt(ended)
+    ended = await store(ended)
   }
   return ended
 }
 
-async function attempt(before: PictureRequest): Promise<Ended> {
-  // An abort spends its key, also one that is shown as `present`. Otherwise the key keeps a change from being made twice.
-  const isSpent = before.last?.kind === 'aborted' || before.last?.kind === 'present'
-  const request = isSpent ? { ...before, key: newKey() } : before
+async function attempt(request: PictureRequest): Promise<Ended> {
   markBegun(request)
-  const result =
-    (await obstacleTo(request)) ??
-    (await change(request, (state) => replace({ ...request, state })))
-  return endedAs(request, before.last?.kind === 'unknown' ? afterUnknown(result) : result)
+  const obstacle = await obstacleTo(request)
+  const { result, filename } =
+    obstacle === null
+      ? await change(request, (state) => replace({ ...request, state }))
+      : { result: obstacle, filename: request.filename }
+  // An abort spends its key. Otherwise the key keeps a change from being made twice.
+  const key = result.kind === 'aborted' ? newKey() : request.key
+  const state = request.last?.kind === 'unknown' ? afterUnknown(result) : result
+  return endedAs({ ...request, filename, key }, state)
 }
 
 /** An upload whose file is being read no longer waits, so `cancelWaiting` leaves it alone. */
@@ -216,6 +256,13 @@ async function obstacleTo({ file }: PictureRequest): Promise<Result | null> {
 }
 
 function settle(request: Ended): void {
+  const { state } = request
+  const isChange = state.kind === 'committed' || (state.kind === 'done' && state.nodes.length > 0)
+  const made = { ...request, nodes: state.kind === 'done' ? state.nodes : null }
+  requests.value = requests.value.map((each) => {
+    const isOpen = isSettled(each.state) && !hasSucceeded(each.state)
+    return isChange && isOpen && overtakes(made, each) ? { ...each, isSuperseded: true } : each
+  })
   replace(request)
   settledLast.value = request
   touch([request.filename])

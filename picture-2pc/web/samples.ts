@@ -21,7 +21,7 @@ export async function uploadSamples(): Promise<void> {
       const response = await fetch(new URL(url, import.meta.url))
       if (!response.ok) throw new Error(`status ${response.status}`)
       const file = new File([await response.blob()], filename)
-      ask({ kind: 'upload', filename, nodes: null, file })
+      ask({ kind: 'upload', filename, nodes: null, file, seen: [] })
     }
   } catch (error) {
     toast(

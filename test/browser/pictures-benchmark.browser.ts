@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os'
 import { after, before, test } from 'node:test'
 import type { Browser } from 'playwright-core'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
+import { eventually } from '../child.ts'
 import { SIDEWAYS } from './in-page.ts'
 import { PATIENT, PicturesPage } from './pictures-page.ts'
 import { openBrowser } from './tab.ts'
@@ -59,7 +60,46 @@ test('the in-browser benchmark deletes the pictures that it uploaded, even if th
   const dialog = await measuring(pictures)
   await dialog.getByText(/^Uploads: [1-9]/).waitFor()
   await dialog.getByRole('button', { name: 'Stop' }).click()
+  await dialog.getByText('Stopped.').waitFor()
   await dialog.getByRole('button', { name: 'Measure again' }).waitFor({ timeout: 120_000 })
   assert.deepEqual(Object.keys((await cluster.get('/list')).body), ['kept.png'])
   await pictures.tab.assertSound()
+})
+
+test('a double click on Start does not stop the benchmark. Without a node it says what it waits for, and after a reload it offers to delete what it left', async () => {
+  await using pictures = await PicturesPage.open(browser, cluster.url, {}, '#experiments')
+  const { page } = pictures
+  const lookalike = 'benchmark-0123abcd-1.png'
+  await cluster.upload(lookalike, 'the bytes of a user')
+  await page.getByRole('button', { name: 'Benchmark', exact: true }).click()
+  const dialog = page.getByRole('dialog', { name: 'Benchmark' })
+  await dialog.getByRole('button', { name: 'Start' }).dblclick({ delay: 30 })
+  await dialog.getByText(/^Uploads: [2-5]\d/).waitFor()
+  const victim = cluster.participant('grpc-node2')
+  await victim.end('SIGKILL')
+  // An upload that is under way may wait for the node twice, for its bytes and for its vote.
+  await dialog.getByText('Stopped, because a node did not answer.').waitFor({ timeout: 120_000 })
+  await dialog
+    .getByText(/^\d+ pictures of a benchmark are left. Cleaning up. It waits for grpc-node2.$/)
+    .waitFor()
+  await page.reload()
+  victim.start()
+  await cluster.ready()
+  await page.getByRole('button', { name: 'Delete them' }).click()
+  await eventually('only the pictures of users are left', async (see) => {
+    return see(Object.keys((await cluster.get('/list')).body).join()) === `${lookalike},kept.png`
+  })
+  await page.getByText(/of a benchmark (is|are) left/).waitFor({ state: 'detached' })
+  await cluster.deleteEverywhere(lookalike)
+})
+
+test('the benchmark counts no failed request as progress', async () => {
+  await using pictures = await PicturesPage.open(browser, cluster.url)
+  let sent = 0
+  await pictures.page.route('**/upload', async (route) => {
+    sent += 1
+    if (sent <= 3) await route.fulfill({ status: 409, json: { status: 'ABORTED' } })
+  })
+  const dialog = await measuring(pictures)
+  await dialog.getByText('Uploads: 0 of 60, 3 failed.').waitFor()
 })

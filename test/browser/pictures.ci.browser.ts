@@ -5,6 +5,7 @@ import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import { eventually } from '../child.ts'
 import { SIDEWAYS } from './in-page.ts'
 import { PARTICIPANTS, PATIENT, PicturesPage, type Shown } from './pictures-page.ts'
+import { plain } from './png.ts'
 import { openBrowser } from './tab.ts'
 
 let browser: Browser
@@ -109,36 +110,38 @@ test('the page asks for confirmation before replacing a picture, and says so if 
   await pictures.tab.assertSound()
 })
 
-test('a picture that one node has with the same bytes can be stored on all nodes, and keeps its likes', async () => {
+test('an upload stores the copies that are missing and keeps the likes, and is already there only if all nodes have its bytes', async () => {
   await using pictures = await PicturesPage.open(browser, cluster.url)
   const { page } = pictures
   pictures.tab.expect(/status of 412/)
-  const request = page.getByTestId('request').first()
-  const replace = async () => {
-    await pictures.upload('twice.png')
-    await request.getByText('Already there, with the same bytes').waitFor()
-    const button = request.getByRole('button', { name: 'Store it again' })
-    const fits = await button.evaluate((each) => {
-      const [own, row] = [each, each.parentElement].map((box) => box.getBoundingClientRect())
-      return own.right <= row.right && each.scrollWidth <= each.clientWidth
-    })
-    assert.deepEqual([fits, await page.evaluate(SIDEWAYS)], [true, 0])
-    await button.click()
-    await request.and(page.locator('[data-state=committed]')).waitFor()
+  const [name, bytes] = ['twice.png', plain(9)]
+  const request = page.getByTestId('request')
+  const upload = async (said: string) => {
+    await pictures.upload(name, [], bytes)
+    await request.getByText(said).waitFor()
+    await page.getByRole('button', { name: 'Clear your changes' }).click()
   }
-  const likes = async () => {
-    const found = await fetch(`${cluster.url}/search/twice.png`)
-    return ((await found.json()) as { likes: number }).likes
-  }
-  await pictures.upload('twice.png', ['grpc-node2'])
+  await cluster.upload(name, bytes)
+  await cluster.like(name)
+  await cluster.request('DELETE', `/delete/${name}?node=grpc-node1`)
+  await upload('Committed')
+  const { nodes, likes } = (await cluster.get(`/search/${name}`)).body
+  assert.deepEqual([nodes, likes], [PARTICIPANTS, 1])
+  await upload('Already there, with the same bytes')
+  await cluster.request('DELETE', `/delete/${name}?node=grpc-node2`)
+  await cluster.upload(name, plain(10), 'grpc-node3')
   await page.setViewportSize({ width: 320, height: 640 })
-  await replace()
-  assert.deepEqual(await cluster.holders('twice.png'), PARTICIPANTS)
-  await fetch(`${cluster.url}/like/twice.png`, { method: 'POST' })
-  assert.equal(await likes(), 1)
-  await replace()
-  assert.equal(await likes(), 1)
-  await cluster.deleteEverywhere('twice.png')
+  await pictures.upload(name, [], bytes)
+  const replace = request.getByRole('button', { name: 'Replace it' })
+  await replace.focus()
+  assert.equal(await page.evaluate(SIDEWAYS), 0)
+  assert.equal(await request.getByTestId('copies').getByRole('listitem').count(), 2)
+  await page.keyboard.press('Enter')
+  await request.getByText('Committed').waitFor()
+  assert.notEqual(await page.evaluate('document.activeElement.tagName'), 'BODY')
+  const after = (await cluster.get(`/search/${name}`)).body
+  assert.deepEqual([after['nodes'], after['other_etags']], [PARTICIPANTS, undefined])
+  await cluster.deleteEverywhere(name)
   await pictures.tab.assertSound()
 })
 

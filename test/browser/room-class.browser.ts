@@ -68,6 +68,14 @@ describe('what the guests of a room do by mistake, over plain HTTP', {
     assert.ok((await stored('image')).includes(`image-${sha256(plain(2)).slice(0, 8)}.png`))
   })
 
+  test('a photo that only one node has is not called already there', async () => {
+    await room.teacher.upload('partly.png', plain(1), '?node=grpc-node2')
+    await using pictures = await openGallery()
+    const file = { name: 'partly.png', mimeType: 'image/png', buffer: plain(1) }
+    await pictures.page.getByTestId('file-input').setInputFiles(file)
+    await pictures.page.getByTestId('request').getByText('Only some nodes have this').waitFor()
+  })
+
   test('a file that is deleted before its turn is not sent, and the page asks to choose it again', async () => {
     const folder = temporaryFolder('chosen-')
     const file = (name: string) => join(folder, `turn-${name}.png`)

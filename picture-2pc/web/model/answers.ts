@@ -41,7 +41,7 @@ export type Result =
       readonly failed: readonly { readonly node: string; readonly code: string }[]
       readonly noPicture?: true
     }
-  /** A picture with the name and the bytes of this upload is stored already. */
+  /** A picture with the name and the bytes of this upload is on all participants already. */
   | { readonly kind: 'present' }
   /** It took no effect. */
   | { readonly kind: 'refused'; readonly code: string; readonly sentence: string }
@@ -78,6 +78,7 @@ const NO_EFFECT: ReadonlySet<string> = new Set([
   'PICTURE_EXISTS',
   'PICTURE_LOCKED',
   'PICTURE_TOO_LARGE',
+  'PRECONDITION_FAILED',
   'REQUEST_TIMEOUT',
   'STARTING',
   'STOPPING',
@@ -130,12 +131,16 @@ export function afterUnknown(retry: Result): Result {
   return { ...retry, failed: retry.failed.map(({ node }) => ({ node, code: 'OUTCOME_UNKNOWN' })) }
 }
 
-/** Whether an upload was refused because there is a picture of its name. */
-export function wouldReplace(state: RequestState): boolean {
-  const exists = (reason: string) => reason === 'PICTURE_EXISTS'
-  if (state.kind === 'aborted') return state.votes.some(({ reason }) => exists(reason))
-  if (state.kind === 'done') return state.failed.some(({ code }) => exists(code))
-  return state.kind === 'refused' && exists(state.code)
+/** Whether a node has refused the change for this reason. */
+export function hasReason(state: RequestState, wanted: string): boolean {
+  if (state.kind === 'aborted') return state.votes.some(({ reason }) => reason === wanted)
+  if (state.kind === 'done') return state.failed.some(({ code }) => code === wanted)
+  return state.kind === 'refused' && state.code === wanted
+}
+
+/** Whether a change was refused because a node has a picture of its name that it was not meant for. */
+export function metOtherPicture(state: RequestState): boolean {
+  return hasReason(state, 'PICTURE_EXISTS') || hasReason(state, 'PRECONDITION_FAILED')
 }
 
 /** Whether this is a final state. */

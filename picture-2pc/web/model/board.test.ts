@@ -310,3 +310,49 @@ test('transaction board: whatever events are lost, the board never throws and ne
     }),
   )
 })
+
+test('transaction board: a decision that was missed during a restart of the coordinator is taken from what the nodes have kept', () => {
+  const cluster = new FakeCluster()
+  const { board } = cluster
+  cluster.begin('t')
+  cluster.vote('t', ONE)
+  assert.deepEqual(board.withoutOutcome(), [])
+  cluster.restart(COORDINATOR)
+  cluster.hello('restarted', null)
+  for (const node of [COORDINATOR, ONE]) cluster.snapshot(node)
+  assert.deepEqual(board.withoutOutcome(), [cluster.transaction('t')])
+  const told = { decision: 'abort', by: COORDINATOR, asked: true } as const
+  const head = { node: ONE, time: cluster.time, transactionId: 't', filename: 'a.png' }
+  const events = [{ ...head, kind: 'decided', ...told } as const]
+  for (let time = 0; time < 2; time += 1)
+    board.recall({ subject: 'transaction', which: 't', nodes: [], events })
+  const transaction = cluster.transaction('t')
+  assert.deepEqual([phaseOf(transaction), board.withoutOutcome()], ['aborted', []])
+  assert.equal(transaction.lanes.get(ONE)?.filter(({ what }) => what.kind === 'decided').length, 1)
+})
+
+test('transaction board: an aborted transaction names a participant as in doubt until it has learnt the decision', () => {
+  const cluster = new FakeCluster()
+  cluster.begin('t')
+  cluster.vote('t', ONE)
+  cluster.vote('t', TWO, false)
+  cluster.decide('t', 'abort')
+  cluster.say(COORDINATOR, { kind: 'forgotten', transactionId: 't', complete: false })
+  assert.match(
+    sentenceOf(cluster.transaction('t')),
+    /^Still in doubt: grpc-node1\. grpc-node2 voted no/,
+  )
+  cluster.deliver('t', ONE, 'abort')
+  assert.doesNotMatch(sentenceOf(cluster.transaction('t')), /doubt/)
+})
+
+test('transaction board: a no vote means abort, even if the coordinator was restarted before anybody heard a decision', () => {
+  const cluster = new FakeCluster()
+  cluster.begin('t')
+  cluster.vote('t', ONE, false)
+  assert.equal(phaseOf(cluster.transaction('t')), 'voting')
+  cluster.restart(COORDINATOR)
+  cluster.hello('restarted', null)
+  assert.equal(phaseOf(cluster.transaction('t')), 'aborted')
+  assert.match(sentenceOf(cluster.transaction('t')), /voted no.*before it told a decision\.$/)
+})

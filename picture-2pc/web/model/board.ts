@@ -10,7 +10,14 @@ import type {
 import { type Moment, transactionEventsOf } from './moment.ts'
 import { type Lock, type NodeState, type NodeView, nodeView } from './node-view.ts'
 import { adopt, type TransactionSummary } from './summary.ts'
-import { add, inDoubt, newTransaction, progressOf, type Transaction } from './transaction.ts'
+import {
+  add,
+  inDoubt,
+  newTransaction,
+  outcome,
+  progressOf,
+  type Transaction,
+} from './transaction.ts'
 
 /** How many transactions are kept. The oldest finished ones are dropped first. */
 const KEPT = 600
@@ -93,7 +100,7 @@ export class Board {
     this.#settle(transaction)
   }
 
-  /** Adds what the nodes have kept of a transaction from before the first event that this page heard of each. */
+  /** Adds what the nodes have kept of a transaction: all before the first event that was heard of each, and missed decisions. */
   recall({ which, events }: Trace<PictureTraceEvent>): void {
     const transaction = this.transactions.get(which)
     if (transaction === undefined) return
@@ -105,13 +112,21 @@ export class Board {
     )
     for (const [place, event] of events.entries()) {
       const { node, time, kind } = event
-      if (time >= (heardFrom.get(node) ?? Number.POSITIVE_INFINITY)) continue
+      const lane = transaction.lanes.get(node) ?? []
+      const isMissed = kind === 'decided' && !lane.some(({ what }) => what.kind === 'decided')
+      if (time >= (heardFrom.get(node) ?? Number.POSITIVE_INFINITY) && !isMissed) continue
       if (kind === 'fault' || kind === 'gap' || kind === 'answered') continue
       const head = { node, time, start: 'kept', sequence: place + 1 }
       for (const { what } of transactionEventsOf({ ...event, ...head }))
         add(transaction, { ...head, what })
     }
     this.#settle(transaction)
+  }
+
+  /** The transactions of which the coordinator will say no more, although no decision was heard. Newest first. */
+  withoutOutcome(): readonly Transaction[] {
+    const all = [...this.transactions.values()].reverse()
+    return all.filter((each) => (each.over || each.orphaned) && outcome(each) === null)
   }
 
   /** The transactions, newest first. */

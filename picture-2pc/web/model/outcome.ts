@@ -2,11 +2,12 @@ import { reasonWords } from '../../shell/reason-words.ts'
 import {
   type AnsweredVote,
   FILE_GONE_SINCE,
+  hasReason,
   isSettled,
+  metOtherPicture,
   provesNoEffect,
   type RequestState,
   type Result,
-  wouldReplace,
 } from './answers.ts'
 import { bytesText } from './words.ts'
 
@@ -29,12 +30,13 @@ export function hasSucceeded(state: RequestState): boolean {
 const PASSING: ReadonlySet<string> = new Set([
   ...['DISK_FULL', 'OVERLOADED', 'PICTURE_LOCKED', 'REQUEST_TIMEOUT', 'STARTING', 'STOPPING'],
   'NOTHING_SENT',
+  'UNREACHABLE',
   'DATA_DIR_LOST',
 ])
 
 /** Whether the request took no effect, so that another attempt makes sense. */
 export function mayTryAgain(state: RequestState): boolean {
-  if (wouldReplace(state)) return false
+  if (metOtherPicture(state)) return false
   return state.kind === 'aborted' || (state.kind === 'refused' && PASSING.has(state.code))
 }
 
@@ -52,8 +54,19 @@ export function isWorthWaiting(result: Result): boolean {
 }
 
 /** The state of a request in one line. For a transaction it says what the vote was. */
-export function outcomeText(state: RequestState, isTransaction: boolean): string {
-  if (wouldReplace(state) && state.kind !== 'done') {
+export function outcomeText(
+  state: RequestState,
+  isTransaction: boolean,
+  isOvertaken = false,
+): string {
+  if (isOvertaken) {
+    const how = state.kind === 'unknown' ? 'Outcome not known' : outcomeText(state, isTransaction)
+    return `${how.replace(/\.$/, '')}. A later change has overtaken it.`
+  }
+  if (hasReason(state, 'PRECONDITION_FAILED') && state.kind !== 'done') {
+    return 'Other bytes have this name now. They were left as they are.'
+  }
+  if (metOtherPicture(state) && state.kind !== 'done') {
     return 'There is a picture of this name already. Nothing was replaced.'
   }
   const noPicture = 'noPicture' in state ? '. It is no picture that can be shown' : ''

@@ -21,7 +21,11 @@ export function sentenceOf(transaction: Transaction, isConnected = true): string
   if (transaction.orphaned && known === null) {
     return `The coordinator was restarted before a decision was heard.${doubt}`
   }
+  // The coordinator sends an abort only once, so a participant can stay in doubt after the transaction's end.
+  const isLeft = known !== null && (transaction.over || transaction.orphaned)
+  const left = isLeft ? names(inDoubt(transaction)) : ''
   const said = [
+    ...(left === '' ? [] : [`${isConnected ? 'Still' : 'Last heard'} in doubt: ${left}.`]),
     ...byReason(refused).map(([reason, nodes]) => `${nodes} voted no: ${reasonWords(reason)}.`),
     ...byReason(silent).map(([reason, nodes]) => `${nodes} did not vote: ${reasonWords(reason)}.`),
   ]
@@ -29,12 +33,9 @@ export function sentenceOf(transaction: Transaction, isConnected = true): string
     if (transaction.orphaned) {
       said.push('The coordinator was restarted before it told a decision.')
     }
-    const asked = transaction.parts.get(known.by)?.asked === true
-    said.push(
-      asked
-        ? `${known.by} asked for the decision and was told: ${known.decision}.`
-        : `${known.by} says that the decision is ${known.decision}.`,
-    )
+    const { asked, decision = null } = transaction.parts.get(known.by) ?? {}
+    if (asked) said.push(`${known.by} asked for the decision and was told: ${decision}.`)
+    else if (decision !== null) said.push(`${known.by} says that the decision is ${decision}.`)
   }
   const late = parts.filter(({ acknowledged, lastFailure }) => !acknowledged && lastFailure !== '')
   if (late.length > 0 && !transaction.over && isConnected) {

@@ -1,12 +1,22 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { type ListPage, pageOf, Shelf } from './shelf.ts'
+import { type ListPage, type Picture, pageOf, Shelf } from './shelf.ts'
 
-const entry = { likes: 1, upload_time: '2026-01-01T00:00:00Z', nodes: ['grpc-node1'], size: 5 }
+const entry = {
+  likes: 1,
+  upload_time: '2026-01-01T00:00:00Z',
+  nodes: ['grpc-node1'],
+  size: 5,
+  etag: '"1"',
+}
 
 function page(names: readonly string[], next: string | null): ListPage {
   return pageOf(Object.fromEntries(names.map((name) => [name, entry])), next, [])
+}
+
+function put(shelf: Shelf, name: string, picture: Picture | null, silent: readonly string[] = []) {
+  shelf.put(name, { picture, silent })
 }
 
 function names(shelf: Shelf): string[] {
@@ -29,44 +39,43 @@ test('gallery: live updates keep the paginated picture list sorted, and skip a n
   shelf.take('', page(['a', 'm'], 'm'))
   const [found] = page(['f'], null).pictures
   assert.ok(found !== undefined)
-  shelf.put('f', found)
+  put(shelf, 'f', found)
   assert.deepEqual(names(shelf), ['a', 'f', 'm'])
-  shelf.put('f', { ...found, likes: 9, size: null, uploadedAt: '' })
+  put(shelf, 'f', { ...found, likes: 9, size: null, uploadedAt: '' })
   const { likes, size, uploadedAt } = shelf.pictures[1] ?? {}
   assert.deepEqual([likes, size, uploadedAt], [9, 5, entry.upload_time])
-  shelf.put('z', { ...found, name: 'z' })
+  put(shelf, 'z', { ...found, name: 'z' })
   assert.deepEqual(names(shelf), ['a', 'f', 'm'])
-  shelf.put('f', null)
-  shelf.put('q', null)
+  put(shelf, 'f', null)
+  put(shelf, 'q', null)
   assert.deepEqual(names(shelf), ['a', 'm'])
 })
 
-test('gallery: replacing a picture increments its cache-busting counter, and refreshing the picture list does not reset that counter', () => {
+test('gallery: a picture has the tag of each copy, and other bytes inherit no size, time or likes', () => {
   const shelf = new Shelf()
   shelf.take('', page(['a'], null))
-  assert.equal(shelf.pictures[0]?.generation, 0)
-  shelf.renew('a')
-  shelf.take('', page(['a'], null))
-  assert.equal(shelf.pictures[0]?.generation, 1)
+  const replaced = { nodes: ['n1', 'n2'], etag: '"2"', other_etags: { n2: '"3"' } }
+  put(shelf, 'a', pageOf({ a: replaced }, null, ['n3']).pictures[0] ?? null)
+  const { size, uploadedAt, likes, copies } = shelf.pictures[0] ?? {}
+  assert.deepEqual([size, uploadedAt, likes], [null, '', 0])
+  assert.deepEqual(copies, [
+    { node: 'n1', etag: '"2"' },
+    { node: 'n2', etag: '"3"' },
+  ])
 })
 
-test('gallery: the page treats a picture as overwritten when its upload time changes, but not when a missing upload time is filled in', () => {
-  const shelf = new Shelf()
-  shelf.take('', page(['a'], null))
-  const [found] = page(['a'], null).pictures
-  assert.ok(found !== undefined)
-  shelf.renew('a')
-  shelf.put('a', { ...found, size: null, uploadedAt: '' })
-  const { size, uploadedAt, generation } = shelf.pictures[0] ?? {}
-  assert.deepEqual([size, uploadedAt, generation], [null, '', 1])
-  shelf.take('', page(['a'], null))
-  assert.equal(shelf.pictures[0]?.generation, 1, 'what is told at last is no news of other bytes')
-  const later = { ...entry, upload_time: '2026-02-02T00:00:00Z' }
-  shelf.take('', pageOf({ a: later }, null, []))
-  assert.equal(shelf.pictures[0]?.generation, 2)
-  shelf.clear()
-  shelf.take('', pageOf({ a: later }, null, []))
-  assert.equal(shelf.pictures[0]?.generation, 2, 'a search forgets nothing')
+test('gallery: a picture that is not found stays while its only holder is silent, also one that is pinned beyond the list', () => {
+  for (const name of ['a', 'z']) {
+    const shelf = new Shelf()
+    shelf.take('', page([], 'm'))
+    shelf.pin(name)
+    put(shelf, name, page([name], null).pictures[0] ?? null)
+    for (let time = 0; time < 2; time += 1) put(shelf, name, null, ['grpc-node1'])
+    const { nodes, silent, copies } = shelf.shown[0] ?? {}
+    assert.deepEqual([nodes, silent, copies?.length], [[], ['grpc-node1'], 1])
+    put(shelf, name, null, ['grpc-node2'])
+    assert.deepEqual(shelf.shown, [])
+  }
 })
 
 test('gallery: after any changes the names are sorted, and each is there once', () => {
@@ -78,7 +87,7 @@ test('gallery: after any changes the names are sorted, and each is there once', 
       const held = new Set<string>()
       for (const [each, there] of steps) {
         const [found] = page([each], null).pictures
-        shelf.put(each, there && found !== undefined ? found : null)
+        put(shelf, each, there && found !== undefined ? found : null)
         if (there) held.add(each)
         else held.delete(each)
       }
@@ -96,17 +105,18 @@ test('gallery: pictures pinned to the top appear first and only once, even if pa
     uploadedAt: '',
     nodes: [],
     silent: [],
+    copies: [],
   })
   const shown = () => shelf.shown.map(({ name }) => name).join('')
   const read = () => shelf.take('', { pictures: [...'abc'].map(found), next: 'c', silent: [] })
   read()
   for (const name of 'bz') {
     shelf.pin(name)
-    shelf.put(name, found(name))
+    put(shelf, name, found(name))
   }
   read()
   assert.deepEqual([shown(), shelf.unlisted], ['zbac', ['z']])
-  shelf.put('z', null)
+  put(shelf, 'z', null)
   assert.equal(shown(), 'bac')
   for (let count = 0; count < 100; count += 1) shelf.pin(`x${count}`)
   assert.deepEqual([shown(), shelf.unlisted.length], ['abc', 24])

@@ -12,13 +12,26 @@ export interface Picture {
   readonly nodes: readonly string[]
   /** The participants that did not answer. They may hold it too. */
   readonly silent: readonly string[]
-  /** Grows whenever its bytes may have changed while the page is open. */
-  readonly generation: number
+  /** The copies that were seen last. Their nodes may be silent now. */
+  readonly copies: readonly Copy[]
+}
+
+/** The bytes that one participant has under a name. */
+export interface Copy {
+  readonly node: string
+  readonly etag: string
+}
+
+/** What the participants say of one name. */
+export interface Found {
+  /** Null: none that has answered holds it. */
+  readonly picture: Picture | null
+  readonly silent: readonly string[]
 }
 
 /** A page of the list. */
 export interface ListPage {
-  readonly pictures: readonly Omit<Picture, 'generation'>[]
+  readonly pictures: readonly Picture[]
   /** The next page begins after this name. Null for the last page. */
   readonly next: string | null
   readonly silent: readonly string[]
@@ -27,12 +40,16 @@ export interface ListPage {
 /** The pictures so far, in the order of their names. A few can be pinned, so that they are shown first. */
 export class Shelf {
   #pictures: Picture[] = []
-  readonly #generations = new Map<string, number>()
   /** The oldest first. Each has its own copy, because the pages that were read may not reach it. */
   readonly #pinned = new Map<string, Picture | null>()
   /** The rest begins after this name. Null if all pictures are here. */
   next: string | null = ''
   silent: readonly string[] = []
+
+  /** It may begin with pictures that another list has found, in the order of their names. */
+  constructor(pictures: readonly Picture[] = []) {
+    this.#pictures = [...pictures]
+  }
 
   get pictures(): readonly Picture[] {
     return this.#pictures
@@ -61,64 +78,47 @@ export class Shelf {
   take(after: string, { pictures, next, silent }: ListPage): void {
     const before = this.#pictures.filter(({ name }) => name <= after && after !== '')
     const behind = next === null ? [] : this.#pictures.filter(({ name }) => name > next)
-    for (const { name, uploadedAt } of pictures) {
-      const known = this.#known(name)?.uploadedAt ?? ''
-      if (known !== '' && known !== uploadedAt) this.renew(name)
-    }
-    const listed = pictures.map((each) => this.#numbered(each))
+    const listed = pictures.map((each) => this.#updated(each))
     const names = new Set(listed.map(({ name }) => name))
     const unheard = this.#pictures
       .slice(before.length, this.#pictures.length - behind.length)
       .filter((known) => !names.has(known.name) && isUnheard(known, silent))
-      .map((known) => ({ ...known, nodes: [], silent: holdersOf(known) }))
+      .map(asUnheard)
     this.#pictures = [...before, ...[...listed, ...unheard].sort(byName), ...behind]
     if (behind.length === 0) this.next = next
     this.silent = silent
   }
 
-  /** Updates one picture. `found` is null if no participant that has answered holds it. */
-  put(name: string, found: Omit<Picture, 'generation'> | null): void {
+  /** Updates one picture. As in `take`, it stays while none of its holders answers. */
+  put(name: string, { picture: found, silent }: Found): void {
     const index = this.#lowerBound(name)
     const known = this.#known(name)
-    if (this.#pinned.has(name)) this.#pinned.set(name, found && this.#numbered(found))
-    if (found === null) {
-      if (known !== undefined) this.#pictures = this.#pictures.toSpliced(index, 1)
-      return
-    }
+    const before = known ?? this.#pinned.get(name)
+    const unheard = before != null && isUnheard(before, silent) ? asUnheard(before) : null
+    const picture = found === null ? unheard : this.#updated(found)
+    if (this.#pinned.has(name)) this.#pinned.set(name, picture)
     // If it were shown, it would look as if there were no pictures between it and the loaded part.
     if (known === undefined && this.next !== null && name > this.next) return
-    const given = this.#numbered(found)
-    // If its bytes have changed, the old size and time do not apply any more.
-    const same = known?.generation === given.generation ? known : undefined
-    const size = found.size ?? same?.size ?? null
-    const uploadedAt = found.uploadedAt || (same?.uploadedAt ?? '')
-    const picture = { ...given, size, uploadedAt }
-    this.#pictures = this.#pictures.toSpliced(index, known === undefined ? 0 : 1, picture)
+    const replaced = known === undefined ? 0 : 1
+    this.#pictures = this.#pictures.toSpliced(index, replaced, ...(picture ? [picture] : []))
   }
 
-  /** The bytes of this picture may have changed. */
-  renew(name: string): void {
-    this.#generations.set(name, (this.#generations.get(name) ?? 0) + 1)
-    const [oldest] = this.#generations.keys()
-    if (this.#generations.size > MAX_RENEWED && oldest !== undefined) {
-      this.#generations.delete(oldest)
-    }
-  }
-
-  /** Begins an empty list for another search. It still remembers which pictures may have new bytes. */
-  clear(): void {
-    this.#pictures = []
+  unpinAll(): void {
     this.#pinned.clear()
-    this.next = ''
-    this.silent = []
   }
 
-  #numbered(picture: Omit<Picture, 'generation'>): Picture {
-    const generation = this.#generations.get(picture.name) ?? 0
-    const known = this.#known(picture.name)
+  /** Adds what is known of the same bytes, and an answer does not say. */
+  #updated(picture: Picture): Picture {
+    const known = this.#known(picture.name) ?? this.#pinned.get(picture.name)
+    if (known == null || known.copies[0]?.etag !== picture.copies[0]?.etag) return picture
     // The participants that answer may still be in doubt about a like that a silent one has committed.
-    const mayLag = picture.silent.length > 0 && known?.generation === generation
-    return { ...picture, generation, likes: Math.max(picture.likes, mayLag ? known.likes : 0) }
+    const mayLag = picture.silent.length > 0
+    return {
+      ...picture,
+      likes: Math.max(picture.likes, mayLag ? known.likes : 0),
+      size: picture.size ?? known.size,
+      uploadedAt: picture.uploadedAt || known.uploadedAt,
+    }
   }
 
   #known(name: string): Picture | undefined {
@@ -148,11 +148,21 @@ function isUnheard(picture: Picture, silent: readonly string[]): boolean {
   return silent.length > 0 && holdersOf(picture).every((node) => silent.includes(node))
 }
 
+function asUnheard(picture: Picture): Picture {
+  return { ...picture, nodes: [], silent: holdersOf(picture) }
+}
+
+/** One copy for each content. */
+export function distinct(copies: readonly Copy[]): readonly Copy[] {
+  return copies.filter(
+    ({ etag }, place) => copies.findIndex((each) => each.etag === etag) === place,
+  )
+}
+
 function byName(one: Pick<Picture, 'name'>, other: Pick<Picture, 'name'>): number {
   return one.name < other.name ? -1 : 1
 }
 
-const MAX_RENEWED = 5000
 /** About one screen. Each of them may cost a request whenever the list is read again. */
 const MAX_PINNED = 24
 
@@ -169,16 +179,21 @@ export function nearest(pictures: readonly Picture[], wanted: string): Picture |
 /** Reads a page of `GET /list`. */
 export function pageOf(body: unknown, next: string | null, silent: readonly string[]): ListPage {
   const entries = Object.entries(fieldsOf(body))
-  const pictures = entries.map(([name, value]) => ({ name, silent, ...aboutPicture(value) }))
+  const pictures = entries.map(([name, value]) => pictureOf(name, value, silent))
   return { pictures: pictures.sort(byName), next, silent }
 }
 
-function aboutPicture(value: unknown) {
-  const { likes, size, upload_time, nodes } = fieldsOf(value)
+/** Reads an entry of that list, or an answer of `GET /search`. */
+export function pictureOf(name: string, value: unknown, silent: readonly string[]): Picture {
+  const { likes, size, upload_time, nodes, etag, other_etags } = fieldsOf(value)
+  const holders = textsOf(nodes)
   return {
+    name,
     likes: typeof likes === 'number' ? likes : 0,
     size: typeof size === 'number' ? size : null,
     uploadedAt: textOf(upload_time),
-    nodes: textsOf(nodes),
+    nodes: holders,
+    silent,
+    copies: holders.map((node) => ({ node, etag: textOf(fieldsOf(other_etags)[node] ?? etag) })),
   }
 }

@@ -5,6 +5,7 @@ import { Button } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
 import {
   AT_A_TIME,
+  isCleaning,
   KINDS,
   type Kind,
   PICTURE_BYTES,
@@ -16,17 +17,27 @@ import {
 import { facts, participantNames } from '../cluster.ts'
 import type { Measured } from '../model/benchmark.ts'
 import { bytesText } from '../model/words.ts'
+import { Leftovers, waitingText } from './Leftovers.tsx'
 
 /** Measures how fast the cluster answers this browser, and explains the result. */
 export function BenchmarkDialog({ onClose }: { onClose(): void }) {
   useEffect(() => stop, [])
   const current = run.value
   const running = current !== null && current.now !== null
-  const foot = running ? (
-    <Button onClick={stop}>Stop</Button>
-  ) : (
-    <Button kind="primary" icon="play" onClick={() => void start()}>
-      {current === null ? 'Start' : 'Measure again'}
+  const words = running
+    ? 'Stop'
+    : isCleaning.value
+      ? 'Close'
+      : current === null
+        ? 'Start'
+        : 'Measure again'
+  const foot = (
+    <Button
+      kind={running || isCleaning.value ? 'plain' : 'primary'}
+      subject={words}
+      onClick={running ? stop : isCleaning.value ? onClose : () => void start()}
+    >
+      {words}
     </Button>
   )
   const nodes = countText(participantNames().length)
@@ -62,6 +73,7 @@ export function BenchmarkDialog({ onClose }: { onClose(): void }) {
       <p class="hint" role="status" data-testid="benchmark-state">
         {stateText()}
       </p>
+      <Leftovers />
       <p class="hint">
         Uploads, likes and deletes are transactions: all {nodes} nodes vote, and write the vote and
         the decision to their disks. A search asks all {nodes} nodes, a download one. The times are
@@ -96,10 +108,13 @@ function rateText(perSecond: number): string {
 function stateText(): string {
   const current = run.value
   if (current === null) return 'Nothing is measured yet.'
-  if (current.now === null) {
-    return current.left === 0 ? 'Done.' : `Done. ${current.left} pictures could not be deleted.`
+  const { now, done, failed, cutShort, results } = current
+  if (now !== null) {
+    return `${now}: ${done} of ${REQUESTS}${failed === 0 ? '' : `, ${failed} failed`}. ${waitingText()}`.trim()
   }
-  return `${current.now}: ${current.done} of ${REQUESTS}`
+  if (cutShort !== null)
+    return cutShort === 'stopped' ? 'Stopped.' : 'Stopped, because a node did not answer.'
+  return Object.values(results).some((each) => each.failed > 0) ? 'Done, with failures.' : 'Done.'
 }
 
 function machineText(): string {

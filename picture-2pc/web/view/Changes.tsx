@@ -1,19 +1,23 @@
+import { useRef } from 'preact/hooks'
 import { clockText, countText } from '../../../common/web/model/time-format.ts'
 import { server } from '../../../common/web/server.ts'
 import { Dialog } from '../../../common/web/view/Dialog.tsx'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import { Button, UserText } from '../../../common/web/view/parts.tsx'
-import { isSettled, type RequestState, wouldReplace } from '../model/answers.ts'
+import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
+import { isSettled, metOtherPicture, type RequestState } from '../model/answers.ts'
 import { hasFailed, isUnknown, mayAskAgain, mayTryAgain, outcomeText } from '../model/outcome.ts'
 import {
   askAgain,
   cancelWaiting,
   forgetSettled,
+  isOvertaken,
   type PictureRequest,
   requests,
   settledLast,
   uploadsDone,
 } from '../requests.ts'
+import { Copies } from './Copies.tsx'
 import { showsAllChanges, toExplain } from './dialogs.ts'
 
 /** The latest change of this page in one line, and the progress of many uploads. Requests up to `after` are left out. */
@@ -28,10 +32,17 @@ export function Changes({ after = 0 }: { readonly after?: number }) {
   const held = uploads.find(({ state }) => state.kind === 'held')
   const latest = inFlight ?? held ?? settled ?? all.at(-1)
   const trouble = troubleText(all)
+  const box = useRef<HTMLElement>(null)
+  useKeptFocus(box)
+  const clear = () => {
+    const around = box.current?.parentElement
+    forgetSettled()
+    around?.closest('section, dialog')?.querySelector<HTMLElement>('button, [type=file]')?.focus()
+  }
   return (
     <>
       {latest !== undefined && (
-        <section class="changes" aria-label="Your changes">
+        <section ref={box} tabIndex={-1} class="changes" aria-label="Your changes">
           {isBatch && <Batch pending={uploads} />}
           <div class="changes-line">
             <RequestRow request={latest} />
@@ -45,14 +56,13 @@ export function Changes({ after = 0 }: { readonly after?: number }) {
                 {trouble || `All ${countText(all.length)}`}
               </Button>
             )}
-            {held !== undefined && !isBatch && <Button onClick={cancelWaiting}>Cancel</Button>}
+            {held !== undefined && !isBatch && (
+              <Button subject="waiting" onClick={cancelWaiting}>
+                Cancel
+              </Button>
+            )}
             {isSettled(latest.state) && !isBatch && (
-              <Button
-                kind="quiet"
-                icon="cross"
-                label="Clear your changes"
-                onClick={forgetSettled}
-              />
+              <Button kind="quiet" icon="cross" label="Clear your changes" onClick={clear} />
             )}
           </div>
         </section>
@@ -72,8 +82,9 @@ export function Changes({ after = 0 }: { readonly after?: number }) {
 
 /** Counts the requests that have not succeeded. Empty if there are none. */
 function troubleText(all: readonly PictureRequest[]): string {
-  const failed = all.filter(({ state }) => hasFailed(state)).length
-  const unknown = all.filter(({ state }) => isUnknown(state)).length
+  const open = all.filter((request) => !isOvertaken(request))
+  const failed = open.filter(({ state }) => hasFailed(state)).length
+  const unknown = open.filter(({ state }) => isUnknown(state)).length
   const said = []
   if (failed > 0) said.push(`${countText(failed)} of ${countText(all.length)} failed`)
   if (unknown > 0) said.push(`${countText(unknown)} not known`)
@@ -91,7 +102,12 @@ function Batch({ pending }: { readonly pending: readonly PictureRequest[] }) {
         {isHeld ? 'Waiting at' : 'Uploading'} {countText(done + 1)} of {countText(total)}
       </span>
       <progress max={total} value={sent} aria-label="All uploads" />
-      <Button kind="quiet" disabled={pending.length < 2 && !isHeld} onClick={cancelWaiting}>
+      <Button
+        kind="quiet"
+        subject="waiting"
+        disabled={pending.length < 2 && !isHeld}
+        onClick={cancelWaiting}
+      >
         Cancel the rest
       </Button>
     </div>
@@ -111,11 +127,15 @@ export function AllChanges() {
   const rank = ({ state }: PictureRequest) =>
     hasFailed(state) || isUnknown(state) ? 0 : state.kind === 'queued' ? 2 : 1
   const all = requests.value.toSorted((one, other) => rank(one) - rank(other))
-  const retries = all.filter(({ state }) => mayTryAgain(state))
+  const retries = all.filter((each) => mayTryAgain(each.state) && !isOvertaken(each))
+  const list = useRef<HTMLOListElement>(null)
+  useKeptFocus(list)
   const foot = retries.length > 1 && (
     <Button
+      subject={retries.map(({ id }) => id).join()}
       onClick={() => {
-        for (const { id } of retries) askAgain(id)
+        list.current?.focus({ preventScroll: true })
+        for (const { id } of retries.toReversed()) askAgain(id)
       }}
     >
       {`Try ${countText(retries.length)} again`}
@@ -126,7 +146,7 @@ export function AllChanges() {
   }
   return (
     <Dialog title="All your changes" wide foot={foot} onClose={close}>
-      <ol class="request-list">
+      <ol ref={list} tabIndex={-1} class="request-list">
         {all.slice(0, MAX_LISTED).map((request) => (
           <li key={request.id}>
             <RequestRow request={request} />
@@ -161,17 +181,30 @@ const ICONS: Readonly<Record<RequestState['kind'], IconName>> = {
 }
 
 function RequestRow({ request }: { readonly request: PictureRequest }) {
-  const { id, kind, filename, nodes, state, endedAt } = request
-  const outcome = outcomeText(state, nodes === null)
+  const { id, kind, filename, nodes, seen, state, endedAt } = request
+  const isOver = isOvertaken(request)
+  const outcome = outcomeText(state, nodes === null, isOver)
+  // A change on several nodes can be done on some only.
+  const look = isUnknown(state) ? 'unknown' : hasFailed(state) ? 'refused' : state.kind
+  const mayReplace = kind === 'upload' && metOtherPicture(state) && !server.value.isGuest && !isOver
+  const retry = (words: string, replaces = false) => (
+    <Button
+      key={words}
+      subject={`${id} ${seen.map(({ etag }) => etag)}`}
+      onClick={() => askAgain(id, replaces)}
+    >
+      {words}
+    </Button>
+  )
   const attempt = state.kind === 'held' ? state.last : state
   return (
     <div
-      class={`request ${state.kind}`}
+      class={`request ${isOver ? 'overtaken' : look}`}
       data-testid="request"
       data-state={state.kind}
       data-kind={kind}
     >
-      <Icon name={ICONS[state.kind]} />
+      <Icon name={ICONS[look]} />
       <div class="request-text">
         <p class="request-what">
           {ACTS[kind]} <UserText text={filename} oneLine />
@@ -195,13 +228,10 @@ function RequestRow({ request }: { readonly request: PictureRequest }) {
         {state.kind === 'sending' && (
           <progress max={state.total} value={state.sent} aria-label={`Sending ${filename}`} />
         )}
-        {mayAskAgain(state) && <Button onClick={() => askAgain(id)}>Ask again</Button>}
-        {mayTryAgain(state) && <Button onClick={() => askAgain(id)}>Try again</Button>}
-        {(wouldReplace(state) || state.kind === 'present') && !server.value.isGuest && (
-          <Button onClick={() => askAgain(id, true)}>
-            {state.kind === 'present' ? 'Store it again' : 'Replace it, reset likes'}
-          </Button>
-        )}
+        {!isOver && mayAskAgain(state) && retry('Ask again')}
+        {!isOver && mayTryAgain(state) && retry('Try again')}
+        {mayReplace && <Copies name={filename} copies={seen} />}
+        {mayReplace && retry('Replace it, reset likes', true)}
       </div>
     </div>
   )

@@ -1,21 +1,26 @@
 import { Confirm } from '../../../common/web/view/Dialog.tsx'
 import { UserText } from '../../../common/web/view/parts.tsx'
 import { participantNames } from '../cluster.ts'
+import { distinct } from '../model/shelf.ts'
 import { ask } from '../requests.ts'
+import { Copies } from './Copies.tsx'
+import type { Deletion } from './dialogs.ts'
 
-interface DeleteDialogProps {
-  readonly name: string
-  onClose(): void
-}
-
-/** Asks before a picture is deleted from all nodes. */
-export function DeleteDialog({ name, onClose }: DeleteDialogProps) {
+/** Shows the bytes that would be deleted, and asks. */
+export function DeleteDialog({ picture, node, onClose }: Deletion & { onClose(): void }) {
+  const { name, copies } = picture
+  const seen = copies.filter((copy) => node === null || copy.node === node)
+  const isLast = copies.filter(({ etag }) => etag === seen[0]?.etag).length === 1
+  const aim =
+    node === null
+      ? { kind: 'delete' as const, nodes: null }
+      : { kind: 'remove' as const, nodes: [node] }
   return (
     <Confirm
-      title="Delete this picture?"
-      act="Delete from all nodes"
+      title={node === null ? 'Delete this picture?' : 'Delete this copy?'}
+      act={node === null ? 'Delete from all nodes' : `Delete from ${node}`}
       danger
-      onConfirm={() => ask({ kind: 'delete', filename: name, nodes: null, file: null })}
+      onConfirm={() => ask({ ...aim, filename: name, file: null, seen })}
       onClose={onClose}
     >
       <p>
@@ -23,10 +28,19 @@ export function DeleteDialog({ name, onClose }: DeleteDialogProps) {
           <UserText text={name} />
         </strong>
       </p>
-      <p>
-        Two-phase commit: {participantNames().join(', ')} are asked to vote. If all say yes, the
-        picture is deleted from all of them, otherwise from none.
-      </p>
+      <Copies name={name} copies={seen} areAll={seen.length === copies.length} />
+      {node === null ? (
+        <p>
+          {distinct(seen).length > 1 && 'The nodes have different bytes under this name. '}
+          Two-phase commit: {participantNames().join(', ')} are asked to vote. If all say yes, the
+          picture is deleted from all of them, otherwise from none.
+        </p>
+      ) : (
+        <p>
+          {isLast && <strong>This is the last copy that the page knows of. </strong>}
+          It is deleted from {node} alone, without a transaction.
+        </p>
+      )}
     </Confirm>
   )
 }

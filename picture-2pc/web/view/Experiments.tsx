@@ -1,8 +1,11 @@
 import { signal, useSignal } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
 import { Button, Card } from '../../../common/web/view/parts.tsx'
-import { participantNames } from '../cluster.ts'
+import { findLeftovers } from '../benchmark.ts'
+import { connection, heard, participantNames } from '../cluster.ts'
 import { BenchmarkDialog } from './BenchmarkDialog.tsx'
 import { Changes } from './Changes.tsx'
+import { Leftovers } from './Leftovers.tsx'
 import { Outage } from './Outage.tsx'
 import { Upload } from './Upload.tsx'
 
@@ -13,7 +16,7 @@ const chosen = signal<readonly string[] | null>(null)
 export function Experiments() {
   return (
     <div class="experiments">
-      <Outage />
+      <Outage isLocal />
       <ChosenNodes />
       <Benchmark />
     </div>
@@ -48,6 +51,10 @@ function ChosenNodes() {
 
 function Benchmark() {
   const isOpen = useSignal(false)
+  const reach = `${connection.value.kind} ${heard.value.board.absent}`
+  useEffect(() => {
+    if (connection.value.kind === 'live') void findLeftovers()
+  }, [reach, isOpen.value])
   const show = (open: boolean) => () => {
     isOpen.value = open
   }
@@ -61,7 +68,7 @@ function Benchmark() {
       <p class="hint">
         Measure how fast this cluster answers uploads, searches, likes, downloads and deletes.
       </p>
-      {isOpen.value && <BenchmarkDialog onClose={show(false)} />}
+      {isOpen.value ? <BenchmarkDialog onClose={show(false)} /> : <Leftovers />}
     </Card>
   )
 }

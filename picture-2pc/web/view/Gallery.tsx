@@ -37,6 +37,7 @@ export function Gallery() {
         />
         <Upload nodes={null} />
       </div>
+      <Outage />
       <Pictures />
     </section>
   )
@@ -71,7 +72,6 @@ function Pictures() {
           Everybody in the room sees what you upload. Only the host gets the original files.
         </p>
       )}
-      <Outage />
       <Grid pictures={pictures} empty={asked && problem === '' && <Empty complete={complete} />} />
       <Changes />
     </>

@@ -1,10 +1,12 @@
 import { useSignal } from '@preact/signals'
+import { useRef } from 'preact/hooks'
 import { type Cuts, cutOffFrom } from '../../../common/web/model/cuts.ts'
 import { ageText, clockText, countText } from '../../../common/web/model/time-format.ts'
 import { server } from '../../../common/web/server.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { NodeCommands } from '../../../common/web/view/NodeCommands.tsx'
 import { Badge, Fact, NodeTag, UserText } from '../../../common/web/view/parts.tsx'
+import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
 import { now } from '../../../common/web/view/use-now.ts'
 import { reasonWords } from '../../shell/reason-words.ts'
 import { connection, facts, heard, participantNames, toHere } from '../cluster.ts'
@@ -145,6 +147,8 @@ function CoordinatorFacts({ node, how }: FactsProps) {
 
 function ParticipantFacts({ name, node, how }: FactsProps & { readonly name: string }) {
   const opened = useSignal(false)
+  const box = useRef<HTMLDivElement>(null)
+  useKeptFocus(box)
   const locks = [...(node?.locks ?? [])].sort((a, b) => a.preparedAt - b.preparedAt)
   const count = node?.locksTotal ?? 0
   return (
@@ -153,7 +157,7 @@ function ParticipantFacts({ name, node, how }: FactsProps & { readonly name: str
         <Fact name="Pictures" value={numberOf(node?.pictures)} />
         <Fact name="Forced writes" value={numberOf(node?.forcedWrites)} />
       </dl>
-      <div class="doubts" data-testid="in-doubt" data-count={count}>
+      <div ref={box} tabIndex={-1} class="doubts" data-testid="in-doubt" data-count={count}>
         {locks.length === 0 ? (
           <p class="doubt quiet one-line">
             {node?.diskFull === true ? 'Its disk is full.' : lineOf(node, how, 'Nothing in doubt')}
@@ -210,12 +214,13 @@ function Locks({ locks, total, isHeard, node, show }: LocksProps) {
       <Icon name="lock" />
       <UserText text={filename} oneLine />
       <span class="since">
+        {isLong && 'in doubt '}
         {isLong && <span class="since-when">since {clockText(since)}</span>}
         {!isHeard && `was locked at ${clockText(lastHeardAt(node))}`}
         {isLong && <span class="since-age">{ageText(age)}</span>}
       </span>
       {total > 1 && <span class="since">+{countText(total - 1)}</span>}
-      <span class="visually-hidden">{isHeard ? 'in doubt' : 'in doubt then'}</span>
+      {!isLong && <span class="visually-hidden">{isHeard ? 'in doubt' : 'in doubt then'}</span>}
     </button>
   )
 }

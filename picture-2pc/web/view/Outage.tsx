@@ -9,20 +9,22 @@ import { lockedWords } from '../model/sentence.ts'
 /** A shorter silence is not shown, because the page may only be connecting again. */
 const SILENT_MS = 2000
 
-/** Says which node does not answer, and what follows from that. */
-export function Outage() {
+/** Says which node does not answer, and what follows from that. `isLocal`: for changes without a transaction. */
+export function Outage({ isLocal = false }: { readonly isLocal?: boolean }) {
   const state = connection.value
   if (state.kind !== 'live') {
     const isLong =
       state.before === null ? state.kind === 'lost' : now.value - state.before > SILENT_MS
-    if (isLong) return <Silence cause={causeOf(state)} since={state.before} />
+    if (isLong) return <Silence cause={causeOf(state)} since={state.before} isLocal={isLocal} />
   }
   const { absent } = heard.value.board
   if (absent.length > 0) {
     return (
       <Notice tone="warn" testId="outage">
-        No answer from {absent.join(' and ')}, so nothing can be stored: every node must vote yes.
-        Uploads wait.
+        No answer from {absent.join(' and ')}, so{' '}
+        {isLocal
+          ? 'no transaction can commit. Without one, the nodes that answer still store a picture.'
+          : 'nothing can be stored: every node must vote yes. Uploads wait.'}
       </Notice>
     )
   }
@@ -42,9 +44,10 @@ interface SilenceProps {
   readonly cause: Cause | null
   /** When the last event came. Null if none has. */
   readonly since: number | null
+  readonly isLocal: boolean
 }
 
-function Silence({ cause, since }: SilenceProps) {
+function Silence({ cause, since, isLocal }: SilenceProps) {
   const { control, node } = facts.value
   const { isSupervisor } = server.value
   const who = isSupervisor ? 'The server' : 'The coordinator'
@@ -52,7 +55,7 @@ function Silence({ cause, since }: SilenceProps) {
     <Notice tone="warn" testId="stale">
       <p>
         {silenceWords(cause, who, 'The coordinator does not answer')}. For now, this page can change
-        no picture. Uploads wait.
+        no picture.{!isLocal && ' Uploads wait.'}
       </p>
       {since !== null && <p>{lockedWords(heard.value.board, since)}</p>}
       {control && !isSupervisor && cause !== 'offline' && (

@@ -12,6 +12,7 @@ import { showsAllChanges, toDelete, toExplain } from './dialogs.ts'
 import { Experiments } from './Experiments.tsx'
 import { Gallery, SmallGallery } from './Gallery.tsx'
 import { Nodes } from './Nodes.tsx'
+import { Outage } from './Outage.tsx'
 import { TransactionDetails } from './TransactionDetails.tsx'
 import { Transactions } from './Transactions.tsx'
 import { Viewer } from './Viewer.tsx'
@@ -25,6 +26,7 @@ const TO_TRY = {
 
 export function Page() {
   const { view, picture } = route.value
+  const trouble = view === 'experiments' ? 'No commits' : 'Read-only'
   return (
     <Shell
       title="Two-phase commit"
@@ -32,7 +34,7 @@ export function Page() {
       tabs={<Tabs label="Views" tabs={views.value} chosen={view} choose={showView} />}
       intro={{ sentence: `${WHAT}: ${TO_TRY[view]}.`, other: 'Music' }}
       connection={connection.value}
-      trouble={heard.value.board.absent.length === 0 ? '' : 'Read-only'}
+      trouble={heard.value.board.absent.length === 0 ? '' : trouble}
       records={facts.value.records && view !== 'gallery'}
       now={now.value}
     >
@@ -52,6 +54,7 @@ function Protocol() {
     <div class="pictures-page">
       <div class="heads">
         <Nodes />
+        <Outage />
         {dropped.value > 0 && (
           <Notice tone="off" testId="dropped">
             {countText(dropped.value)} events are missing, because this page was too slow.
@@ -75,7 +78,7 @@ function Dialogs() {
       {toExplain.value !== null && <Explanation transactionId={toExplain.value} />}
       {toDelete.value !== null && (
         <DeleteDialog
-          name={toDelete.value}
+          {...toDelete.value}
           onClose={() => {
             toDelete.value = null
           }}

@@ -1,15 +1,16 @@
-import { useEffect } from 'preact/hooks'
+import { useEffect, useRef } from 'preact/hooks'
 import { countText } from '../../../common/web/model/time-format.ts'
 import { server } from '../../../common/web/server.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { Button, Fact, NodeTag } from '../../../common/web/view/parts.tsx'
+import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
 import { downloadUrl } from '../api.ts'
 import { participantNames } from '../cluster.ts'
 import { touch } from '../gallery.ts'
 import type { Picture } from '../model/shelf.ts'
 import { bytesText } from '../model/words.ts'
 import { route } from '../navigation.ts'
-import { ask } from '../requests.ts'
+import { toDelete } from './dialogs.ts'
 import { HELD_WORDS, heldBy } from './Tile.tsx'
 
 /** The facts of a picture, and which nodes hold it. */
@@ -19,8 +20,10 @@ export function PictureInfo({ picture }: { readonly picture: Picture }) {
     // If the picture was just added, only its name and its nodes are known. The rest is fetched now.
     if (size === null) touch([], true)
   }, [name, size])
+  const box = useRef<HTMLElement>(null)
+  useKeptFocus(box)
   return (
-    <section class="picture-info" aria-label="About this picture">
+    <section ref={box} tabIndex={-1} class="picture-info" aria-label="About this picture">
       <dl class="picture-facts">
         <Fact name="Name" value={name} />
         <Fact name="Likes" value={countText(likes)} />
@@ -57,12 +60,15 @@ interface CopyProps {
 }
 
 function Copy({ picture, node, place }: CopyProps) {
-  const { name } = picture
+  const { name, copies } = picture
+  const differs = copies.some((copy) => copy.node === node && copy.etag !== copies[0]?.etag)
   const held = heldBy(picture, node)
   return (
     <li class="copy">
       <NodeTag name={node} place={place + 1} />
-      <span class="copy-words">{HELD_WORDS[held]}</span>
+      <span class="copy-words">
+        {differs && held === 'yes' ? 'holds other bytes' : HELD_WORDS[held]}
+      </span>
       {held === 'yes' && !server.value.isGuest && (
         <a
           class="button quiet icon-only"
@@ -79,7 +85,9 @@ function Copy({ picture, node, place }: CopyProps) {
           kind="quiet"
           icon="trash"
           label={`Delete from ${node} only`}
-          onClick={() => ask({ kind: 'remove', filename: name, nodes: [node], file: null })}
+          onClick={() => {
+            toDelete.value = { picture, node }
+          }}
         />
       )}
     </li>

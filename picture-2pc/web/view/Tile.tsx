@@ -1,5 +1,7 @@
+import { useRef } from 'preact/hooks'
 import { countText } from '../../../common/web/model/time-format.ts'
 import { server } from '../../../common/web/server.ts'
+import { useClickGuard } from '../../../common/web/view/click-guard.ts'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { nodeColour, UserText } from '../../../common/web/view/parts.tsx'
 import { downloadUrl, thumbnailUrl } from '../api.ts'
@@ -33,14 +35,23 @@ export function Tile({ picture, isTabStop }: PictureProps) {
       <HolderBadges picture={picture} />
       <div class="caption always-dark">
         <UserText text={name} oneLine />
-        <PictureTools picture={picture} isTabStop={isTabStop} />
+        <PictureTools picture={picture} isTabStop={isTabStop} isInGrid />
       </div>
     </li>
   )
 }
 
-/** Like, download and delete. */
-export function PictureTools({ picture: { name, likes }, isTabStop }: PictureProps) {
+export function like({ name, copies }: Picture): void {
+  ask({ kind: 'like', filename: name, nodes: null, file: null, seen: copies })
+}
+
+/** Like, download and delete. In the grid, other people's pictures can move a heart away from under the pointer. */
+export function PictureTools(props: PictureProps & { readonly isInGrid?: boolean }) {
+  const { picture, isTabStop, isInGrid = false } = props
+  const { name, likes } = picture
+  const heart = useRef<HTMLButtonElement>(null)
+  const guard = isInGrid ? { subject: name, column: 'like' } : {}
+  const onLike = useClickGuard(heart, guard, () => like(picture))
   const named = (label: string) => ({
     'aria-label': label,
     title: label,
@@ -49,10 +60,11 @@ export function PictureTools({ picture: { name, likes }, isTabStop }: PicturePro
   return (
     <div class="picture-tools">
       <button
+        ref={heart}
         type="button"
         class={likes > 0 ? 'button quiet like liked' : 'button quiet like'}
         {...named(`Like ${name}, liked ${countText(likes)} times`)}
-        onClick={() => ask({ kind: 'like', filename: name, nodes: null, file: null })}
+        onClick={onLike}
       >
         <Icon name="heart" />
         <span data-testid="likes">{countText(likes)}</span>
@@ -71,7 +83,7 @@ export function PictureTools({ picture: { name, likes }, isTabStop }: PicturePro
           class="button quiet icon-only"
           {...named(`Delete ${name} from all nodes`)}
           onClick={() => {
-            toDelete.value = name
+            toDelete.value = { picture, node: null }
           }}
         >
           <Icon name="trash" />

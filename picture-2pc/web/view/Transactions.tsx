@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import { clockText } from '../../../common/web/model/time-format.ts'
 import { Button, Card } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
+import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
 import { connection, facts, heard, participantNames } from '../cluster.ts'
 import type { Transaction } from '../model/transaction.ts'
 import { Legend } from './Legend.tsx'
@@ -28,8 +29,10 @@ export function Transactions() {
     // First the focus must return to the list, where it also holds the list. Otherwise the list would move in between.
     setTimeout(() => hold.set('details', false))
   }
+  const buttons = useRef<HTMLDivElement>(null)
+  useKeptFocus(buttons, '[aria-pressed]')
   const tools = (
-    <>
+    <div ref={buttons} class="ungrouped">
       {newer > 0 && (
         <Button icon="up" onClick={hold.release}>
           {`${newer} newer ${newer === 1 ? 'transaction' : 'transactions'}`}
@@ -56,7 +59,7 @@ export function Transactions() {
       >
         Legend
       </Button>
-    </>
+    </div>
   )
   return (
     <Card title="Transactions" note="newest first" tools={tools} testId="transactions">

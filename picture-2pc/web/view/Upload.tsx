@@ -17,7 +17,8 @@ export function Upload({ nodes }: { readonly nodes: readonly string[] | null }) 
   const obstacle = nodes?.length === 0 ? 'No node is chosen.' : null
   const take = (files: Iterable<File>) => {
     if (obstacle !== null) return toast('bad', `Nothing was uploaded. ${obstacle}`)
-    for (const file of files) ask({ kind: 'upload', filename: file.name, nodes, file }, isGuest)
+    for (const file of files)
+      ask({ kind: 'upload', filename: file.name, nodes, file, seen: [] }, isGuest)
   }
   const isOver = useDropped(take)
   const most = facts.value.maxPictureBytes

@@ -8,13 +8,13 @@ import { pictureUrl, thumbnailUrl } from '../api.ts'
 import { listed } from '../gallery.ts'
 import type { Picture } from '../model/shelf.ts'
 import { closePicture, showPicture } from '../navigation.ts'
-import { ask, requests } from '../requests.ts'
+import { requests } from '../requests.ts'
 import { Changes } from './Changes.tsx'
 import { toDelete } from './dialogs.ts'
 import { focusTile } from './Grid.tsx'
 import { PictureInfo } from './PictureInfo.tsx'
 import { NotShown, useImage } from './Thumbnail.tsx'
-import { PictureTools } from './Tile.tsx'
+import { like, PictureTools } from './Tile.tsx'
 import { isZoomed, useSwipe } from './use-swipe.ts'
 import { useViewed } from './use-viewed.ts'
 
@@ -36,6 +36,7 @@ export function Viewer({ name }: { readonly name: string }) {
   const { pictures, complete } = listed.value
   const { picture, index } = useViewed(name)
   const [previous, next] = index < 0 ? [] : [pictures[index - 1], pictures[index + 1]]
+  const isFound = typeof picture !== 'string'
   const dialog = useModal(name)
   useLayoutEffect(hideChanges, [])
   const swipe = useSwipe((direction) => {
@@ -48,16 +49,15 @@ export function Viewer({ name }: { readonly name: string }) {
     Home: () => go(pictures[0]),
     End: () => go(pictures.at(-1)),
     i: toggleInfo,
-    l: () => ask({ kind: 'like', filename: name, nodes: null, file: null }),
+    l: () => isFound && like(picture),
     Delete: () => {
-      if (!server.value.isGuest) toDelete.value = name
+      if (isFound && !server.value.isGuest) toDelete.value = { picture, node: null }
     },
   })
   // Its removal causes a `close` event too, but later. By then another viewer may be open.
   const closed = () => {
     if (dialog.current !== null) closePicture()
   }
-  const isFound = typeof picture !== 'string'
   return (
     <dialog
       ref={dialog}

@@ -1,7 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks'
-import { foundIn, tracePath } from '../../../common/sequence/trace.ts'
-import { fetchJson, rested } from '../../../common/web/view/use-fetched.ts'
-import type { PictureTraceEvent } from '../../diagram/events.ts'
+import { rested } from '../../../common/web/view/use-fetched.ts'
 import { recallTrace } from '../cluster.ts'
 import { type Transaction, wasHeardBeginning } from '../model/transaction.ts'
 
@@ -41,10 +39,7 @@ async function askInTurn(): Promise<void> {
   await rested(IN_SIGHT_MS)
   for (const transaction of inSight) {
     inSight.delete(transaction)
-    const body = await fetchJson(`./${tracePath('transaction', transaction.transactionId)}`)
-    const found = foundIn<PictureTraceEvent>(body)
-    if (found !== null) asked.add(transaction)
-    if (found !== null && !('missing' in found)) recallTrace(found)
+    if (await recallTrace(transaction)) asked.add(transaction)
     await rested()
   }
   isAsking = false

@@ -40,7 +40,7 @@ export function useViewed(name: string): Viewed {
       if (isAhead && pictures.length < MAX_READ_FOR_LINK) void more()
       search(name).then(
         (found) => {
-          alone.value = { name, picture: found === null ? 'missing' : { ...found, generation: 0 } }
+          alone.value = { name, picture: found.picture ?? 'missing' }
         },
         () => {
           alone.value = { name, picture: 'missing' }

@@ -1,0 +1,32 @@
+import { useRef } from 'preact/hooks'
+import { countText } from '../../../common/web/model/time-format.ts'
+import { Button } from '../../../common/web/view/parts.tsx'
+import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
+import { cleanUp, isCleaning, leftovers, run } from '../benchmark.ts'
+import { connection, heard } from '../cluster.ts'
+
+/** Says what has become of the pictures of benchmarks, and offers to delete those that are left. */
+export function Leftovers() {
+  const box = useRef<HTMLDivElement>(null)
+  useKeptFocus(box)
+  const count = run.value?.now == null ? leftovers.value.length : 0
+  const left = `${count === 1 ? '1 picture of a benchmark is' : `${countText(count)} pictures of a benchmark are`} left.`
+  return (
+    <div ref={box} tabIndex={-1} class="leftovers" data-testid="leftovers">
+      <p class="hint" role="status">
+        {count > 0 && left} {isCleaning.value && `Cleaning up. ${waitingText()}`}
+      </p>
+      {count > 0 && !isCleaning.value && (
+        <Button kind="danger" subject="leftovers" onClick={() => void cleanUp()}>
+          {count === 1 ? 'Delete it' : 'Delete them'}
+        </Button>
+      )}
+    </div>
+  )
+}
+
+/** Which node the benchmark waits for. Empty if all answer. */
+export function waitingText(): string {
+  const away = connection.value.kind === 'live' ? heard.value.board.absent : ['the coordinator']
+  return away.length === 0 ? '' : `It waits for ${away.join(' and ')}.`
+}
