@@ -87,7 +87,7 @@ test('a route without a body refuses one, and takes what libraries send for noth
   }
 })
 
-test('a change with x-client-id is refused, and a read with it or a change with x-request-id is not', async () => {
+test('a change with x-client-id or a delete with If-None-Match is refused, and a read with it or a change with x-request-id is not', async () => {
   await cluster.upload('c', 'c')
   const headers = { 'x-client-id': '2894e6fd-267d-42d8-9b3e-8c383bed93ce' }
   assert.match(
@@ -98,6 +98,7 @@ test('a change with x-client-id is refused, and a read with it or a change with 
     (await cluster.request('POST', '/upload', { headers, body: form('c', 'x') })).status,
     400,
   )
+  assert.equal((await cluster.deleteEverywhere('c', { 'if-none-match': '*' })).status, 400)
   assert.equal((await cluster.request('GET', '/search/c', { headers })).body['likes'], 0)
   assert.equal(
     (await cluster.request('POST', '/like/c', { headers: { 'x-request-id': '1' } })).status,

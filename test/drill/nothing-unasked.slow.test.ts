@@ -13,9 +13,11 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { pathToFileURL } from 'node:url'
 import { clusters } from '../../cli/clusters/clusters.ts'
 import { hostOf } from '../../cli/clusters/preflight.ts'
 import { commonSchema, readConfig } from '../../common/process/config.ts'
+import { NEEDS_SHARP } from '../../picture-2pc/test/photos.ts'
 import { mountDisk, whyNoDisks } from '../disk-mount.ts'
 import { needsLinux } from '../needs.ts'
 import { Installation, MAIN } from './installation.ts'
@@ -227,3 +229,24 @@ describe('with running clusters, in a shell that exports HOST', () => {
     ])
   })
 })
+
+test(
+  'start --room says that guests see no pictures, only if sharp is missing',
+  NEEDS_SHARP,
+  async () => {
+    await using at = await Installation.create()
+    const hooks = join(at.folder, 'hooks.mjs')
+    writeFileSync(
+      hooks,
+      `export const resolve = (name, context, next) => next(name === 'sharp' ? 'no-sharp' : name, context)`,
+    )
+    const withoutSharp = { NODE_OPTIONS: `--experimental-loader=${pathToFileURL(hooks)}` }
+    // No room opens, because start cannot read this file.
+    writeFileSync(join(at.data, 'ports.json'), 'damaged')
+    assert.match(
+      (await at.run(['start', '--room'], { env: withoutSharp })).text,
+      /Guests see no pictures/,
+    )
+    assert.doesNotMatch((await at.run(['start', '--room'])).text, /Guests see no pictures/)
+  },
+)

@@ -99,7 +99,7 @@ export function httpApp(deps: HttpDependencies): Express {
   for (const [method, path, handler] of table) {
     const guards = [
       ...(path === '/upload' ? [] : [takesNoBody]),
-      ...(method === 'get' ? [] : [refuseClientId]),
+      ...(method === 'get' ? [] : [refuseIgnoredHeaders]),
     ]
     app[method](path, ...guards, handler)
   }
@@ -128,13 +128,15 @@ const takesNoBody: RequestHandler = (request, _response, next) => {
   else next()
 }
 
-/** The sender of the music's ids would believe that a retry is safe. */
-const refuseClientId: RequestHandler = (request, _response, next) => {
-  if (request.get('x-client-id') === undefined) return next()
-  throw new CodedError(
-    'INVALID_ARGUMENT',
-    'x-client-id is for the music; here Idempotency-Key makes a retry safe',
-  )
+/** For a change. Its sender would believe that a retry is safe, or that a condition protects the picture. */
+const refuseIgnoredHeaders: RequestHandler = (request, _response, next) => {
+  const refuse = (header: string, why: string) => {
+    if (request.get(header) !== undefined)
+      throw new CodedError('INVALID_ARGUMENT', `${header} ${why}`)
+  }
+  refuse('x-client-id', 'is for the music; here Idempotency-Key makes a retry safe')
+  if (request.route.path !== '/upload') refuse('If-None-Match', 'is for uploads and reads')
+  next()
 }
 
 /** Gives each request an id, or takes the one of the client. The id is in the answer and in the log. */
