@@ -40,6 +40,10 @@ function replay({ history }: World, filename: string): string {
       default:
         operation satisfies never
     }
+    // A later upload would hide a wrong count, so each answer is judged too.
+    const told = fact.outcome?.likes
+    if (picture === null || told === undefined) continue
+    if (told !== picture.likes) return `${picture.likes} likes in the answer to ${id}, not ${told}`
   }
   return picture === null ? 'none' : `${picture.sha256} ${picture.likes} likes`
 }
