@@ -227,6 +227,22 @@ test('the heart of a tile with the focus ring likes it, and Enter on the newer t
   await assertFocusKept(page)
 })
 
+test('a heart that the page has just put in the place of another takes no click', async () => {
+  await using pictures = await open()
+  const { page } = pictures
+  await page.getByTestId('picture').first().waitFor()
+  await page.evaluate(`new MutationObserver((_, observer) => {
+    const heart = document.querySelector('[data-name="0 new.png"] .like')
+    heart?.dispatchEvent(new MouseEvent('click', { detail: 1, bubbles: true }))
+    if (heart) observer.disconnect()
+  }).observe(document.body, { childList: true, subtree: true })`)
+  await cluster.upload('0 new.png', plain(1))
+  await button(page, /^Like 0 new/).click()
+  await request(page, 'committed').waitFor()
+  assert.equal(await button(page, /^All \d/).count(), 0)
+  assert.equal((await cluster.get('/search/0 new.png')).body['likes'], 1)
+})
+
 test('a search shows only what matches, also after an upload, and finds what the page knows while the coordinator is dead', async () => {
   for (const name of ['needle.png', 'hay.png']) await cluster.upload(name, plain(1))
   await using pictures = await open()

@@ -50,8 +50,7 @@ export function PictureTools(props: PictureProps & { readonly isInGrid?: boolean
   const { picture, isTabStop, isInGrid = false } = props
   const { name, likes } = picture
   const heart = useRef<HTMLButtonElement>(null)
-  const guard = isInGrid ? { subject: name, column: 'like' } : {}
-  const onLike = useClickGuard(heart, guard, () => like(picture))
+  const onLike = useClickGuard(heart, { subject: isInGrid ? name : undefined }, () => like(picture))
   const named = (label: string) => ({
     'aria-label': label,
     title: label,
