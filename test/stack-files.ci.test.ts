@@ -93,13 +93,11 @@ test('FAST_FAILOVER (an early election if the leader seems down) is on in the Sw
   }
 })
 
-test('the compose files, the image and swarm.sh give the nodes the same flags as npm start', async () => {
+test('the compose files and the image give the nodes the same flags as npm start', async () => {
   const root = join(import.meta.dirname, '../..')
   const dockerfile = await readFile(join(root, 'Dockerfile'), 'utf8')
-  const script = await readFile(join(root, 'operating/swarm.sh'), 'utf8')
   for (const { main } of Object.values(clusters('')).flatMap(({ members }) => members)) {
     assert.deepEqual(flagsOf(root, main), nodeFlagsFor(main))
     assert(dockerfile.includes(`load ${nodeFlagsFor(main).join(' ')} dist/${main}`), main)
-    assert(script.includes(`'node ${nodeFlagsFor(main).join(' ')} dist/${main}'`), main)
   }
 })

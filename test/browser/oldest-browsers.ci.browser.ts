@@ -9,8 +9,8 @@ const HARMLESS: ReadonlySet<string> = new Set([
   ...['changed', 'connection', 'equals', 'node', 'records', 'resize', 'run', 'segments', 'take'],
   // Preact and csv-parse do without these.
   ...['moveBefore', 'Symbol.dispose', 'Error.captureStackTrace', 'captureStackTrace'],
-  // @noble/hashes looks for the first two before it uses them. The third is a method of its own.
-  ...['toHex', 'Uint8Array.fromHex', 'destroy'],
+  // @noble/hashes looks for the first three before it uses them. The last is a method of its own.
+  ...['toHex', 'fromHex', 'Uint8Array.fromHex', 'destroy'],
   // The build adds Safari's prefix.
   'user-select',
   // Without these, a page only draws more slowly or looks plainer.

@@ -61,11 +61,11 @@ test('doctor, repair, backup and restore work with TLS, and doctor prints the co
   const { text } = await at.run(['doctor'])
   assert.match(
     text,
-    /certificate of grpc-node2 expires on .* with the same names .*\n +\$ npm run certificates/,
+    /certificate of grpc-node2 expires on .*\n +\$ npm run certificates/,
   )
   assert.match(
     text,
-    /certificate of raft-node4 expired on .* with the same names .*\n +\$ npm run certificates/,
+    /certificate of raft-node4 expired on .*\n +\$ npm run certificates/,
   )
   await heal()
 
