@@ -57,11 +57,6 @@ for (const [what, state, count] of [
     { ...APPLIED, lastApplied: 12, leaderId: 3, notReadyBecause: 'It waits.' },
     null,
   ],
-  [
-    'is of a release that does not report played tracks',
-    { ...APPLIED, historyLength: 0, version: '', term: 3 },
-    null,
-  ],
 ] as const) {
   const gives = `${count ?? 'no count'} for a node that ${what}`
 

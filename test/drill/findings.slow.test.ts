@@ -59,14 +59,8 @@ test('doctor, repair, backup and restore work with TLS, and doctor prints the co
     await writeFile(join(folder, `${node}.pem`), pem)
   }
   const { text } = await at.run(['doctor'])
-  assert.match(
-    text,
-    /certificate of grpc-node2 expires on .*\n +\$ npm run certificates/,
-  )
-  assert.match(
-    text,
-    /certificate of raft-node4 expired on .*\n +\$ npm run certificates/,
-  )
+  assert.match(text, /certificate of grpc-node2 expires on .*\n +\$ npm run certificates/)
+  assert.match(text, /certificate of raft-node4 expired on .*\n +\$ npm run certificates/)
   await heal()
 
   await lose(at, 'http-node1', 'grpc-node1', 'raft-node1', 'raft-node4')
