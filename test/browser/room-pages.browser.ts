@@ -64,6 +64,8 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     await pictures.upload('photo.png', [], plain(4))
     await page.locator('[data-testid=picture][data-name^=photo-]').waitFor()
     await page.getByRole('button', { name: 'All 2' }).waitFor()
+    // The new picture has moved this one, and for a moment a tap counts for what was at its place.
+    await page.waitForTimeout(500)
     await renamed.getByRole('button', { name: 'liked 0 times' }).tap()
     await renamed.getByRole('button', { name: 'liked 1 times' }).waitFor()
     await page.getByText(/Only the host gets the original files/).waitFor()
