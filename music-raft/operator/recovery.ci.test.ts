@@ -75,6 +75,12 @@ describe('forced recovery without confirmation (dry run)', () => {
     assert.equal(stderr, '')
   })
 
+  test('recover.js refuses to copy the queues of two nodes', async () => {
+    const tool = join(import.meta.dirname, '../server/recover.js')
+    const words = [tool, '--copy-of=one.invalid:50051', '--copy-of=two.invalid:50051']
+    await assert.rejects(promisify(execFile)(process.execPath, words), { code: 2, stderr: /Usage/ })
+  })
+
   test('forced recovery: a dry run shows what the disk holds, and changes no byte', async () => {
     const { machine } = await oldDisk(directory, { snapshotAt: 4 })
     const before = await contents()

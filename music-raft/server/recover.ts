@@ -61,25 +61,27 @@ async function main(args: string[]): Promise<number> {
   }
 }
 
-/** null: there is no such option. */
+/** null: the arguments make no sense. */
 function parsed(args: string[]) {
   const flag = { type: 'boolean', default: false } as const
   const options = {
     'i-understand': flag,
     'despite-lost-disk': flag,
     'from-backup': flag,
-    'copy-of': { type: 'string' },
+    'copy-of': { type: 'string', multiple: true },
     help: { ...flag, short: 'h' },
   } as const
   try {
     const { values } = parseArgs({ args, options, strict: true })
     const { help } = values
+    const [copyOf, ...others] = new Set(values['copy-of'])
+    if (others.length > 0) return null
     return {
       help,
       understood: values['i-understand'],
       despiteLostDisk: values['despite-lost-disk'],
       fromBackup: values['from-backup'],
-      copyOf: values['copy-of'],
+      copyOf,
     }
   } catch {
     return null

@@ -47,16 +47,17 @@ async function main(args: string[]): Promise<number> {
 function parsed(args: string[]) {
   const flag = { type: 'boolean', default: false } as const
   const options = {
-    from: { type: 'string' },
+    from: { type: 'string', multiple: true },
     'from-backup': flag,
     'i-understand': flag,
     help: { ...flag, short: 'h' },
   } as const
   try {
     const { values } = parseArgs({ args, options, strict: true })
-    const { from = null, help } = values
+    const [from = null, ...others] = new Set(values.from)
+    if (others.length > 0) return null
     const fromBackup = values['from-backup']
-    return { from, fromBackup, help, understood: values['i-understand'] }
+    return { from, fromBackup, help: values.help, understood: values['i-understand'] }
   } catch {
     return null
   }
