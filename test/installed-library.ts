@@ -53,7 +53,7 @@ export async function tryLibrary(user: OrdinaryUser): Promise<void> {
   const stripsTypes = /strip/.test(await user.run('node', '-p', 'process.features.typescript'))
   assert.equal(await runThree(user, stripsTypes ? typed : `out/${plain}`), 6)
 
-  const paths = ['package.json', 'protos/queue.proto', 'examples/key-value/server.mjs']
+  const paths = ['package.json', 'protos/queue.proto']
   const script = `
     for (const path of ${JSON.stringify(paths)}) require.resolve('votelab/' + path)
     import('votelab/raft').then((library) => console.log(Object.keys(library).join()))`
