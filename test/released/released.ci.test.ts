@@ -36,6 +36,7 @@ const RELEASED = [
   '821d9d20',
   'b2ec18bc',
   '444d87cb',
+  'fc8cc086',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
