@@ -1,6 +1,13 @@
 // An id that is in the queue may belong to another song. `load` and the page tell that in the same way.
 import type { Song } from './names.ts'
 
+/** A URI, or Spotify's id without one. Its catalogue gives it to one song, however an export spells the names. */
+const CATALOGUE_ID = /^(?:spotify:\S+|https?:\/\/\S+|[\dA-Za-z]{22})$/
+
+export function namesOneSong(id: string): boolean {
+  return CATALOGUE_ID.test(id)
+}
+
 /** Whether two tracks with one id are the same song. What one of them lacks does not tell them apart. */
 export function isSameSong(one: Song, other: Song): boolean {
   const agree = (field: keyof Song) =>

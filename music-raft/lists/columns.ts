@@ -89,8 +89,14 @@ function byHeading(field: Field, free: readonly number[], sample: Sample): Choic
     })
     .sort((a, b) => a.rank - b.rank)
   const similar = matches.find(({ kind }) => kind === 'words')
+  // Serato has both `length` and `playtime`, and may leave the first empty.
+  const sure = field === 'duration' ? matches.filter(({ kind }) => kind === 'name') : []
+  const isSparse = (at: number) =>
+    sure.some((other) => valuesAt(sample, other.at).length > 2 * valuesAt(sample, at).length)
   const [best, next] = matches.filter(
-    (match) => similar === undefined || !isDisproved(field, match, valuesAt(sample, match.at)),
+    (match) =>
+      !isSparse(match.at) &&
+      (similar === undefined || !isDisproved(field, match, valuesAt(sample, match.at))),
   )
   if (best === undefined) return undefined
   // `Duration` beside `Duration (ms)` says the same twice, but `Min` beside `Sec` is only a part.

@@ -78,6 +78,19 @@ const UNIT_ENDINGS: readonly (readonly [Unit | null, RegExp])[] = [
   ['minutes', /(?:^| in | )(?:mins?|minutes?|minuten)$/],
 ]
 
+/** Headings that only these programs write together. For both, `Time` is the length of a track. */
+const ITUNES = listed('name, artist, composer, album, size')
+const REKORDBOX = listed('artwork, bpm, key, rating, date added, bitrate, dj play count')
+
+/** Whether the column is the `Time` of iTunes or rekordbox, whose users choose the columns. `separator` is as in Layout. */
+export function isTrackTime(headings: readonly string[], at: number, separator: string): boolean {
+  if (headings[at] !== 'Time') return false
+  const names = headings.map(plainName)
+  const has = (name: string) => names.includes(name)
+  const signs = [headings[0] === '#', separator === 'tabs', REKORDBOX.some(has)].filter(Boolean)
+  return ITUNES.every(has) || (headings.includes('Track Title') && signs.length >= 2)
+}
+
 /** How well a heading names a field. */
 export interface Match {
   readonly kind: 'name' | 'words' | 'vague' | 'unit'

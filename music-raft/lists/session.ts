@@ -5,6 +5,7 @@ import type { CsvRecord } from './records.ts'
 
 const DATE = /\d{1,4}([./-]) ?\d\d?\1 ?\d{2,4}/
 const TIME = /^\d\d?[:.]\d\d[:.]\d\d\b/
+const OF_HISTORY = /^(?:start time|end time|playtime|length|deck)$/
 
 /** The first of the rows, if it is the session. `lines` are those of the file. */
 export function sessionIn(
@@ -49,9 +50,20 @@ function hasValuesOfSession(
   const mayBeSession =
     names.includes('name') && (names.includes('playtime') || !first[column('artist')])
   if (mayBeSession && allAre(column('start time'), lacksDay)) return true
-  if (column('start time') === -1 || first.length === 0 || first[column('artist')]) return false
-  if (DATE.test(first[column('name')] ?? '')) return true
-  if (others(column('deck')).length > 0) return !first[column('deck')]
+  const isTimed = names.includes('start time')
+  if (!isTimed && !(names.includes('name') && names.some((name) => OF_HISTORY.test(name))))
+    return false
+  const cell = (name: string) => first[column(name)] ?? ''
+  const lacks = (name: string) => cell(name) === '' && others(column(name)).length > 0
   const played = others(column('playtime')).reduce((sum, time) => sum + clockSeconds(time), 0)
-  return songs.length > 1 && clockSeconds(first[column('playtime')] ?? '') >= played * 0.8
+  const lastsAsAll =
+    songs.length > 1 && played > 0 && clockSeconds(cell('playtime')) >= played * 0.8
+  // A song can have one of these signs. Without start times, they must be just as Serato writes them.
+  const signs = [
+    isTimed ? cell('artist') === '' : lacks('artist'),
+    isTimed ? DATE.test(cell('name')) : cell('name').search(DATE) === 0,
+    lacks('deck'),
+    lastsAsAll && cell('deck') === '' && (isTimed || TIME.test(cell('playtime'))),
+  ]
+  return signs.filter(Boolean).length >= 2
 }

@@ -146,6 +146,18 @@ test('music-queue load: a row is skipped with a message if its id already belong
   assert.deepEqual(names, ['row 2 (line 3) left out: its id a1 is already queued as Blue / Me'])
 })
 
+test('music-queue load: a song that two exports spell differently under one Spotify id is already queued', async () => {
+  const id = '0bbbbbbbbbbbbbbbbbbbb2'
+  for (const each of [`spotify:track:${id}`, `https://open.spotify.com/track/${id}`, id]) {
+    await writeFile(file, `Track URI,Track Name,Artist Name(s)\n${each},Blue,Me;You\n`)
+    assert.equal((await load()).code, 0)
+    await writeFile(file, `Track URI,Track Name,Artist Name(s)\n${each},Blue - Live,"Me, You"\n`)
+    const { code, stdout, stderr } = await load()
+    assert.deepEqual([code, stdout], [0, '1 rows: 0 added, 1 already queued, 0 refused\n'])
+    assert.doesNotMatch(stderr, /--id-column/)
+  }
+})
+
 test('music-queue load refuses songs whose ids (1, 2, 3…) were taken by an earlier CSV, and suggests an option that then imports them', async () => {
   const numbered = (titles: readonly string[]) =>
     `id,title,artist\n${titles.map((title, at) => `${at + 1},${title},Me\n`).join('')}`

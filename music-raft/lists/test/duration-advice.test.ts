@@ -23,7 +23,7 @@ async function doubt(list: string, options: ListOptions = {}): Promise<string> {
   return (await refusalOf(list, options))?.reason ?? ''
 }
 
-test('long tracks of rekordbox: the first fix keeps the durations, and the second drops them', async () => {
+test('long tracks under Time: the first fix keeps the durations, and the second drops them', async () => {
   const rows = ['07:41', '06:18', '08:05'].map(
     (time, at) => `${at + 1}\t\tSong ${at}\tMe\t122.00\t${time}`,
   )
@@ -31,7 +31,7 @@ test('long tracks of rekordbox: the first fix keeps the durations, and the secon
     ['Time', 'Time'],
     ['Time!', 6],
   ] as const) {
-    const list = [`#\tArtwork\tTrack Title\tArtist\tBPM\t${heading}`, ...rows].join('\n')
+    const list = [`#\tArtwork\tTitle\tArtist\tBPM\t${heading}`, ...rows].join('\n')
     const [keep, drop] = [{ duration: column }, { duration: 0 }]
     assert.deepEqual((await refusalOf(list))?.fixes, [keep, drop])
     assert.deepEqual(await songs(list, keep), lasting(461, 378, 485))

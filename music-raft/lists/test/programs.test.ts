@@ -206,3 +206,80 @@ test('air times are refused under a vague heading, if half of the values are fro
     )
   }
 })
+
+test('the Time of rekordbox is the length, whichever columns it shows, however long and in whatever order', async () => {
+  for (const heading of [
+    '#\tTrack Title\tArtist\tTime',
+    '#\tTrack Title\tArtist\tTime\tBPM\tKey',
+    '#,Track Title,Artist,Time,Date Added',
+    'Artwork\tTrack Title\tArtist\tTime',
+  ]) {
+    const list = (...times: string[]) => {
+      const rows = times.map((time, at) => `${at + 1}\tSong ${at}\tMe\t${time}`)
+      const padding = '\t'.repeat(heading.split(/[\t,]/).length - 4)
+      const table = [heading, ...rows.map((row) => row + padding)].join('\r\n')
+      return utf16(heading.includes(',') ? table.replaceAll('\t', ',') : table)
+    }
+    const seconds = async (...times: string[]) =>
+      (await songs(list(...times))).map((song) => Number(song.split(' / ')[2]))
+    assert.deepEqual(await seconds('08:14', '06:37', '10:05'), [494, 397, 605], heading)
+    assert.deepEqual(await seconds('07:00', '07:30', '12:00'), [420, 450, 720], heading)
+    assert.deepEqual(await seconds('08:14:00', '06:37:00'), [494, 397], 'saved by a spreadsheet')
+  }
+})
+
+test('the Time of iTunes is seconds, also for jingles and audiobooks', async () => {
+  for (const time of [7, 20_000]) {
+    const list = `Name\tArtist\tComposer\tAlbum\tSize\tTime\nBlue\tMe\t\t\t1\t${time}`
+    assert.deepEqual(await songs(utf16(list)), [`Blue / Me / ${time}`])
+  }
+})
+
+test('a radio log that shares some headings with rekordbox stays refused', async () => {
+  for (const list of [
+    '#,Time,Track Title,Artist\n1,08:14,Blue,Me\n2,08:10,Red,You',
+    'Time\tTrack Title\tArtist\n08:14\tBlue\tMe\n08:10\tRed\tYou',
+    '#\tTime\tTitle\tArtist\tBPM\n1\t08:14\tBlue\tMe\t120',
+  ]) {
+    assert.match((await refusalOf(list))?.message ?? '', /times of day/, list)
+  }
+})
+
+test('a Serato history gives its songs with their durations, whichever columns it shows', async () => {
+  const table: Record<string, readonly string[]> = {
+    artist: ['', 'Me', 'You'],
+    playtime: ['00:06:48', '00:03:45', '00:03:03'],
+    length: ['00:06:48', '', ''],
+    deck: ['', '1', '2'],
+    bpm: ['', '122', '123'],
+    'start time': ['6/2/25, 21:00:00', '21:00:00', '21:03:45'],
+  }
+  const optional = Object.keys(table).slice(2)
+  for (let chosen = 0; chosen < 2 ** optional.length; chosen += 1) {
+    const columns = [...optional.filter((_, at) => chosen & (1 << at)), 'playtime', 'artist']
+    for (const session of ['6/2/25', 'Party']) {
+      const rows = [session, 'Blue', 'Red'].map((name, row) => [
+        name,
+        ...columns.map((column) => table[column]?.[row]),
+      ])
+      const list = [['name', ...columns], ...rows].map((row) => `"${row.join('","')}"`).join('\n')
+      assert.deepEqual(await songs(list), [BLUE, RED], list)
+    }
+  }
+})
+
+test('a first song is not taken for a session, and a length that the songs fill stays the duration', async () => {
+  for (const [heading, first] of [
+    ['name,artist,playtime', 'Long,,7:00'],
+    ['name,artist,playtime', 'Long,Her,00:07:00'],
+    ['name,artist,playtime', 'Intro,,00:01:00'],
+    ['name,artist,length', '9/11/2001,Her,3:00'],
+    ['name,artist,length', 'Live 12/31/1999,,3:00'],
+  ]) {
+    const list = `${heading}\n${first}\nBlue,Me,00:03:45\nRed,You,00:03:03`
+    assert.equal((await songs(list)).length, 3, list)
+  }
+  assert.equal((await songs('name,playtime\nLong,00:07:00\nA,00:03:00\nB,00:03:00')).length, 3)
+  const both = 'name,artist,playtime,length\nBlue,Me,2:00,3:45\nRed,You,2:00,3:03'
+  assert.deepEqual(await songs(both), [BLUE, RED])
+})
