@@ -100,7 +100,7 @@ test('a pass says what was tried and that it is no proof, and advice does not fa
     /slow {4}3\. lost messages \(1000 runs\).*Advice: .*retry.*11260 runs.*no proof/s,
   )
   write('resets.js', sample('raft-plain', 'const mine =', 'resetTimer(); const mine =').source)
-  assert.match(exercise('raft resets.js', 0).stdout, /advice 11\..*sets timer election.*no proof/s)
+  assert.match(exercise('raft resets.js', 0).stdout, /advice 12\..*sets timer election.*no proof/s)
 })
 
 test('what cannot run gets one line and exit code 2', () => {
@@ -198,8 +198,8 @@ test('each of several files gets its own line, whatever the others do', () => {
   assert.equal(
     exercise('raft half.js right.js --part elections', 1).stdout,
     `FILE      VERDICT  STAGES    WHY
-half.js   failed   4 of 5    Election Safety
-right.js  passed   5 of 5
+half.js   failed   4 of 6    Election Safety, in "four nodes, of which two are no majority"
+right.js  passed   6 of 6
 `,
   )
 })
@@ -209,6 +209,6 @@ test('--json takes one file too, and advice does not fail it', () => {
   const [{ verdict, passed, stages, message }] = linesOf(
     exercise('raft resets.js --json', 0).stdout,
   )
-  assert.deepEqual([verdict, passed.length, stages], ['passed', 11, 11])
+  assert.deepEqual([verdict, passed.length, stages], ['passed', 12, 12])
   assert.match(message, /^Reset the election timer only/)
 })

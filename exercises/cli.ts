@@ -137,7 +137,7 @@ export function gradeFiles(all: readonly ExerciseOptions[], json: boolean): Prom
   const jobs = all.map(({ protocol, part, file, cwd, seed, effort, command }) => {
     return { exercise: part ?? protocol, path: resolve(cwd, file), seed, effort, command }
   })
-  const stages = EXERCISES[jobs[0]?.exercise ?? 'raft'].stages.length
+  const stages = EXERCISES[jobs[0]?.exercise ?? 'raft'].stages.map(({ name }) => name)
   const files = all.map(({ file }) => file)
   return printGrades(files, gradeAll(import.meta.filename, jobs), {
     stages,

@@ -5,7 +5,8 @@ const EXIT_CODES = { passed: 0, failed: 1, error: 2 }
 const ERASE_LINE = '\r\x1b[K'
 
 interface ListOptions {
-  readonly stages: number
+  /** Their names. */
+  readonly stages: readonly string[]
   readonly json: boolean
   print(line: string): void
 }
@@ -26,11 +27,14 @@ export async function printGrades(
     progress(`Checking file ${at + 1} of ${files.length} …`)
     const { verdict, passed, rule, message, replay } = await (grades[at] as Promise<Grade>)
     progress('')
-    const why = verdict === 'passed' ? message && 'there is advice' : (rule ?? message)
+    const stage = verdict === 'failed' ? stages[passed.length] : null
+    const fault = stage ? `${rule}, in "${stage}"` : message
+    const why = verdict === 'passed' ? message && 'there is advice' : fault
+    const count = stages.length
     print(
       json
-        ? JSON.stringify({ file, verdict, passed, stages, rule, message, replay })
-        : row(file, `${verdict}`, `${passed.length} of ${stages}`, why ?? ''),
+        ? JSON.stringify({ file, verdict, passed, stages: count, stage, rule, message, replay })
+        : row(file, `${verdict}`, `${passed.length} of ${count}`, why ?? ''),
     )
     worst = Math.max(worst, EXIT_CODES[verdict ?? 'error'])
   }

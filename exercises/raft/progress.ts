@@ -11,6 +11,8 @@ type RaftPhase = LivenessPhase<RaftJudge>
 /** So many commands may get lost, and so many leaders may fall, without any comment. */
 const FREE_ATTEMPTS = 3
 const MAX_SHORT_TERMS = 20
+/** After a back-off, a tenure can be hours. A leader that has cost so much work has lasted. */
+const MAX_WORK_OF_TENURE = 20_000
 
 /** Repairs the network, and then expects the goal. In every other run with faults, the largest minority stays down. */
 export function healed(goal: (phase: RaftPhase) => unknown): (phase: RaftPhase) => void {
@@ -108,7 +110,10 @@ export function keepsLeader(phase: RaftPhase): void {
   for (let attempt = 1; leader !== null; attempt += 1) {
     const { id } = leader
     const { term } = judge.stateOf(id)
-    if (!phase.runUntil(tenureMs, () => judge.stateOf(id).term !== term)) return
+    const maxWork = phase.world.work + MAX_WORK_OF_TENURE
+    const hasFallen = () => judge.stateOf(id).term !== term
+    phase.runUntil(tenureMs, () => hasFallen() || phase.world.work > maxWork)
+    if (!hasFallen()) return
     const text = `The network works, but none of ${attempt} leaders in a row lasts for ${duration(tenureMs)}.`
     if (attempt === MAX_SHORT_TERMS) return phase.world.fail(ELECTION_PROGRESS, text)
     if (attempt === FREE_ATTEMPTS) {

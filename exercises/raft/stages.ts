@@ -1,4 +1,5 @@
 import type { Exercise, FaultProfile, Stage } from '../exercise.ts'
+import { deposeLeaders } from './deposed-leaders.ts'
 import { holdRepliesAcrossElections } from './held-replies.ts'
 import { RaftJudge } from './judge.ts'
 import { commits, elects, electsDespiteOutdatedNode, healed, keepsLeader } from './progress.ts'
@@ -81,6 +82,17 @@ const FOUR_NODES: Stage<RaftJudge> = {
   faultProfiles: [{}, { ...OVERLAPPING_ELECTIONS, crashProbability: 0 }],
 }
 
+const LASTING_LEADER: Stage<RaftJudge> = {
+  name: 'a leader that lasts, after others were deposed',
+  runs: 100,
+  steps: 60,
+  size: 3,
+  features: ['late messages'],
+  scenario: { runs: 60, play: deposeLeaders },
+  alwaysChecksLiveness: true,
+  checkLiveness: healed(keepsLeader),
+}
+
 export const raft: Exercise<RaftJudge> = {
   handlers: ['onMessage', 'onTimer', 'onCommand', 'state'],
   paper: 'Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm"',
@@ -138,6 +150,7 @@ export const raft: Exercise<RaftJudge> = {
         healed(commits)(phase)
       },
     },
+    LASTING_LEADER,
     {
       name: 'election timers as in Figure 2',
       runs: 40,
@@ -160,5 +173,6 @@ export const elections: Exercise<RaftJudge> = {
     { ...PARTITIONS, features: [], checkLiveness: healed(elects) },
     CRASHES,
     { ...FOUR_NODES, features: ['late messages'] },
+    LASTING_LEADER,
   ],
 }

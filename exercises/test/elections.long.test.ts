@@ -11,6 +11,62 @@ import { sample, variants, verdictOf } from './samples.ts'
 
 const SEEDS = [...Array(isThorough ? 20 : 1).keys()]
 
+const TIMEOUT = '150 + Math.random() * 150'
+const SLOW_TIMES = [TIMEOUT, '1500 + Math.random() * 1500', "'beat', 50", "'beat', 1000"]
+const ONLY_FIRST_LEADER = [
+  'let votes',
+  'let leader = null; let votes',
+  "role = 'follower' wait()",
+  "role = 'follower'; leader ??= from; if (leader === from) wait()",
+]
+const NO_TIMER_WHEN_DEPOSED = [
+  "wait() if (role === 'leader') return",
+  "if (role === 'leader') return; wait()",
+]
+
+const STYLES = variants({
+  'elections-plain': {
+    'timeouts by id': [TIMEOUT, '100 + 60 * Number(io.id[1])'],
+    'back-off': [
+      TIMEOUT,
+      `(${TIMEOUT}) * 2 ** tries`,
+      'let votes',
+      'let tries = 0; let votes',
+      'term += 1',
+      'term += 1; tries += 1',
+      "role = 'follower' wait()",
+      "role = 'follower'; tries = 0; wait()",
+    ],
+    'check-quorum': [
+      'let votes',
+      'let heard = new Set(); let votes',
+      "if (role === 'leader') return",
+      "if (role === 'leader') { if (heard.size + 1 <= size / 2) role = 'follower'; return heard.clear() }",
+      "role = 'leader' beat()",
+      "role = 'leader'; wait(); beat()",
+      "if (m.type === 'Heartbeat')",
+      "if (m.type === 'HeartbeatReply' && m.term === term) heard.add(from); if (m.type === 'Heartbeat')",
+    ],
+    'pre-vote': [
+      'let votes',
+      'let polled = null; let heardAt = -1000; let votes',
+      "if (role === 'leader') return",
+      "if (role === 'leader') return; polled = new Set([io.id]); tell('PreVote') } function campaign() { polled = null; wait();",
+      "role = 'follower' wait()",
+      "role = 'follower'; polled = null; heardAt = Date.now(); wait()",
+      "if (m.type === 'RequestVote')",
+      `if (m.type === 'PreVote') io.send(from, { type: 'PreVoteReply', term, granted: m.term === term && role !== 'leader' && Date.now() - heardAt >= 150 })
+       if (m.type === 'PreVoteReply' && m.granted && m.term === term && role !== 'leader' && polled?.add(from).size > size / 2) campaign()
+       if (m.type === 'RequestVote')`,
+    ],
+    'a timer that is set on stepping down': [
+      ...NO_TIMER_WHEN_DEPOSED,
+      'term = m.term',
+      "if (role === 'leader') wait(); term = m.term",
+    ],
+  },
+})
+
 const MISTAKES = variants({
   'elections-plain': {
     'persists nothing': ['io.persist({ term, vote })', '{}'],
@@ -37,13 +93,37 @@ const MISTAKES = variants({
   },
 })
 
+const FORGETFUL = variants({
+  'elections-plain': {
+    'resets its timer only for its first leader': ONLY_FIRST_LEADER,
+    'resets its timer only for its first leader, and is slow': [
+      ...ONLY_FIRST_LEADER,
+      ...SLOW_TIMES,
+    ],
+    'sets no election timer when it is deposed': NO_TIMER_WHEN_DEPOSED,
+    'sets no election timer when it is deposed, and is slow': [
+      ...NO_TIMER_WHEN_DEPOSED,
+      ...SLOW_TIMES,
+    ],
+    'never sets its election timer after it has led': [
+      'const wait = () =>',
+      'let hasLed = false; const wait = () => hasLed ||',
+      "role = 'leader' beat()",
+      "role = 'leader'; hasLed = true; beat()",
+    ],
+  },
+})
+
 const WHOLE = [...RIGHT, ...SLOW].filter(({ exercise }) => exercise === raft)
 const WRONG_LOG = { ...sample('raft-paper', '>= majority', '>= 1'), name: 'a wrong replication' }
 
-for (const right of [sample('elections-plain'), ...WHOLE, WRONG_LOG]) {
+for (const right of [sample('elections-plain'), ...STYLES, ...WHOLE, WRONG_LOG]) {
   test(`${right.name} passes the elections`, () => {
     for (const seed of SEEDS) {
-      assert.equal(verdictOf({ ...right, exercise: elections }, seed).failure, null, `seed ${seed}`)
+      const { failure, advice } = verdictOf({ ...right, exercise: elections }, seed)
+      assert.equal(failure, null, `seed ${seed}`)
+      if (!SLOW.includes(right) && right.name !== 'back-off')
+        assert.equal(advice, null, `seed ${seed}`)
     }
   })
 }
@@ -60,6 +140,18 @@ for (const wrong of MISTAKES) {
       const read = readReplayCode(writeReplayCode(run), elections, run.setup.solution)
       assert(read !== null)
       assert.deepEqual(diagramOf(replay(read.setup, read.steps, { isTraced: true })), diagram)
+    }
+  })
+}
+
+for (const wrong of FORGETFUL) {
+  test(`a node that ${wrong.name} fails the last stage with every seed`, () => {
+    const exercise = { ...elections, stages: elections.stages.slice(-1) }
+    for (let seed = 0; seed < 3 * SEEDS.length; seed += 1) {
+      const { run, failure } = verdictOf({ ...wrong, exercise }, seed)
+      assert(run !== null && failure?.rule.name === 'Progress', `it passes with seed ${seed}`)
+      const read = readReplayCode(writeReplayCode(run), exercise, run.setup.solution)
+      assert.deepEqual(read && replay(read.setup, read.steps).world.failure, failure)
     }
   })
 }

@@ -1,0 +1,83 @@
+// The moves of which the directed runs of Raft are made.
+import type { ScriptedRun } from '../exercise.ts'
+import type { Action, Message } from '../simulation/step.ts'
+import type { RaftJudge } from './judge.ts'
+
+const MAX_TIMEOUTS = 4
+/** In some solutions, every reply causes another request. */
+const MAX_DELIVERIES = 40
+const MAX_HEARTBEATS = 100
+
+/** Takes ordinary steps, so the run is shrunk and replayed like any other. It never reads what a message says. */
+export class Script {
+  readonly #run: ScriptedRun<RaftJudge>
+  readonly #judge: RaftJudge
+  readonly #voters: readonly string[]
+
+  constructor(run: ScriptedRun<RaftJudge>, voters: readonly string[]) {
+    this.#voters = voters
+    this.#run = run
+    this.#judge = run.world.judge
+  }
+
+  /** False: it did not win. The voters never hear of a win, so they do not refuse the next candidate for that reason. */
+  elect(candidate: string): boolean {
+    const isOfElection = between(candidate, this.#voters)
+    for (let count = 0; count < MAX_TIMEOUTS && !this.#leads(candidate); count += 1) {
+      this.timeOut(candidate)
+      this.deliver((message) => isOfElection(message) && !this.#leads(candidate))
+    }
+    return this.#leads(candidate)
+  }
+
+  timeOut(node: string): void {
+    this.#take(node, { kind: 'wait' })
+  }
+
+  /** The leader's clock runs past all timers that it has now, so its election timer fires if it still has one. */
+  outlastTimers(leader: string): void {
+    const node = this.#run.world.node(leader)
+    const last = Math.max(...node.timers.values())
+    for (let count = 0; count < MAX_HEARTBEATS && node.clock <= last; count += 1) {
+      this.timeOut(leader)
+    }
+  }
+
+  /** The wait is for a leader that sends entries only with its heartbeats. */
+  propose(leader: string, commands: number): void {
+    for (let count = 0; count < commands && this.#leads(leader); count += 1) {
+      this.#take(leader, { kind: 'ask', request: this.#judge.newRequest() })
+    }
+    this.timeOut(leader)
+  }
+
+  replicate(leader: string, follower: string, commands: number): void {
+    this.deliver(between(leader, [follower]))
+    for (let count = 0; count < commands; count += 1) {
+      this.propose(leader, 1)
+      this.deliver(between(leader, [follower]))
+    }
+  }
+
+  /** Delivers such messages, the oldest first, and also those that they cause. */
+  deliver(isChosen: (message: Message) => boolean): void {
+    for (let count = 0; count < MAX_DELIVERIES; count += 1) {
+      const message = this.#run.world.messages.find((it) => it.arrivals === 0 && isChosen(it))
+      if (message === undefined) return
+      this.#take(message.to, { kind: 'deliver', message }, message)
+    }
+  }
+
+  #leads(node: string): boolean {
+    return this.#judge.stateOf(node).role === 'leader'
+  }
+
+  #take(node: string, action: Action, message: Message | null = null): void {
+    this.#run.take({ id: this.#run.steps.length + 1, node, action, crashAfter: null }, message)
+  }
+}
+
+export function between(node: string, peers: readonly string[]): (message: Message) => boolean {
+  return ({ from, to }) =>
+    (from === node && peers.includes(to)) || (to === node && peers.includes(from))
+}
