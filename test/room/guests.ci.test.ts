@@ -64,8 +64,7 @@ describe('classroom mode, where guests use a teacher’s clusters without a pass
   })
 
   test('a guest’s upload always goes through 2PC, and cannot overwrite an existing picture', async () => {
-    const etag =
-      (await guest.ask('/pictures/download/a.png', { method: 'HEAD' })).headers.get('etag') ?? ''
+    const { etag } = (await guest.ask('/pictures/search/a.png')).body
     assert.equal(etag, `"${createHash('sha256').update('first').digest('base64url')}"`)
     for (const query of ['', '?node=grpc-node1']) {
       const { status } = await guest.upload('a.png', Buffer.from('second'), query, {
@@ -79,12 +78,34 @@ describe('classroom mode, where guests use a teacher’s clusters without a pass
     assert.deepEqual(body.details, ['ACK', 'ACK', 'ACK'])
   })
 
+  test('a guest’s like heeds conditions as the teacher’s does', async () => {
+    await room.teacher.upload('liked', Buffer.from('liked'))
+    const { etag } = (await guest.ask('/pictures/search/liked')).body
+    for (const caller of [guest, room.teacher]) {
+      for (const [headers, expected] of [
+        [{ 'if-match': '"other"' }, 412],
+        [{ 'if-none-match': '*' }, 400],
+        [{ 'if-match': etag }, 200],
+        [{}, 200],
+      ] as const) {
+        const { status } = await caller.ask('/pictures/like/liked', { method: 'POST', headers })
+        assert.equal(status, expected)
+      }
+    }
+    assert.equal((await guest.ask('/pictures/search/liked')).body.likes, 4)
+  })
+
+  test('a guest’s call with a field in the address is refused', async () => {
+    assert.equal((await guest.call('queue/AddTrack?title=Lost', { id: 'lost' })).status, 400)
+    assert.equal((await guest.call('queue/GetQueue?_=1')).status, 200)
+  })
+
   test('no route gives a guest what a file holds besides its pixels', NEEDS_SHARP, async () => {
     const secret = Buffer.from('where it was taken')
     const jpeg = await photo({ width: 800, height: 600 })
     const comment = Buffer.from([0xff, 0xfe, 0, secret.length + 2])
     const whole = Buffer.concat([jpeg.subarray(0, 2), comment, secret, jpeg.subarray(2)])
-    // The decoder fails on the second, and the third is no picture.
+    // The second has a preview but no thumbnail, and the third is no picture.
     for (const [name, bytes] of Object.entries({ whole, cut: whole.subarray(0, 9000), secret })) {
       await room.teacher.upload(name, bytes)
       assert.match((await room.teacher.ask(`/pictures/download/${name}`)).body, /where it was/)
@@ -92,8 +113,14 @@ describe('classroom mode, where guests use a teacher’s clusters without a pass
         for (const headers of [{}, { range: 'bytes=0-99' }]) {
           const answer = await guest.ask(`/pictures/${route}/${name}?node=grpc-node1`, { headers })
           assert.doesNotMatch(JSON.stringify(answer.body), /where it was/, `${route} ${name}`)
-          assert.equal(answer.headers.get('content-type') === 'image/webp', name === 'whole')
+          assert.equal(answer.headers.get('content-type') === 'image/webp', name !== 'secret')
         }
+        const headOf = async (method: string) => {
+          const { status, headers } = await guest.ask(`/pictures/${route}/${name}`, { method })
+          const named = ['content-type', 'content-length', 'content-disposition', 'etag']
+          return [status, ...named.map((header) => headers.get(header))]
+        }
+        assert.deepEqual(await headOf('HEAD'), await headOf('GET'), `${route} ${name}`)
       }
     }
     const { headers } = await guest.ask('/pictures/download/whole')
@@ -171,7 +198,11 @@ describe('classroom mode, where guests use a teacher’s clusters without a pass
     ] as const) {
       const status = (path: string, dest: string) =>
         statusOf(caller, url + path, 'HEAD', from(dest))
-      assert.equal(await status('/pictures/download/a.png', 'document'), 200)
+      // The file is no picture, so a guest's link passes this check and then finds no preview.
+      assert.equal(
+        await status('/pictures/download/a.png', 'document'),
+        caller === guest ? 415 : 200,
+      )
       assert.equal(await status('/pictures/download/a.png', 'image'), 403)
       for (const path of ['/backup', '/pictures/backup'])
         assert.equal(await status(path, 'document'), 403)

@@ -4,6 +4,7 @@
 import { writeFile } from 'node:fs/promises'
 import { residentBytes } from '../../../common/process/resident-bytes.ts'
 import { inspect } from './inspect.ts'
+import { LIMITS } from './limits.ts'
 import type { DecoderReply, DecoderRequest } from './messages.ts'
 import { type Dimensions, type Image, type InputOptions, loadSharp, type Sharp } from './sharp.ts'
 
@@ -18,6 +19,11 @@ const LOADERS = ['Jpeg', 'Png', 'Webp', 'Nsgif', 'Heif'].map(
   (type) => `VipsForeignLoad${type}Buffer`,
 )
 const PREVIEW_SIDE = 2048
+/** That of a 16:9 preview. A longer picture, such as a screenshot of a whole page, keeps it and stays readable. */
+const PREVIEW_SHORT_SIDE = 1152
+const MAX_WEBP_SIDE = 16_383
+/** The rest of the decoder's time is for a still. */
+const ANIMATION_SECONDS = (LIMITS.decodeMs * 0.75) / 1000
 const MEMORY_CHECK_MS = 20
 
 const [maxPixels = 0, maxBytes = 0, maxOriginalPixels = 0, makesPreviews = 0] = process.argv
@@ -59,8 +65,9 @@ async function answer(sharp: Sharp, picture: Buffer): Promise<void> {
     die()
   }, MEMORY_CHECK_MS)
   try {
-    // Many cameras write small faults that every browser overlooks.
-    const options = { autoOrient: true, failOn: 'truncated', limitInputPixels: maxPixels } as const
+    // Many cameras write small faults that every browser overlooks. A guest cannot fall back on the original.
+    const failOn = makesPreviews ? 'none' : 'truncated'
+    const options = { autoOrient: true, failOn, limitInputPixels: maxPixels } as const
     const image = sharp(picture, options)
     const { pixels, unsupported } = inspect(picture, await image.metadata().catch(() => null))
     reply({ kind: 'measured', pixels })
@@ -83,8 +90,9 @@ async function answer(sharp: Sharp, picture: Buffer): Promise<void> {
 
 async function thumbnailOf(sharp: Sharp, image: Image): Promise<Buffer> {
   const { autoOrient: upright } = await image.metadata()
+  const size = scaled(upright, (short, long) => Math.min(SHORT_SIDE / short, MAX_LONG_SIDE / long))
   const { data, info } = await image
-    .resize({ ...scaledDown(upright), fit: 'fill' })
+    .resize({ ...size, fit: 'fill' })
     .raw()
     .toBuffer({ resolveWithObject: true })
   const raw = { width: info.width, height: info.height, channels: info.channels }
@@ -98,19 +106,31 @@ async function thumbnailOf(sharp: Sharp, image: Image): Promise<Buffer> {
 
 /** The encoder writes only pixels: none of the picture's metadata. */
 async function previewOf(sharp: Sharp, picture: Buffer, options: InputOptions): Promise<Buffer> {
-  const { delay, orientation = 1 } = await sharp(picture, options).metadata()
+  const { delay, orientation = 1, autoOrient } = await sharp(picture, options).metadata()
+  const size = scaled(autoOrient, (short, long) =>
+    Math.min(MAX_WEBP_SIDE / long, Math.max(PREVIEW_SIDE / long, PREVIEW_SHORT_SIDE / short)),
+  )
+  const encoded = (image: Image) =>
+    image
+      .resize({ ...size, fit: 'fill' })
+      .webp({ quality: 80, effort: 0 })
+      .toBuffer()
+  const still = () => encoded(sharp(picture, options))
   // libvips cannot turn an animation.
-  return sharp(picture, { ...options, animated: delay !== undefined && orientation === 1 })
-    .resize({ width: PREVIEW_SIDE, height: PREVIEW_SIDE, fit: 'inside', withoutEnlargement: true })
-    .webp({ quality: 80, effort: 0 })
-    .toBuffer()
+  if (delay === undefined || orientation !== 1) return still()
+  // All frames together may have too many pixels, or take too long.
+  const frames = sharp(picture, { ...options, animated: true })
+  return encoded(frames.timeout({ seconds: ANIMATION_SECONDS })).catch(still)
 }
 
-function scaledDown({ width, height }: Dimensions): Dimensions {
-  const [short, long] = [Math.min(width, height), Math.max(width, height)]
-  const scale = Math.min(1, SHORT_SIDE / short, MAX_LONG_SIDE / long)
-  const scaled = (side: number) => Math.max(1, Math.round(side * scale))
-  return { width: scaled(width), height: scaled(height) }
+/** Never enlarges. */
+function scaled(
+  { width, height }: Dimensions,
+  scaleOf: (short: number, long: number) => number,
+): Dimensions {
+  const scale = Math.min(1, scaleOf(Math.min(width, height), Math.max(width, height)))
+  const side = (pixels: number) => Math.max(1, Math.round(pixels * scale))
+  return { width: side(width), height: side(height) }
 }
 
 function fail(error: unknown): void {

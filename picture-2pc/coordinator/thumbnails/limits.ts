@@ -1,5 +1,5 @@
 export interface ThumbnailLimits {
-  /** Previews are made in place of thumbnails: large, and with all frames. */
+  /** Previews are made in place of thumbnails: large, and animated where that is possible. */
   readonly makesPreviews?: boolean
   /** With two, a picture that takes long does not hold up the others. */
   readonly decoders: number

@@ -3,12 +3,8 @@
 
 export interface Image {
   metadata(): Promise<Metadata>
-  resize(
-    options: Dimensions & {
-      readonly fit: 'fill' | 'inside'
-      readonly withoutEnlargement?: boolean
-    },
-  ): Image
+  resize(options: Dimensions & { readonly fit: 'fill' }): Image
+  timeout(options: { readonly seconds: number }): Image
   raw(): Image
   webp(options: { readonly quality: number; readonly effort?: number }): Image
   toBuffer(options: { readonly resolveWithObject: true }): Promise<{ data: Buffer; info: Raw }>
@@ -40,7 +36,7 @@ interface Raw extends Dimensions {
 export interface InputOptions {
   readonly animated?: boolean
   readonly autoOrient?: boolean
-  readonly failOn?: 'truncated'
+  readonly failOn?: 'truncated' | 'none'
   readonly limitInputPixels?: number
   readonly raw?: Raw
 }
