@@ -1,8 +1,8 @@
 // node scripts/run.mjs .test-build/test/released/record-archive.js COMMIT CHECKOUT
 // Makes COMMIT-every-kind.tar.gz: disks on which a built checkout has written every kind of entry and record, and what it
-// answered on them (content.json). A new kind needs a step here.
+// answered on them (content.json). A new kind needs a step here. The checkout also needs its test build, which `npm test` makes.
 import { execFileSync } from 'node:child_process'
-import { cpSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
@@ -11,7 +11,8 @@ import { loadService } from '../../common/rpc/proto.ts'
 import type * as Library from '../../music-raft/library/index.ts'
 import { LONG_TIMEOUTS, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { NO_VOTE_TIMEOUT, PictureCluster } from '../../picture-2pc/test/cluster.ts'
-import { type Child, eventually } from '../child.ts'
+import { MAINS } from '../../picture-2pc/test/crash-cluster.ts'
+import { Child, eventually } from '../child.ts'
 import { temporaryFolder } from '../leftovers.ts'
 import { freePorts } from '../ports.ts'
 import {
@@ -134,10 +135,29 @@ async function pictures(): Promise<unknown> {
   }
   client.close()
   await cluster.like('kept')
-  const content = await pictureContent(cluster)
-  await kill(cluster.all)
+  await leaveUploadInDoubt(cluster)
   keep(cluster.folder)
-  return content
+  for (const child of cluster.all) child.start()
+  return await pictureContent(cluster)
+}
+
+/** Kills all nodes when an upload that carries likes has been committed at the coordinator, and nowhere else. */
+async function leaveUploadInDoubt(cluster: PictureCluster): Promise<void> {
+  const { name, environment } = cluster.coordinator
+  const main = join(measured, '.test-build', MAINS.coordinatorMain)
+  const aside = temporaryFolder('crash-')
+  const [ORDERS, log] = [join(aside, 'orders'), join(aside, 'log')]
+  const settings = { ...environment, ORDERS, HISTORY_DIR: join(aside, 'history') }
+  const crashing = new Child(name, { command: [process.execPath, main], log }, settings)
+  await cluster.coordinator.end()
+  crashing.start()
+  await cluster.ready()
+  writeFileSync(ORDERS, 'after commit')
+  crashing.signal('SIGUSR2')
+  await eventually('it is armed', () => readFileSync(log, 'utf8').includes('crash point armed'))
+  await cluster.upload('alone', 'alone').catch(() => undefined)
+  await crashing.exit
+  await kill(cluster.participants)
 }
 
 async function library(): Promise<unknown> {
