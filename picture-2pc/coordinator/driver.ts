@@ -218,9 +218,12 @@ export class Driver {
     filename: string,
     operation: Operation,
     idempotencyKey: IdempotencyKey | null,
+    /** Gives the operation in place of `operation`, when its turn has come. */
+    revise?: () => Promise<Operation>,
   ): Promise<Outcome> {
     this.#checkCanBegin()
     return this.#turns.take(filename, async () => {
+      const revised = revise === undefined ? operation : await revise()
       this.#checkCanBegin()
       const reply = await this.#calls.open((callId) =>
         this.#loop.submit({
@@ -228,7 +231,7 @@ export class Driver {
           callId,
           transactionId,
           filename,
-          operation,
+          operation: revised,
           requestKey: idempotencyKey,
         }),
       )

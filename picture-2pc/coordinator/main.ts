@@ -16,4 +16,4 @@ const { log, flush } = createLogger({
 })
 
 const start = (fatal: FatalHandler) => openCoordinator(config, log, fatal)
-await runUntilStopped({ process, log, config, flush, start })
+await runUntilStopped({ process, log, config, peers: config.PARTICIPANTS, flush, start })

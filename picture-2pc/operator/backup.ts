@@ -42,18 +42,22 @@ export async function backup(
 function* omissionsOf({ trailers }: IncomingMessage): Generator<Omission> {
   const trailer = trailers[OMISSIONS_TRAILER]
   if (trailer === undefined) return
-  const { nodes, pictures, pictureCount } = decodeOmissions(trailer)
+  const { nodes, pictures, pictureCount, disputed, disputedCount } = decodeOmissions(trailer)
   if (nodes.length > 0) {
     const what = `the pictures that are only on ${nodes.join(' or ')}, which could not be read`
     yield { cause: 'node-not-read', what }
   }
   if (pictureCount > 0) {
-    const more = pictureCount - pictures.length
-    const names = pictures.map((name) => JSON.stringify(name)).join(', ')
-    const all = more === 0 ? names : `${names} and ${more} more`
-    yield {
-      cause: 'damaged',
-      what: `${all}, of which no sound copy was found, or different pictures on different nodes (doctor --verify says which)`,
-    }
+    const what = `${listed(pictures, pictureCount)}, of which no sound copy was found, or different pictures on as many nodes each (doctor --verify says which)`
+    yield { cause: 'damaged', what }
   }
+  if (disputedCount > 0) {
+    const what = `the minority's copy of ${listed(disputed, disputedCount)}: the nodes hold different pictures, and a backup takes the one that most of them have`
+    yield { cause: 'damaged', what }
+  }
+}
+
+function listed(names: readonly string[], count: number): string {
+  const shown = names.map((name) => JSON.stringify(name)).join(', ')
+  return count === names.length ? shown : `${shown} and ${count - names.length} more`
 }

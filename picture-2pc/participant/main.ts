@@ -16,4 +16,5 @@ const { log, flush } = createLogger({
 })
 
 const start = (fatal: FatalHandler) => openParticipant(config, log, fatal)
-await runUntilStopped({ process, log, config, flush, start })
+const peers = [...config.COORDINATORS, ...config.PEERS]
+await runUntilStopped({ process, log, config, peers, flush, start })

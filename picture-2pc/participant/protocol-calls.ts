@@ -27,8 +27,8 @@ export class ProtocolCalls {
 
   async vote(args: VoteArgs__Output): Promise<VoteReply> {
     const { node, participants, driver, staging } = this.#deps
-    // A coordinator without a handshake gathers no likes, so each participant keeps its own.
-    if (args.staged && !args.origin) args.staged.likes ??= 0
+    // If a coordinator gathers no likes, each participant keeps its own.
+    if (args.staged) args.staged.likes ??= 0
     const message = decodeVoteRequest(args, participants)
     const staged = staging.find(message.transactionId)
     const noRoom = staging.hadNoRoom(message.transactionId)

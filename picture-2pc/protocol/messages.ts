@@ -52,8 +52,8 @@ export type Action =
       /** Vote no if there is a picture of this name. */
       readonly onlyNew?: true
       /**
-       * The picture gets this many likes, or keeps its own if it has these bytes and more likes. Missing: some participant
-       * would begin at 0, so all do.
+       * The picture gets this many likes, or keeps its own if it has these bytes and more likes. Missing only in
+       * a record of format 4 or older: it begins at 0.
        */
       readonly likes?: number
     }
@@ -196,15 +196,12 @@ export type Refusal =
   | 'TRANSACTION_FINISHED'
   | 'UNKNOWN_COORDINATOR'
   | 'UNKNOWN_TRANSACTION'
-  | 'UPGRADE_UNFINISHED'
 
 /**
  * The `likes` of an upload, from what each participant has answered to Stage. If they agree, each keeps what it has at the
  * vote, under the lock. Otherwise all get the highest count.
  */
-export function likesOfUpload(told: readonly (number | undefined)[]): { readonly likes?: number } {
-  const counts = told.filter((count) => count !== undefined)
-  if (counts.length < told.length) return {}
+export function likesOfUpload(counts: readonly number[]): { readonly likes: number } {
   return { likes: new Set(counts).size > 1 ? Math.max(...counts) : 0 }
 }
 

@@ -278,7 +278,6 @@ export class Participant {
       const position = isAccepted ? logPosition.position : 0
       this.#record('force', { type: 'commit', transactionId, position })
       this.#changedAt.set(coordinatorId, this.#durablePosition)
-      this.#recordKeptLikes(prepared)
     } else {
       this.#record('write', { type: 'abort', transactionId })
       this.#voteCache.record(prepared, 'TRANSACTION_ABORTED')
@@ -286,13 +285,6 @@ export class Participant {
     this.#decisionRequests.end(transactionId)
     const event = { kind: 'decided', transactionId, filename, decision, ...source } as const
     this.#emit({ kind: 'event', event })
-  }
-
-  /** A rollback to a build that ignores the `likes` of an upload must not lose them, so the result is recorded too. */
-  #recordKeptLikes({ filename, operation }: Prepared): void {
-    const picture = this.state.pictures.get(filename)
-    if (operation.kind !== 'upload' || !picture?.likes) return
-    this.#record('write', { type: 'upload', filename, picture })
   }
 
   /**

@@ -54,12 +54,8 @@ test('the likes of a picture that was deleted between Stage and the vote do not 
   assert.equal(node.report(change).likes, 0)
 })
 
-test('an upload without a count is refused only if it would lose likes, and its record replays to 0', () => {
-  const count = likesOfUpload([3, undefined, 3])
-  assert.equal(holding(3).promise(upload('ab', count), staged('ab', 3)), 'UPGRADE_UNFINISHED')
-  assert.deepEqual(holding(0).promise(upload('ab', count), staged('ab', 0)), { blob: 'new' })
-  assert.deepEqual(holding(3).promise(upload('cd', count), staged('cd', 0)), { blob: 'new' })
+test('the record of an upload without a count replays to 0', () => {
   const node = holding(3)
-  node.commit(upload('ab', count))
+  node.commit(upload('ab', {}))
   assert.equal(node.byName.get('a')?.likes, 0)
 })

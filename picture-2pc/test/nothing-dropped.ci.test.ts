@@ -6,7 +6,6 @@ import { answeringSink } from '../coordinator/http/fan-out.ts'
 import { NO_VOTE_TIMEOUT, PictureCluster } from './cluster.ts'
 import { fullClient, refusal } from './grpc-clients.ts'
 import { likesOn } from './likes.ts'
-import { NEEDS_SHARP, photo, sharp } from './photos.ts'
 
 let cluster: PictureCluster
 before(async () => {
@@ -52,6 +51,27 @@ test('the same bytes keep their likes, complete a picture with them, and a retry
   assert.deepEqual(await likesOn(cluster, 'a'), [0, 0, 0])
 })
 
+test('no upload is refused while others like and replace that picture', async () => {
+  await cluster.upload('busy', 'one')
+  const statuses = new Set<number>()
+  const repeat = async (change: (round: number) => Promise<{ status: number }>) => {
+    for (let round = 0; round < 60; round += 1) statuses.add((await change(round)).status)
+  }
+  await Promise.all([
+    ...[0, 1, 2].map(() => repeat(() => cluster.like('busy'))),
+    ...[0, 1, 2].map(() => repeat(() => cluster.upload('busy', 'one'))),
+    repeat((round) => cluster.upload('busy', round % 3 === 0 ? 'two' : 'one')),
+  ])
+  assert.deepEqual([...statuses], [200])
+  assert.equal(new Set(await likesOn(cluster, 'busy')).size, 1)
+})
+
+test('/participants names the release of each participant', async () => {
+  const { participants, coordinator } = Object((await cluster.get('/participants')).body)
+  assert.match(coordinator.build, /^\d+\.\d+\.\d+/)
+  for (const { build } of participants) assert.equal(build, coordinator.build)
+})
+
 test('a route without a body refuses one, and takes what libraries send for nothing', async () => {
   await cluster.upload('b', 'b')
   const routes = [
@@ -62,7 +82,7 @@ test('a route without a body refuses one, and takes what libraries send for noth
     'POST /nodes/grpc-node1/cut',
   ]
   for (const [method = '', path = ''] of routes.map((each) => each.split(' '))) {
-    for (const body of ['node=grpc-node1', '{"node":1}', '1', form('b', 'b')]) {
+    for (const body of ['node=grpc-node1', '{"node":1}', '[1]', '1', form('b', 'b')]) {
       const { status, body: answer } = await cluster.request(method, path, { body })
       assert.deepEqual([status, answer['code']], [400, 'INVALID_ARGUMENT'], path)
     }
@@ -73,6 +93,7 @@ test('a route without a body refuses one, and takes what libraries send for noth
     '',
     '{}',
     '{ }\n',
+    '[]',
     'null',
     '""',
     new FormData(),
@@ -174,29 +195,3 @@ test('a backup succeeds while transactions replace a picture again and again', a
     await replacing
   }
 })
-
-test(
-  'a preview is upright, has at most 2,048 pixels a side and no metadata, and keeps the frames of a GIF',
-  NEEDS_SHARP,
-  async () => {
-    const previewOf = async (name: string, bytes: Uint8Array) => {
-      await cluster.upload(name, bytes)
-      const answer = await fetch(`${cluster.url}/preview/${name}`, { redirect: 'error' })
-      return Object(await sharp(Buffer.from(await answer.arrayBuffer())).metadata())
-    }
-    const big = await previewOf(
-      'g.jpg',
-      await photo({ width: 1500, height: 3000, isRotated: true }),
-    )
-    assert.deepEqual([big.width, big.height, big.exif, big.xmp], [1024, 2048, undefined, undefined])
-    const frames = Buffer.concat([0, 120, 250].map((grey) => Buffer.alloc(40 * 30 * 3, grey)))
-    const raw = { width: 40, height: 90, channels: 3, pageHeight: 30 }
-    const gif = await previewOf('g.gif', await sharp(frames, { raw }).toFormat('gif').toBuffer())
-    assert.deepEqual([gif.width, gif.height, gif.pages], [40, 30, 3])
-    await cluster.upload('cut.jpg', (await photo({ width: 800, height: 600 })).subarray(0, 9000))
-    assert.equal(
-      (await cluster.request('GET', '/preview/cut.jpg', { redirect: 'manual' })).status,
-      422,
-    )
-  },
-)

@@ -36,7 +36,8 @@ const ONE_NODE = '/backup?node=NODE saves what one node has'
  * `GET /backup`: all pictures as one file, while the cluster is online. What was committed before the request is in
  * it. A picture that changes meanwhile is in it as it was before or after the change. With `?node=`: what that
  * participant holds. With `?requests=true`, the remembered idempotency keys follow the pictures. With
- * `?omissions=true`, a picture without a sound copy, or with copies that differ, is left out, and a trailer says what the backup lacks.
+ * `?omissions=true`, a picture without a sound copy is left out, of copies that differ it has the one that most nodes
+ * have, and a trailer says what the backup lacks.
  */
 export function sendBackup({ participants, keys, log }: HttpDependencies) {
   return async (request: Request, response: Response) => {
@@ -57,12 +58,19 @@ export function sendBackup({ participants, keys, log }: HttpDependencies) {
     const unread = (node === null ? participants.names : []).filter(
       (name) => !asked.names.includes(name),
     )
-    const omissions: Omissions = { nodes: unread, pictures: [], pictureCount: 0 }
-    const omit = (name: string, error: unknown) => {
+    const omissions: Omissions = {
+      nodes: unread,
+      pictures: [],
+      pictureCount: 0,
+      disputed: [],
+      disputedCount: 0,
+    }
+    const omit: OnOmission = (name, error, isSaved = false) => {
       if (!mayOmit) throw error
-      log.error(`GET /backup leaves out a picture: ${messageOf(error)}`)
-      omissions.pictureCount += 1
-      if (omissions.pictures.length < MAX_NAMED_PICTURES) omissions.pictures.push(name)
+      log.error(`GET /backup leaves out a ${isSaved ? 'copy' : 'picture'}: ${messageOf(error)}`)
+      omissions[isSaved ? 'disputedCount' : 'pictureCount'] += 1
+      const names = isSaved ? omissions.disputed : omissions.pictures
+      if (names.length < MAX_NAMED_PICTURES) names.push(name)
     }
     const tar = pack()
     const finish = (unreachable: readonly string[]) => {
@@ -82,6 +90,9 @@ export function sendBackup({ participants, keys, log }: HttpDependencies) {
     await filling
   }
 }
+
+/** Hears of bytes that the backup lacks. `isSaved`: it has another copy of this name. */
+type OnOmission = (name: string, error: unknown, isSaved?: boolean) => void
 
 /** The participants of a backup. */
 interface Asked {
@@ -154,13 +165,13 @@ async function statusWhenSettled(client: PictureClient) {
   return status
 }
 
-/** Resolves with the participants that did not list all their pictures. `omit` hears of pictures that cannot be saved. */
+/** Resolves with the participants that did not list all their pictures. */
 async function fill(
   tar: Pack,
   participants: HttpDependencies['participants'],
   asked: Asked,
   requests: readonly CoordinatorRecord[],
-  omit: (name: string, error: unknown) => void,
+  omit: OnOmission,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const unreachable = new Set<string>()
@@ -177,20 +188,14 @@ async function fill(
       const copies = page.answers.flatMap(
         ([node, { pictures }]) => (nodes.includes(node) && pictures[name]) || [],
       )
-      if (await areDifferent(participants, name, nodes, copies)) {
-        omit(
-          name,
-          new Error(`${nodes.join(' and ')} hold different pictures named ${name}; ${ONE_NODE}`),
-        )
-      } else {
-        await add(
-          tar,
-          name,
-          copies,
-          readPicture(participants.sources(nodes), name, signal),
-          omit,
-          signal,
-        )
+      const save = (from: readonly string[]) =>
+        add(tar, name, copies, readPicture(participants.sources(from), name, signal), omit, signal)
+      const [most, next] = await holdersByBytes(participants, name, nodes, copies)
+      if (most === undefined || next === undefined) await save(nodes)
+      else {
+        const why = `${nodes.join(' and ')} hold different pictures named ${name}; ${ONE_NODE}`
+        if (most.length === next.length) omit(name, new Error(why))
+        else if (await save(most)) omit(name, new Error(why), true)
       }
     }
     after = page.complete
@@ -202,39 +207,42 @@ async function fill(
 }
 
 /**
- * Whether the participants hold different bytes under one name. They also do for a moment while a transaction replaces
- * the picture, so a difference counts only if it outlasts the transactions in doubt, unchanged.
+ * If the participants hold different bytes under one name: those that hold each, the largest group first. Otherwise none.
+ * They also differ for a moment while a transaction replaces the picture, so a difference counts only if it outlasts the
+ * transactions in doubt, unchanged.
  */
-async function areDifferent(
+async function holdersByBytes(
   participants: HttpDependencies['participants'],
   filename: string,
   nodes: readonly string[],
   copies: readonly PictureMetadata__Output[],
-): Promise<boolean> {
-  const listed = copies.map(
-    ({ sha256, uploadTime, size }) => `${sha256.toString('hex')} ${uploadTime} ${size}`,
-  )
-  if (new Set(listed).size < 2) return false
+): Promise<readonly (readonly string[])[]> {
+  if (new Set(copies.map(({ sha256 }) => sha256.toString('hex'))).size < 2) return []
   const search = (client: PictureClient) =>
     client.unary('Search', { filename }, { deadlineMs: CALL_MS })
   const seen = new Set<string>()
+  let holders = new Map<string, string[]>()
   for (let look = 0; look < LOOKS; look += 1) {
-    const { answers } = await participants.askAll(search, nodes)
-    const hashes = answers.flatMap(([, { found, sha256 }]) => (found ? sha256.toString('hex') : []))
-    if (new Set(hashes).size < 2 || seen.add(hashes.join()).size > 1) return false
+    holders = new Map()
+    for (const [node, { found, sha256 }] of (await participants.askAll(search, nodes)).answers) {
+      const hash = sha256.toString('hex')
+      if (found) holders.set(hash, [...(holders.get(hash) ?? []), node])
+    }
+    if (holders.size < 2 || seen.add([...holders].join()).size > 1) return []
     await participants.askAll(statusWhenSettled, nodes)
   }
-  return true
+  return [...holders.values()].sort((a, b) => b.length - a.length)
 }
 
+/** Resolves with whether the picture is in the file. */
 async function add(
   tar: Pack,
   name: string,
   copies: readonly PictureMetadata__Output[],
   chunks: AsyncIterable<PictureChunk>,
-  omit: (name: string, error: unknown) => void,
+  omit: OnOmission,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<boolean> {
   let entry: ReturnType<Pack['entry']> | null = null
   try {
     for await (const { picture, data } of chunks) {
@@ -250,10 +258,11 @@ async function add(
     }
   } catch (error) {
     const { code } = toCodedError(error)
-    if (entry === null && code === 'PICTURE_NOT_FOUND') return // it was deleted meanwhile
-    if (entry === null && code === 'DAMAGED_PICTURE') return omit(name, error)
-    throw error
+    if (entry !== null) throw error
+    if (code === 'DAMAGED_PICTURE') omit(name, error)
+    else if (code !== 'PICTURE_NOT_FOUND') throw error // else it was deleted meanwhile
   }
   entry?.end()
   if (entry !== null) await once(entry, 'close', { signal })
+  return entry !== null
 }

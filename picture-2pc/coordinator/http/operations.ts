@@ -150,6 +150,7 @@ export function listParticipants({ driver, participants }: HttpDependencies) {
           node,
           reachable: true,
           version: status.version,
+          build: status.build,
           pictures: status.pictures,
           lacks_pictures: status.lacksPictures,
           disk_full: status.diskFull,
