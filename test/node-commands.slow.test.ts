@@ -42,14 +42,17 @@ test('through one Raft node’s fault injection API, another node can be made to
   assert.deepEqual(await other.child.exit, { code: null, signal: 'SIGKILL' })
 })
 
-test('a cut takes raft-node3 for 3, and a name that no node has still replaces the earlier cut', async (context) => {
+test('a cut takes raft-node3 for 3, refuses a name that no node has, and takes any number', async (context) => {
   const { leader, one, other, url } = await raft(context)
   const cut = (from: string) => command(url, `${leader.id}/cut?from=${from}`)
   assert.equal(await cut(`raft-node${one.id},raft-node${other.id}`), 200)
   const hasNewLeader = ({ leaderId }: { leaderId: number }) => [one.id, other.id].includes(leaderId)
   await eventually('the others elect', async (see) => hasNewLeader(see(await one.status())))
   assert.equal(hasNewLeader(await leader.status()), false)
-  assert.equal(await cut('nobody'), 200)
+  for (const wrong of ['node2', `${one.id},nobody`, '02', '2;3'])
+    assert.equal(await cut(wrong), 400)
+  assert.equal(hasNewLeader(await leader.status()), false)
+  assert.equal(await cut('77, raft-node78,'), 200)
   await eventually('it follows', async (see) => hasNewLeader(see(await leader.status())))
 })
 
@@ -61,6 +64,9 @@ test('the fault injection API can partition a participant so that uploads abort,
     assert.equal(await command(url, 'grpc-node1/kill', foreign), 403)
   }
   assert.equal(await command(url, 'grpc-node1/cut?from=http-node1'), 200)
+  for (const wrong of ['node2', '2', 'grpc-node3']) {
+    assert.equal(await command(url, `grpc-node1/cut?from=${wrong}`), 400)
+  }
   assert.equal((await cluster.upload('a.png', 'bytes')).status, 409)
   assert.equal(await command(url, 'grpc-node1/cut'), 200)
   await eventually(

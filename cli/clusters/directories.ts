@@ -5,6 +5,8 @@ import { isAbsolute, join, resolve } from 'node:path'
 export interface Directories {
   readonly data: string
   readonly certificates: string
+  /** `--data` has named the folder, so a cluster on other data is not meant. */
+  readonly isNamed?: boolean
 }
 
 /**
@@ -20,7 +22,7 @@ export function directories(
     return { data: join(checkout, 'data'), certificates: join(checkout, 'certificates') }
   }
   const data = given === undefined ? join(userFolder(environment), 'votelab') : resolve(given)
-  return { data, certificates: join(data, 'certificates') }
+  return { data, certificates: join(data, 'certificates'), isNamed: given !== undefined }
 }
 
 /** Where the programs of a user keep their data. */

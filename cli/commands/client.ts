@@ -14,7 +14,7 @@ import { readTlsSetup } from '../tls/tls-setup.ts'
  */
 export async function client(
   words: readonly string[],
-  { data, certificates }: Directories,
+  { data, certificates, isNamed }: Directories,
   {
     name,
     environment,
@@ -35,10 +35,14 @@ export async function client(
   const running = found?.nodes ?? null
   const namesNodes =
     environment['QUEUE_ENDPOINTS'] || words.some((word) => /^--endpoints(=|$)/.test(word))
-  if (found !== null && running === null && !namesNodes) {
-    console.error(
-      `note: this command goes to the raft that is running, which has other data than ${data}. ${whereItRuns(control, found)}`.trim(),
-    )
+  const isOther = found !== null && running === null && !namesNodes
+  const other = `has other data than ${data}. ${whereItRuns(control, found)}`.trim()
+  const refusal =
+    isOther && isNamed && found.folder
+      ? `nothing was sent, because the raft that is running ${other} If you mean that one, give its folder with --data, or its nodes with --endpoints.`
+      : ''
+  if (isOther && refusal === '') {
+    console.error(`note: this command goes to the raft that is running, which ${other}`)
   }
   const members = presentMembers(raft, running)
   const host = running?.[0]?.host ?? '127.0.0.1'
@@ -50,7 +54,7 @@ export async function client(
     firstNode: endpointsOf(members.slice(0, 1), host),
     sixthPeer: peerAddressOf(joiner, host),
   }
-  await main(words, environment, name, running && addresses, options)
+  await main(words, environment, name, running && addresses, options, refusal)
 }
 
 /** Parts the words into `--data` with its value, wherever that stands, and the rest. As the text of a song it is no option. */

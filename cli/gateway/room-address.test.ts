@@ -49,3 +49,9 @@ test('serving LAN guests (--room) on a public or virtual IP address requires set
     assert.match(roomWarning(host, interfaces) ?? '', warning)
   }
 })
+
+test('a name in HOST chooses a private network, and never a public one', () => {
+  const interfaces = { lo, eth0: at('203.0.113.7'), eth1: at('10.0.0.7'), eth2: at('10.1.0.7') }
+  assert.equal(roomAddresses('203.0.113.7', interfaces, false)[0], '10.0.0.7')
+  assert.deepEqual(roomAddresses('10.1.0.7', interfaces, false), ['10.1.0.7'])
+})

@@ -20,11 +20,17 @@ const VIRTUAL_HARDWARE = /^(00:00:00:00:00:00|00:15:5d:)/
 type Interfaces = NodeJS.Dict<readonly Pick<NetworkInterfaceInfo, 'address' | 'internal' | 'mac'>[]>
 
 /**
- * The address of the room, and then those that HOST could choose instead. `host`: the address in HOST. If it names one
- * network, that one is meant. A public address is taken only so. Throws if there is none.
+ * The address of the room, and then those that HOST could choose instead. `host`: the address that HOST leads to. If it
+ * names one network, that one is meant. A public address is taken only if HOST has it written out, because some shells
+ * export the machine's name there. Throws if there is none.
  */
-export function roomAddresses(host: string, interfaces: Interfaces): readonly string[] {
-  if (!/^(127\.|0\.0\.0\.0$|::1?$)/.test(host)) return [host]
+export function roomAddresses(
+  host: string,
+  interfaces: Interfaces,
+  isWrittenOut = true,
+): readonly string[] {
+  const isMeant = isWrittenOut || isPrivate(host) || LINK_LOCAL.test(host)
+  if (isMeant && !/^(127\.|0\.0\.0\.0$|::1?$)/.test(host)) return [host]
   const all = candidates(interfaces).map(({ address }) => address)
   const chosen = all.find(isPrivate)
   if (chosen !== undefined) return [chosen, ...all.filter((address) => address !== chosen)]

@@ -35,6 +35,8 @@ export interface Deployment {
   readonly clusters: readonly DeployedCluster[]
   /** In a container, files go through standard input and output. */
   readonly isContainer: boolean
+  /** As in Directories. */
+  readonly isNamed?: boolean | undefined
   readonly cwd: string
 }
 

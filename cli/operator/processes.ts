@@ -30,7 +30,8 @@ export async function processDeployment(
 ): Promise<Deployment> {
   const kinds = KINDS.filter((kind) => cluster === undefined || CLUSTER_NAMES[kind] === cluster)
   const found = await Promise.all(kinds.map((kind) => processCluster(context, kind)))
-  return { clusters: found, isContainer: false, cwd: context.cwd }
+  const { cwd, directories } = context
+  return { clusters: found, isContainer: false, isNamed: directories.isNamed, cwd }
 }
 
 async function processCluster(

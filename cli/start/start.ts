@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { access, constants, mkdir } from 'node:fs/promises'
+import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { basename, join } from 'node:path'
 import { systemMessageOf } from '../../common/disk/storage-errors.ts'
@@ -152,8 +153,9 @@ async function chooseRoom(environment: NodeJS.ProcessEnv, certificates: string):
       'Guests see no pictures: they get only copies, and the package sharp, which makes them, does not run here.',
     ),
   )
-  const host = await addressOf(environment['HOST'] || '127.0.0.1')
-  const [address = '', ...others] = roomAddresses(host, networkInterfaces())
+  const given = environment['HOST'] || '127.0.0.1'
+  const host = await addressOf(given)
+  const [address = '', ...others] = roomAddresses(host, networkInterfaces(), isIP(given) !== 0)
   if (others.length > 0) {
     console.log(`The room is at ${address}. For another network, set HOST: ${others.join(', ')}.`)
   }

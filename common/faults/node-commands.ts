@@ -20,6 +20,8 @@ export interface NodeCommandsOptions {
   }
   /** Turns the name of a node into the name that `npm start` and the node's certificate have for it. */
   readonly processName?: (node: string) => string
+  /** Names that a cut may have besides those in `addresses`: of nodes that have left, or will join. */
+  readonly possibleNames?: RegExp
 }
 
 /** Starting a node can take this long, because it may have to wait for its port. */
@@ -45,14 +47,14 @@ export class NodeCommands {
   }
 
   /**
-   * `from`: the nodes to partition it from, comma-separated. Rejects with CodedError NO_ROUTE, UNKNOWN_NODE or
-   * NODE_NOT_MOVED.
+   * `from`: the nodes to partition it from, comma-separated. Rejects with CodedError NO_ROUTE, UNKNOWN_NODE,
+   * INVALID_ARGUMENT or NODE_NOT_MOVED.
    */
   async run(node: string, command: string, from: string): Promise<void> {
     const { faults, addresses, log, node: own, processName = (name) => name } = this.#options
     if (command === 'start') return this.#order(node, 'start', START_TIMEOUT_MS)
     if (faults === null) throw new CodedError('NO_ROUTE')
-    const fault = { kind: command, nodes: from === '' ? [] : from.split(',') }
+    const fault = { kind: command, nodes: command === 'cut' ? this.#nodesIn(from) : [] }
     const isSupervisedKill = command === 'kill' && this.about.control
     if (node === own && isSupervisedKill) {
       setTimeout(async () => {
@@ -84,6 +86,17 @@ export class NodeCommands {
     } finally {
       client.close()
     }
+  }
+
+  /** A name that is no node's would cut nothing, and still heal the earlier cut. */
+  #nodesIn(from: string): string[] {
+    const { node, addresses, possibleNames } = this.#options
+    const known = [...new Set([node, ...addresses.map(({ name }) => name)])].sort()
+    const names = from.match(/[^,\s]+/g) ?? []
+    const wrong = names.find((name) => !known.includes(name) && !possibleNames?.test(name))
+    if (wrong === undefined) return names
+    const why = `from has ${JSON.stringify(wrong.slice(0, 64))}, and the nodes are ${known.join(', ')}`
+    throw new CodedError('INVALID_ARGUMENT', why)
   }
 
   #hasKilled(node: string): Promise<boolean> {

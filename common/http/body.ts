@@ -39,7 +39,7 @@ export function readBytes(
 
 const NO_BODY: BodyLimits = { maxBytes: 4096, timeoutMs: 5000 }
 /** What HTTP libraries send when they are given nothing to send. */
-const EMPTY = /^\s*(\{\s*\}|null|"")?\s*$/
+const EMPTY = /^\s*(\{\s*\}|\[\s*\]|null|"")?\s*$/
 
 /**
  * For a route that takes no body. If one were ignored, the request could change more than was asked for. Rejects with

@@ -16,7 +16,8 @@ export function readConfig<S extends z.ZodRawShape>(
     ]),
   )
   // Without certificates, whoever reaches a node can use it.
-  const HOST = given['HOST'] ?? (given['TLS_CERT'] === undefined ? '127.0.0.1' : '0.0.0.0')
+  const isProtected = given['TLS_CERT'] !== undefined || /^true$/i.test(given['LOCAL_PORTS'] ?? '')
+  const HOST = given['HOST'] ?? (isProtected ? '0.0.0.0' : '127.0.0.1')
   const result = z.object(schema).safeParse({ ...given, HOST })
   if (result.success) return result.data
   throw new ConfigError(

@@ -37,7 +37,7 @@ Standard output is for scripts; calls, progress and reasons go to standard error
 
 /**
  * Runs a command line. `name` is how people call the program, and `ofCaller` are options that the caller has taken out of
- * the words; both are for the help. Resolves with the exit code.
+ * the words; both are for the help. A `refusal` is printed in place of any call of a node. Resolves with the exit code.
  */
 export async function run(
   words: readonly string[],
@@ -46,9 +46,14 @@ export async function run(
   name = 'music-queue',
   local: LocalAddresses | null = null,
   ofCaller: readonly Option[] = [],
+  refusal = '',
 ): Promise<number> {
   let exit: number = EXIT.done
   const perform: Perform = async (command, work, silent) => {
+    if (refusal !== '' && !command.opts()['dryRun']) {
+      exit = EXIT.refused
+      return terminal.err(`music-queue: ${refusal}\n`)
+    }
     const options = command.optsWithGlobals<GlobalOptions>()
     const settings = { json: options.json, identity: identityOf(options) }
     const client = clientOptions(options, environment, terminal, silent)

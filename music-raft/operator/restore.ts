@@ -14,7 +14,7 @@ import { namesOf } from './description.ts'
 import { type DiskOptions, type NewCluster, type Origin, writeNewCluster } from './new-cluster.ts'
 import { restoreRefusal } from './plan.ts'
 import { readDataSummary } from './read-disk.ts'
-import { survey } from './survey.ts'
+import { survey, withJoiner } from './survey.ts'
 
 /** A restored cluster begins with a snapshot at this position. */
 const RESTORED = { term: 1, last: { term: 1, index: 1 } } as const
@@ -39,7 +39,15 @@ export async function checkRestore(inventory: Inventory): Promise<void> {
     ])
   }
   const marked = namesOf(interrupted)
-  const { nodes } = await survey(inventory)
+  const { nodes } = await survey(withJoiner(inventory))
+  const running = namesOf(nodes.filter(({ hasProcess }) => hasProcess))
+  // After a second restore of one backup it is of the same cluster, and could be elected.
+  if (running.length === 1 && running[0] === inventory.joiner?.name) {
+    const text = 'Delete it and its data: see "A leftover node 6" in docs/DISKS.md.'
+    throw new Refusal(`${running[0]} still runs, and could bring its songs back.`, [
+      { do: 'manual', text },
+    ])
+  }
   const refusal = restoreRefusal(nodes.filter((it) => it.hasProcess || !marked.includes(it.name)))
   if (refusal !== null) throw new Refusal(refusal.why, refusal.next)
 }

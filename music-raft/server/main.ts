@@ -21,4 +21,4 @@ const supervisor: Observer = {
     process.send?.({ ledTerm }, undefined, undefined, () => undefined),
 }
 const start = (fatal: FatalHandler) => openRaftNode(config, log, fatal, { observers: [supervisor] })
-await runUntilStopped({ process, log, config, flush, start })
+await runUntilStopped({ process, log, config, peers: config.members, flush, start })

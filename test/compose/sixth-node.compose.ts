@@ -212,8 +212,14 @@ test('after down --volumes has spared node 6, doctor’s note leads to an empty 
 test('after a second restore of one backup, doctor’s note leads to its songs on six nodes', async () => {
   const backup = join(folder, 'twice.gz')
   await compose.shell(`docker exec raft-node1 votelab backup > '${backup}'`)
+  await docker('stop', ...FIVE)
+  const refused = await printed(
+    `docker compose run --rm -T raft-node1 votelab restore < '${backup}'`,
+  )
+  assert.match(refused, /Nothing was restored\. raft-node6 still runs.*A leftover node 6/s)
+  await compose.run(['up', '-d', ...FIVE])
   for (const song of ['later-song', 'latest-song']) {
-    await client(`add --id ${song}`)
+    await client(`--timeout 60 add --id ${song}`)
     await replaceFive(backup)
     await followNote()
     await assertAllSixHave(/new-song/)

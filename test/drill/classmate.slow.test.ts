@@ -1,5 +1,6 @@
 // Two people on one machine have the same ports.
 import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
 import { copyFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -17,7 +18,7 @@ async function followRefusal(at: Installation, ...names: readonly string[]): Pro
   return text
 }
 
-test('if a classmate has the ports, the client says so, and start prints a ports.json with which existing data run', async () => {
+test('if a classmate has the ports, the client and backup refuse, and start prints a ports.json with which existing data run', async () => {
   await using mine = await Installation.create()
   await using theirs = await Installation.create()
   await copyFile(join(mine.data, 'ports.json'), join(theirs.data, 'ports.json'))
@@ -31,13 +32,16 @@ test('if a classmate has the ports, the client says so, and start prints a ports
   await theirs.start('raft')
   await write(theirs, 'raft', 'theirs')
   const where = `It was started on ${theirs.data}.`
-  const { text, stdout } = await mine.run(['client', 'queue'])
-  assert.ok(
-    text.includes(
-      `goes to the raft that is running, which has other data than ${mine.data}. ${where}`,
-    ) && !stdout.includes(where),
-    text,
-  )
+  for (const words of ['client queue', 'client remove --id theirs', 'backup b.tar']) {
+    const { code, text } = await mine.run(words.split(' '))
+    assert.deepEqual([code, text.includes(where)], [1, true], text)
+  }
+  assert.deepEqual(await missing(theirs, 'raft', ['theirs']), [])
+  assert(!existsSync(join(mine.folder, 'b.tar')))
+  await writeFile(join(mine.folder, 'list.txt'), 'Me - Listed\n')
+  for (const words of ['--help', 'add --help', 'completion bash', 'load list.txt --dry-run']) {
+    await mine.succeed('client', ...words.split(' '))
+  }
   const endpoint = `127.0.0.1:${readPortMap(theirs.data)(50051)}`
   assert.doesNotMatch(await mine.succeed('client', '--endpoints', endpoint, 'queue'), /other data/)
   assert.doesNotMatch(await theirs.succeed('client', 'queue'), /other data/)
@@ -60,6 +64,12 @@ test('the suggested ports.json keeps the ports of a cluster that runs with the s
   await using theirs = await Installation.create()
   await copyFile(join(mine.data, 'ports.json'), join(theirs.data, 'ports.json'))
   await Promise.all([mine.start('2pc'), theirs.start('raft')])
+  const refused = await mine.run(['backup', 'b.gz'])
+  assert.match(refused.text, /No backup was made.*to save only the pictures.*--cluster 2pc/s)
+  await eventually(
+    'it saves',
+    async (see) => see(await mine.run(['backup', 'b.gz', '--cluster', '2pc'])).code === 0,
+  )
   await followRefusal(mine, 'raft')
   assert.match(await mine.succeed('nodes'), /raft does not run.*http-node1 +running/s)
   await write(mine, '2pc', 'picture')

@@ -111,13 +111,18 @@ export class Installation implements AsyncDisposable {
     [word = '', ...more]: readonly string[],
     line: string,
     env: NodeJS.ProcessEnv = {},
+    redirection = '',
   ): Promise<string> {
     const command = [process.execPath, MAIN, word, '--data', this.data, ...more].map(
       (each) => `'${each}'`,
     )
-    const child = spawn('script', ['--quiet', '--command', command.join(' '), '/dev/null'], {
-      env: { PATH, NODE_COMPILE_CACHE, ...env },
-    })
+    const child = spawn(
+      'script',
+      ['--quiet', '--command', `${command.join(' ')} ${redirection}`, '/dev/null'],
+      {
+        env: { PATH, NODE_COMPILE_CACHE, ...env },
+      },
+    )
     let text = ''
     watchProcess(child).stdout.on('data', (chunk: Buffer) => {
       text += chunk

@@ -44,6 +44,29 @@ test('backup refuses two pictures of one name, and repair --from names what it g
   await at.succeed(...repair, '--i-understand')
 })
 
+test('backup --skip-damaged saves the copy that most nodes have, whichever node differs', async () => {
+  await using at = await Installation.create()
+  await at.start('2pc')
+  await write(at, '2pc', 'common')
+  const nodes = ['grpc-node1', 'grpc-node2', 'grpc-node3']
+  for (const odd of nodes) {
+    for (const node of nodes) await uploadTo(at, node, `by-${odd}`, node === odd ? 'odd' : 'usual')
+  }
+  const refused = await at.run(['backup', 'all.gz'])
+  assert.match(refused.text, /No backup was made.*"by-grpc-node1".*--skip-damaged/s)
+  assert.match(
+    await at.succeed('backup', 'all.gz', '--skip-damaged'),
+    /4 pictures.*minority's copy of "by-grpc-node1", "by-grpc-node2", "by-grpc-node3"/s,
+  )
+  await at.stop()
+  await at.succeed('reset')
+  await at.succeed('restore', 'all.gz')
+  await at.start('2pc')
+  for (const odd of nodes) {
+    assert.equal(await (await at.fetch('http-node1', `/download/by-${odd}`)).text(), 'usual')
+  }
+})
+
 test('joined backups are refused, and so is a restored disk that has lost its checkpoint', async () => {
   await using at = await Installation.create()
   await at.start()

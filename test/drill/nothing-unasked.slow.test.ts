@@ -9,6 +9,7 @@ import {
   readdirSync,
   readFileSync,
   renameSync,
+  rmSync,
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
@@ -17,6 +18,7 @@ import { pathToFileURL } from 'node:url'
 import { clusters } from '../../cli/clusters/clusters.ts'
 import { hostOf } from '../../cli/clusters/preflight.ts'
 import { commonSchema, readConfig } from '../../common/process/config.ts'
+import { isBeyondLoopback } from '../../common/process/exposure.ts'
 import { NEEDS_SHARP } from '../../picture-2pc/test/photos.ts'
 import { mountDisk, whyNoDisks } from '../disk-mount.ts'
 import { needsLinux } from '../needs.ts'
@@ -48,6 +50,36 @@ test('without certificates, only LOCAL_PORTS lets a node listen beyond loopback'
   assert.equal(hostOf({ HOST: '0.0.0.0' }, folder), '0.0.0.0')
 })
 
+test('without HOST, a node refuses peers that could not reach it, unless LOCAL_PORTS opens it', async () => {
+  assert.equal(readConfig({ LOCAL_PORTS: 'true' }, commonSchema).HOST, '0.0.0.0')
+  for (const [address, expected] of Object.entries({
+    '192.0.2.7:1': true,
+    '[2001:db8::7]:1': true,
+    '127.0.0.2:1': false,
+    '[::1]:1': false,
+    '0.0.0.0:1': false,
+    'tunnel:1': false,
+  })) {
+    assert.equal(isBeyondLoopback(address), expected, address)
+  }
+  await using at = await Installation.create()
+  const members = Object.values(clusters(at.data)).flatMap(({ members }) => members.slice(0, 2))
+  // A node that passes this check ends at its data directory, before it calls anybody.
+  const DATA_DIR = join(at.data, 'ports.json')
+  for (const { main, env } of members) {
+    const remote = JSON.parse(JSON.stringify(env).replaceAll('=127.0.0.1:', '=192.0.2.7:'))
+    for (const more of [{}, { LOCAL_PORTS: 'true' }, { HOST: '127.0.0.1' }]) {
+      const { status, stderr } = spawnSync(process.execPath, [join(MAIN, '../..', main)], {
+        env: { ...remote, HOST: '', DATA_DIR, ...more },
+        encoding: 'utf8',
+        timeout: 30_000,
+      })
+      const isRefused = status === 2 && /^HOST is not set.*192\.0\.2\.7.*LOCAL_PORTS/.test(stderr)
+      assert.equal(isRefused, Object.keys(more).length === 0, `${main}: ${stderr}`)
+    }
+  }
+})
+
 test('start and certificates refuse an incomplete folder, and change nothing in it', async () => {
   await using at = await Installation.create()
   await at.succeed('certificates')
@@ -64,13 +96,19 @@ test('start and certificates refuse an incomplete folder, and change nothing in 
     for (const command of commands) {
       const { code, text } = await at.run([command])
       assert.deepEqual([code, text.includes(`it lacks ${file}`)], [1, true], text)
+      assert.equal(text.includes('delete the folder'), file.startsWith('ca'), text)
     }
     assert.deepEqual(content(), before)
     renameSync(join(at.folder, file), join(folder, file))
   }
   await at.succeed('certificates')
   writeFileSync(join(folder, 'token.env'), 'API_TOKEN=\n')
-  assert.match((await at.run(['start'])).text, /it lacks the API_TOKEN/)
+  assert.match((await at.run(['start'])).text, /it lacks the API_TOKEN.*delete that file and renew/)
+  const authority = readFileSync(join(folder, 'ca.pem'), 'utf8')
+  for (const file of ['token.env', 'grpc-node2.pem']) rmSync(join(folder, file))
+  await at.succeed('certificates')
+  await at.start('2pc')
+  assert.equal(readFileSync(join(folder, 'ca.pem'), 'utf8'), authority)
 })
 
 test('at a terminal, reset names the nodes and asks, unless it has --yes', {
@@ -78,10 +116,10 @@ test('at a terminal, reset names the nodes and asks, unless it has --yes', {
 }, async () => {
   await using at = await Installation.create()
   const folder = join(at.data, 'raft-node1')
-  const isDeletedBy = async (words: readonly string[], line: string) => {
+  const isDeletedBy = async (words: readonly string[], line: string, redirection = '') => {
     mkdirSync(folder, { recursive: true })
     writeFileSync(join(folder, 'identity.json'), '{}')
-    const text = await at.answer(['reset', ...words], line, { npm_config_yes: 'true' })
+    const text = await at.answer(['reset', ...words], line, { npm_config_yes: 'true' }, redirection)
     assert.equal(/raft-node1 in .*\[y\/N\]/.test(text), words.length === 0, text)
     return !existsSync(folder)
   }
@@ -89,6 +127,10 @@ test('at a terminal, reset names the nodes and asks, unless it has --yes', {
     [await isDeletedBy([], ''), await isDeletedBy([], 'y'), await isDeletedBy(['--yes'], '')],
     [false, true, true],
   )
+  for (const redirection of ['2>/dev/null', '>/dev/null 2>&1']) {
+    for (const line of ['n', 'y'])
+      assert.equal(await isDeletedBy([], line, redirection), line === 'y')
+  }
 })
 
 describe('with running clusters, in a shell that exports HOST', () => {
@@ -182,6 +224,23 @@ describe('with running clusters, in a shell that exports HOST', () => {
     const cut = async (body: string) =>
       (await at.fetch('raft-node1', '/nodes/1/cut', { method: 'POST', body })).status
     assert.deepEqual([await cut('from=2'), await cut('{}')], [400, 200])
+  })
+
+  test('a call with a field in the address is refused, and [] is an empty message', async () => {
+    const call = async (path: string, body: string) => {
+      const init = { method: 'POST', body, headers: { 'content-type': 'application/json' } }
+      return (await at.fetch('raft-node1', `/api/${path}`, init)).status
+    }
+    for (const path of [
+      'queue/PlayNext?id=e',
+      'queue/GetQueue?limit=1',
+      'admin/TransferLeadership?to=2',
+    ]) {
+      assert.equal(await call(path, '{}'), 400, path)
+    }
+    assert.deepEqual(await missing(at, 'raft', ['d', 'e']), [])
+    assert.equal(await call('queue/GetQueue?_=1700000000', '[]'), 200)
+    assert.equal(await call('queue/GetQueue', '[1]'), 400)
   })
 
   test('a command fails if a full disk cuts its output off', { skip: withoutDisks }, async () => {

@@ -59,6 +59,7 @@ describe('operator commands and the data folder that they act on', { skip: needs
     const copy = join(at.folder, 'copy')
     await copyDisk(at.data, copy)
     assert.deepEqual(await findingsIn(copy), ['other-data', 'other-data'])
+    await at.succeed('backup', 'both.tar')
     for (const [cluster, half] of [
       ['raft', music],
       ['2pc', pictures],
@@ -71,7 +72,7 @@ describe('operator commands and the data folder that they act on', { skip: needs
       'nodes',
       'nodes kill 1',
       'repair 1 --yes',
-      'backup both.tar',
+      'backup other.tar',
       'reset --cluster raft',
       'reset',
       'restore both.tar',

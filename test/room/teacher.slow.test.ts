@@ -102,3 +102,18 @@ test('with TLS configured, the web gateway requires the API token, and the mode 
   assert.equal((await teacher.ask('/nodes/1/kill', { ...POST, headers })).status, 200)
   await agent.destroy()
 })
+
+test('a name in HOST that leads to a public address opens no room, and that address does', {
+  skip,
+}, async (context) => {
+  using machine = await Machine.start()
+  using phone = await Machine.start()
+  machine.plugInto(phone)
+  machine.ip('address add 203.0.113.7/24 dev wifi')
+  const words = [MAIN, 'start', '2pc', '--room', '--data', temporaryFolder('data-')]
+  // The resolver turns this word into that address, as it would a name, and needs no name server for it.
+  const refused = run(context, machine, words, { HOST: '0xcb007107' })
+  await refused.says('Or set HOST=203.0.113.7')
+  assert.equal((await refused.child.exit).code, 1)
+  await run(context, machine, words, { HOST: '203.0.113.7' }).says('is a public address')
+})

@@ -89,7 +89,10 @@ export class JsonApi {
       if (this.#stopping) throw new CodedError('STOPPING')
       if (this.#inFlight >= MAX_CALLS) throw new CodedError('TOO_MANY_CALLS')
       this.#track(response)
-      const json = await readJson(request, BODY)
+      this.#refuseFieldsInAddress(request)
+      const sent = await readJson(request, BODY)
+      // PHP writes an empty object as an empty list.
+      const json = Array.isArray(sent) && sent.length === 0 ? {} : sent
       const message = withBoundedPage(method, method.request.read(json))
       // In protobuf, a missing field cannot be told from false.
       if (method.name === 'VoteTrack' && typeof (json as { up?: unknown }).up !== 'boolean') {
@@ -110,6 +113,17 @@ export class JsonApi {
       const passOn = coded instanceof NoMember ? passedOn(request) : {}
       const headers = { ...this.#headers(trailer), ...passOn }
       return failure(coded, { ...method, isIdempotent, headers })
+    }
+  }
+
+  /** Of any method: `PlayNext?id=c` would play another song. Other parameters, as against caches, are ignored. */
+  #refuseFieldsInAddress({ url = '' }: IncomingMessage): void {
+    if (!url.includes('?')) return
+    const methods = [...this.#services.values()].flatMap((service) => [...service.values()])
+    for (const name of new URLSearchParams(url.slice(url.indexOf('?'))).keys()) {
+      if (!methods.some(({ request }) => request.has(name))) continue
+      const why = `${name} is in the address, but a call takes its fields only in the body`
+      throw new CodedError('INVALID_ARGUMENT', why)
     }
   }
 

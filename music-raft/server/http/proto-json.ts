@@ -93,6 +93,10 @@ export class ProtoJson {
     )
   }
 
+  has(name: string): boolean {
+    return this.#byName.has(name)
+  }
+
   /** Throws CodedError INVALID_ARGUMENT. */
   read(json: unknown): Message {
     if (typeof json !== 'object' || json === null || Array.isArray(json)) {
