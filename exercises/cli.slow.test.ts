@@ -185,7 +185,7 @@ test('each of several files gets its own line, whatever the others do', () => {
       'eats.js error 0 null',
       'spoils.js failed 0 Progress',
       'half.js failed 4 Election Safety',
-      'right.js passed 5 null',
+      'right.js passed 6 null',
       'missing.js error 0 null',
     ],
   )
