@@ -66,7 +66,10 @@ test('a restore of 10,000 pictures and 100,000 songs uses less memory than the s
     KINDS.map((kind) => ({ kind, bytes: createReadStream(join(at.folder, kind)) })),
   )
   await both.close()
-  const { child, done } = at.spawn(['restore', 'both'])
+  // Dead buffers stay until the young generation is full, and Node 24 lets that grow to several times the size of Node 20's.
+  // So its size is fixed here. Otherwise the peak says when V8 collected, and not what the restore holds.
+  const env = { NODE_OPTIONS: '--max-semi-space-size=8' }
+  const { child, done } = at.spawn(['restore', 'both'], env)
   let peak = 0
   const watch = setInterval(() => {
     const status = readFileSync(`/proc/${child.pid}/status`, 'latin1')
