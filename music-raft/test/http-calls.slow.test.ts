@@ -87,7 +87,8 @@ describe('the queue over HTTP', { timeout: 300_000 }, () => {
     assert.equal(headers.get('x-served-by'), String(follower.id))
     assert.equal(headers.get('x-leader'), String(leader.id))
     for (const node of cluster.nodes) {
-      const { json: list } = await post(node, 'queue/GetQueue', {})
+      const { json: list, headers: ofRead } = await post(node, 'queue/GetQueue', {})
+      assert.equal(headers.get('x-cluster-id'), ofRead.get('x-cluster-id') || assert.fail())
       const queue = [{ ...track, votes: 0, duration: 0 }]
       assert.deepEqual(list, { queue, total: '1', more: false, orders: ['1'] })
     }
