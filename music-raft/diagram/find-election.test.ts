@@ -115,9 +115,13 @@ test('pre-votes that lead to nothing are one counted note, however many there ar
     for (let round = 1; round <= rounds; round += 1) preVote(2, round * 2000, isKept)
     return draw('2').slice(1)
   }
-  assert.deepEqual(notes(9, true), ['Node 2: election timeout, too few pre-votes (9 times)'])
+  assert.deepEqual(notes(9, true), [
+    'Node 2: election timeout, too few pre-votes: no election began (9 times)',
+  ])
   assert.ok(
-    notes(5000, true).includes('Node 2: election timeout, too few pre-votes (at least 66 times)'),
+    notes(5000, true).includes(
+      'Node 2: election timeout, too few pre-votes: no election began (at least 66 times)',
+    ),
   )
   assert.ok(notes(5000, true).length <= 2)
   assert.deepEqual(notes(9, false), ['Node 3: grants Node 2 a pre-vote (9 times)'])

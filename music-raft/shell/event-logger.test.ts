@@ -142,3 +142,18 @@ test('the details of a line follow its text, but in JSON they are fields and lea
   )
   assert.equal(timeout.msg, 'Node 5 Election Timeout. Becoming CANDIDATE.')
 })
+
+test('a failed pre-vote is logged as no election, and a lost election as one', () => {
+  const printed = written('pretty', (log) => {
+    const logger = new EventLogger(log, 5)
+    const change = { kind: 'roleChanged', term: 2, leaderId: null } as const
+    for (const roles of [['preCandidate'], ['preCandidate', 'candidate']] as const) {
+      for (const role of roles) logger.event({ ...change, role, reason: 'electionTimeout' })
+      logger.event({ ...change, role: 'follower', reason: 'lost' })
+    }
+  })
+  assert.deepEqual(
+    printed.flatMap((line) => line.split('FOLLOWER term=2 · ').slice(1)),
+    ['its pre-vote failed, so it began no election', 'the election was lost'],
+  )
+})

@@ -3,7 +3,14 @@ import type { Logger } from '../../common/process/logger.ts'
 import { RateLimiter } from '../../common/rate-limiter.ts'
 import type { Entry, Message, NodeId } from '../raft/messages.ts'
 import type { RaftEvent, TransferOutcome } from '../raft/ready.ts'
-import { describeRejection, listNodes, voteName, WHY_FOLLOWER, WHY_VOTE } from './message-words.ts'
+import {
+  describeRejection,
+  listNodes,
+  PRE_VOTE_FAILED,
+  voteName,
+  WHY_FOLLOWER,
+  WHY_VOTE,
+} from './message-words.ts'
 import type { Observer } from './observer.ts'
 
 /** How a transfer of leadership ended. */
@@ -35,6 +42,7 @@ export class EventLogger implements Observer {
   readonly #lostDisk = new Map<NodeId, boolean>()
   /** Whether the last TimeoutNow came from `campaign` in endpoint.ts, and not from a leader. */
   #isOwnTimeoutNow = false
+  #isPreCandidate = false
 
   /**
    * `hadEntries`: whether a node that begins with an empty disk is known to have had entries before. If not, it may just
@@ -164,11 +172,13 @@ export class EventLogger implements Observer {
   #logRole(event: Extract<RaftEvent, { kind: 'roleChanged' }>): void {
     const { role, term, leaderId, reason } = event
     const node = `Node ${this.#id}`
+    const why = reason === 'lost' && this.#isPreCandidate ? PRE_VOTE_FAILED : WHY_FOLLOWER[reason]
+    this.#isPreCandidate = role === 'preCandidate'
     if (role === 'follower') {
       const whom = leaderId === null ? '' : `, follows Node ${leaderId}`
       this.#log.info(
         { term, reason },
-        `${node} Transition to FOLLOWER term=${term} · ${WHY_FOLLOWER[reason]}${whom}`,
+        `${node} Transition to FOLLOWER term=${term} · ${why}${whom}`,
       )
     } else if (role === 'preCandidate') {
       this.#log.info({ term }, `${node} asks whether it would win term ${term + 1} · §9.6`)

@@ -135,6 +135,9 @@ export const WHY_FOLLOWER: Readonly<Record<RoleReason, string>> = {
   removed: '§4.2.2 no longer a voter',
 }
 
+/** In place of the words for `lost`, if the node was a pre-candidate. */
+export const PRE_VOTE_FAILED = 'its pre-vote failed, so it began no election'
+
 /** Why a node granted or refused its vote. */
 export const WHY_VOTE: Readonly<Record<VoteReason, string>> = {
   granted: '§3.6.1 its log is up to date',
