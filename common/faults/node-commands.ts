@@ -17,6 +17,7 @@ export interface NodeCommandsOptions {
   readonly config: {
     readonly CONTROL_URL?: string | undefined
     readonly CONTROL_SECRET?: string | undefined
+    readonly CONTROL_START?: string | undefined
   }
   /** Turns the name of a node into the name that `npm start` and the node's certificate have for it. */
   readonly processName?: (node: string) => string
@@ -40,10 +41,11 @@ export class NodeCommands {
     this.#options = options
   }
 
-  /** For `GET /about`: whether faults can be injected, and whether nodes can be started. */
+  /** For `GET /about`: whether faults can be injected, and whether and with which command nodes can be started. */
   get about() {
     const { faults, config } = this.#options
-    return { faults: faults !== null, control: config.CONTROL_URL !== undefined }
+    const start = config.CONTROL_START === undefined ? {} : { start_command: config.CONTROL_START }
+    return { faults: faults !== null, control: config.CONTROL_URL !== undefined, ...start }
   }
 
   /**

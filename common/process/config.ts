@@ -194,6 +194,8 @@ export const commonSchema = {
     .string()
     .regex(/^[0-9a-f]{64}$/, 'allowed is what npm start sets')
     .optional(),
+  /** The command that starts a node of this `npm start`, without the node's name. The pages show it. */
+  CONTROL_START: z.string().optional(),
   /** The name of the recording that this process writes (see recording/recorder.ts). Another name begins a new one, and `off` none. */
   RECORD: z
     .string()
