@@ -13,7 +13,7 @@ export interface EventClientDependencies {
 }
 
 /** A node sends its state every second. After this much silence the page says that its node is silent. */
-const IDLE_TIMEOUT_MS = 3000
+export const IDLE_TIMEOUT_MS = 3000
 /** After this much silence the node hangs, or the connection is broken. A slow machine needs some seconds to answer. */
 const HUNG_MS = 10_000
 /**

@@ -8,6 +8,8 @@ export interface Server {
   readonly isGuest: boolean
   /** The address of the page of the other half. Empty if there is none. */
   readonly otherPage: string
+  /** The command that starts a node of `npm start`, without the node's name. The nodes tell it too. */
+  readonly startCommand: string
   /** Only the teacher is told. */
   readonly room: Room | null
 }
@@ -45,12 +47,13 @@ export async function readAbout(): Promise<unknown> {
 }
 
 function serverOf(body: unknown): Server {
-  const { supervisor, guest, other_page: otherPage, room } = fieldsOf(body)
+  const { supervisor, guest, other_page: otherPage, room, start_command: start } = fieldsOf(body)
   const { address, code, warning } = fieldsOf(room)
   return {
     isSupervisor: supervisor === true,
     isGuest: guest === true,
     otherPage: textOf(otherPage),
+    startCommand: textOf(start) || 'npm run nodes -- start',
     room:
       typeof address === 'string'
         ? { address, code: textOf(code), warning: textOf(warning) }

@@ -36,6 +36,9 @@ export const listed = signal<Listed>({
 /** Only names that contain this text are shown. */
 export const contains = signal('')
 
+/** What the latest answer says of a name. Undefined: nothing. The list may be older, or leave the name out. */
+export const latestAnswer = signal<(name: string) => Found | undefined>(() => undefined)
+
 /** Grows whenever the grid is to show its beginning. */
 export const rewinds = signal(0)
 
@@ -66,6 +69,10 @@ function readPage(after: string, mine: number): Promise<string | null> {
     const page = await list(after, PAGE, contains.value)
     if (mine !== turn) return null
     shelf.take(after, page)
+    latestAnswer.value = (name) => {
+      if (name <= after || name > (page.next ?? name) || !isWanted(name)) return undefined
+      return { ...page, picture: page.pictures.find((each) => each.name === name) ?? null }
+    }
     show('')
     return page.next
   })
@@ -187,6 +194,7 @@ async function catchUp(): Promise<void> {
 export function lookAt(names: readonly string[]): Promise<readonly Found[]> {
   const read = async (name: string) => {
     const found = await search(name)
+    latestAnswer.value = (asked) => (asked === name ? found : undefined)
     all.put(name, found)
     if (shelf !== all && isWanted(name)) shelf.put(name, found)
     show('')

@@ -88,6 +88,8 @@ for (const screen of SCREENS) {
     await raft.assertLooksRight('a vote')
     await arrow('Downvote', false).click()
     await counts(-1)
+    await page.getByTestId('track').last().getByText('T second').waitFor()
+    await raft.noticed()
     await arrow('Upvote', false).click()
     await counts(1)
 

@@ -2,11 +2,13 @@ import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import type { Browser } from 'playwright-core'
 import { needsNamespaces } from '../room/machine.ts'
 import { GUESTS, Room, TEACHER } from '../room/room.ts'
 import { chromiumOrInstall } from './chromium.ts'
+import { PRESS_MS } from './hand.ts'
 import { PicturesPage } from './pictures-page.ts'
 import { plain } from './png.ts'
 import { RaftPage } from './raft-page.ts'
@@ -80,6 +82,17 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     await tab.assertSound()
   })
 
+  test('a file without a preview offers a guest no link, and a picture does', async () => {
+    await room.teacher.upload('notes.png', Buffer.from('no picture'))
+    await room.teacher.upload('shown.png', plain(5))
+    await using pictures = await PicturesPage.open(phones, `${GUESTS}/pictures`)
+    const links = (name: string) => pictures.page.getByRole('link', { name: `Download ${name}` })
+    await pictures.picture('notes.png').getByText('cannot be shown').waitFor()
+    await pictures.page.getByRole('button', { name: 'Open notes.png' }).click()
+    await pictures.page.getByTestId('viewer').getByText('cannot be shown').waitFor()
+    assert.deepEqual([await links('notes.png').count(), await links('shown.png').count()], [0, 1])
+  })
+
   test('when a phone goes offline, the page does not mistake that for a node failure', async () => {
     await using raft = await RaftPage.open(phones, GUESTS, { size: 'phone' })
     room.phones.ip('link set wifi down')
@@ -102,6 +115,29 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     await page.getByRole('button', { name: 'Hand over' }).click()
     await page.getByText('Done: Hand over').waitFor()
     await raft.tab.assertAccessible('the members on a phone')
+  })
+
+  test('when the node that the page asks is cut off, the page goes on with another, and never says that it hears nothing', async () => {
+    await using raft = await RaftPage.open(laptop, TEACHER)
+    const { page } = raft
+    await page.locator('[data-testid=leader][data-kind=leader]').waitFor()
+    const asked = page.locator('.stat', { hasText: 'This page asks' }).getByRole('definition')
+    const id = (await asked.innerText()).replace('Node ', '')
+    // The new stream begins only after the page has been drawn without one.
+    await page.route('**/events*', (route) => sleep(300).then(() => route.continue()))
+    await page.evaluate(`window.said = new Set(), new MutationObserver(() => {
+      for (const [words] of document.body.textContent.matchAll(/No node is heard|no news for [01] s/g)) said.add(words)
+    }).observe(document.body, { subtree: true, childList: true, characterData: true })`)
+    const choose = async (name: string) => {
+      await page.getByRole('button', { name: `Cut off node ${id}` }).click({ delay: PRESS_MS })
+      await page.getByRole('dialog').getByRole('button', { name }).click({ delay: PRESS_MS })
+    }
+    await choose('Cut off')
+    await asked.getByText(RegExp(`^Node [^${id}]$`)).waitFor()
+    const said = await page.evaluate('[...said]')
+    await choose('Join again')
+    await page.getByRole('button', { name: `Cut off node ${id}`, pressed: false }).waitFor()
+    assert.deepEqual(said, [])
   })
 
   test('the teacher’s page shows and clears, without a reload, the warning that the host has lost the IP address that guests connect to', async () => {

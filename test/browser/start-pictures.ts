@@ -1,6 +1,7 @@
 // Runs the pictures cluster as `npm start -- 2pc` does, with its data in the folder DATA. PORTS is JSON that gives the
 // new port for each usual one.
 import { join } from 'node:path'
+import { byNpm, withData } from '../../cli/command-formatter.ts'
 import { supervise } from '../../cli/start/supervise.ts'
 import { picturesOn } from './own-ports.ts'
 
@@ -17,5 +18,6 @@ const code = await supervise({
   data: DATA,
   host: '127.0.0.1',
   process,
+  called: withData(byNpm, DATA),
 })
 process.exit(code)

@@ -1,4 +1,5 @@
 import type { ComponentChildren, ComponentProps } from 'preact'
+import { IDLE_TIMEOUT_MS } from '../event-source.ts'
 import type { Connection } from '../model/connection.ts'
 import { ageText } from '../model/time-format.ts'
 import { nextTheme, theme } from '../theme.ts'
@@ -76,10 +77,13 @@ type ConnectionBadgeProps = Pick<ShellProps, 'connection' | 'trouble' | 'now'>
 export function ConnectionBadge({ connection, trouble, now }: ConnectionBadgeProps) {
   const { kind } = connection
   const title = kind === 'lost' ? connection.reason : undefined
-  const silent = kind === 'live' ? null : connection.before
+  const before = kind === 'live' ? null : connection.before
+  // A change of stream is no news.
+  const isMoving = kind === 'connecting' && before !== null && now - before < IDLE_TIMEOUT_MS
+  const silent = isMoving ? null : before
   return (
     <span data-testid="connection" data-state={kind} title={title}>
-      {kind === 'live' ? (
+      {kind === 'live' || isMoving ? (
         <Badge tone={trouble ? 'warn' : 'good'} icon={trouble ? 'warning' : 'circle'}>
           {trouble || 'Live'}
         </Badge>

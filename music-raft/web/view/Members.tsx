@@ -53,7 +53,7 @@ export function Members() {
             {id === 6 && server.value.isSupervisor && (
               <>
                 {' '}
-                Under npm start, run <code>npm run nodes -- start raft-node6</code>.
+                Under npm start, run <code>{server.value.startCommand} raft-node6</code>.
               </>
             )}
           </Notice>

@@ -1,4 +1,4 @@
-import { useSignal } from '@preact/signals'
+import { signal, useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { type ImageFailure, whyNotShown } from '../api.ts'
@@ -9,6 +9,9 @@ const queue = new LoadQueue(3)
 
 /** A picture that could not be read is tried again after this many milliseconds. */
 const AGAIN_MS = 5000
+
+/** The addresses that have turned out to have no image. */
+export const imageless = signal<ReadonlySet<string>>(new Set())
 
 /** Loads a thumbnail while it is in sight. If it is scrolled past before it has come, the request is cancelled. */
 export function Thumbnail({ url }: { readonly url: string }) {
@@ -61,6 +64,7 @@ export function useImage(url: string) {
     },
     onError: async () => {
       state.value = await whyNotShown(url)
+      if (state.value !== 'notNow') imageless.value = new Set(imageless.value).add(url)
     },
   }
   return {
