@@ -12,7 +12,7 @@ const peers = Object.fromEntries(ports.map((port, at) => [at + 1, `127.0.0.1:${p
 const node = await openRaft({ id, peers, dataDir: `data/${id}`, machine })
 const add = async (task) => console.log('added', await node.write('add', task))
 createInterface(process.stdin).on('line', (task) => add(task).catch(console.error))
-process.once('SIGINT', () => node.close())
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => node.close())
 node.stopped.then(() => process.exit()) // if the node fails, this ends the process with the error
 
 let wake = () => undefined

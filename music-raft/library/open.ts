@@ -52,7 +52,7 @@ async function open<State, C extends Commands<State>, Row>(
     data = await openDataDirectory(dataDir, `node ${id}`, { warn: (text) => log.warn(text) })
     const platform = systemPlatform(data, grpcNetwork({ ...address, certificates }))
     const settings = settingsOf(id, members, join === true)
-    const replica = new Replica(machine, warnings)
+    const replica = new Replica(machine, warnings, process.version)
     const node = await openNode({ machine: replica, platform, settings, log })
     data.guard.onForeignDisk(node.fail)
     data.guard.watch(log)

@@ -103,7 +103,7 @@ export class NodeEndpoint implements Endpoint {
   }
 
   replaceSnapshot(): void {
-    this.#deps.member.loop?.replaceSnapshot()
+    this.#deps.member.loop?.compactor.replaceDamaged()
   }
 
   /**

@@ -81,6 +81,11 @@ export class LocalMember<Outcome = unknown> {
     return isReportedRemoved || !isMember(configuration, this.id)
   }
 
+  get isOnlyVoter(): boolean {
+    const { voters } = this.membership.configuration
+    return voters.length === 1 && voters[0]?.id === this.id
+  }
+
   /** Its data directory was moved, replaced or deleted. It takes no writes, and promises nothing (promise-filter.ts). */
   get isDisplaced(): boolean {
     return this.#directory.isDisplaced

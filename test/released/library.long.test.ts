@@ -39,6 +39,8 @@ const machine = current.defineMachine({
     repeat: (_items, times: number) => 'x'.repeat(times),
     fail: () => assert.fail('mine'),
     asMap: () => new Map([[1, 2]]),
+    draft: (items) => void items.push({ owner: undefined, seats: Number.POSITIVE_INFINITY }),
+    assign: (items) => Object.assign(items.at(-1) ?? {}, { owner: 'me' }),
     fill: (_items, _filler: string) => undefined,
   },
   save: (items) => items,
@@ -137,6 +139,45 @@ test(`votelab/raft is upgraded from ${NEWEST} and downgraded node by node, and e
     assert.equal(await node(1).read((items) => items.length), backedUp)
     await node(1).close()
   }
+})
+
+test(`a node of ${NEWEST} takes the snapshot of a close, and after the upgrade the order of keys does not count`, {
+  skip,
+}, async (context) => {
+  const { released, node, lines, start, open, work, snapshots } = await mixedCluster(
+    context,
+    NEWEST,
+  )
+  const compare = async (): Promise<void> => {
+    const end = node(1).status().appliedIndex + 1100
+    while (node(1).status().appliedIndex < end)
+      await Promise.all(IDS.map((id) => node(id).write('repeat', 1)))
+    for (const id of IDS) await node(id).ready()
+    assert.deepEqual(
+      lines.filter((line) => line.includes('DIVERGED')),
+      [],
+    )
+  }
+  await Promise.all(IDS.map((id) => open(id, released)))
+  await work()
+  await snapshots()
+  for (const id of [1, 2]) await open(id, current)
+  await node(1).write('draft')
+  for (const id of [1, 2]) {
+    await node(id).close({ snapshot: true })
+    await open(id, current)
+  }
+  await start(3, released, 'empty', true)
+  await node(3).ready()
+  assert.deepEqual(await node(3).read((items) => items.at(-1)), { seats: Number.POSITIVE_INFINITY })
+  await compare()
+
+  await open(3, current, 'empty')
+  await node(1).write('draft')
+  await node(1).close({ snapshot: true })
+  await open(1, current)
+  await node(1).write('assign')
+  await compare()
 })
 
 for (const release of SAMPLE) {

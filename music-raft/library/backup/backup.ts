@@ -9,14 +9,14 @@ import type { BackupOrigin } from '../replica/snapshot.ts'
 const COMMIT_WAIT_MS = 1000
 const POLL_MS = 10
 
-type Write = (chunks: AsyncIterable<Uint8Array>, origin: BackupOrigin) => Promise<void>
+export type WriteBackup = (rows: AsyncIterable<Uint8Array>, origin: BackupOrigin) => Promise<void>
 
 /** Writes the state as it is now. The node applies no entry until that is in memory as JSON. */
 export function backUp(
   node: ReplicatedNode,
   replica: Replica,
   clock: Clock,
-  write: Write,
+  write: WriteBackup,
 ): Promise<void> {
   const { loop, membership } = node.member
   const origin = { cluster: membership.clusterId(), index: loop?.lastApplied ?? 0 }
@@ -32,7 +32,7 @@ export async function backUpAlone(
   node: ReplicatedNode,
   replica: Replica,
   clock: Clock,
-  write: Write,
+  write: WriteBackup,
 ): Promise<void> {
   // Otherwise a node with a new disk would replace a good backup with an empty one, or with the first part of the log.
   if (node.member.log.lastIndex === 0) throw new Error('this node holds no data of a cluster yet')

@@ -62,7 +62,7 @@ for (const [what, value, report] of [
   ['a variable outside of the state', () => outside++, /depends on time.* is 1 in place of 0/],
   ['a Set, which JSON empties', () => new Set([1]), /save and load .* is \{\} in place of Set/],
   ['a Date, which JSON makes a string', () => new Date(5), /save and load/],
-  ['NaN', () => Number.NaN, /save and load .* is null in place of NaN/],
+  ['an invalid Date', () => new Date(Number.NaN), /save and load .* in place of Invalid Date/],
   ['a BigInt', () => 1n, /save or load throws: .*BigInt/],
 ] as const) {
   test(`the determinism and snapshot check rejects a state machine that uses ${what}, and restores the globals it stubbed, such as Date`, () => {

@@ -8,6 +8,7 @@ import {
   type InputOf,
   type Machine,
 } from './machine.ts'
+import { withSortedKeys } from './rebuilt-rows.ts'
 import { reloaded, rowsOf } from './rows.ts'
 import { watchTimeAndChance } from './time-and-chance.ts'
 
@@ -110,7 +111,7 @@ class Check {
   }
 
   #rows(state: unknown): string[] {
-    return [...rowsOf(this.#machine, state)].filter((row) => row !== null)
+    return [...rowsOf(this.#machine, state)].filter((row) => row !== null).map(withSortedKeys)
   }
 
   /** Returns the third state after another restart. */
@@ -147,7 +148,7 @@ class Check {
 }
 
 function otherResult(expected: Result, found: Result): string | null {
-  if (found === expected) return null
+  if (withSortedKeys(found) === withSortedKeys(expected)) return null
   return `the result is ${found.slice(0, 100)} in place of ${expected.slice(0, 100)}`
 }
 

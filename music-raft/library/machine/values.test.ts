@@ -48,13 +48,18 @@ function opened() {
   return { replica, told, apply, send, write }
 }
 
+/** JSON, in which NaN and Infinity differ from null. */
+function asText(value: unknown): string {
+  return JSON.stringify(value, (_key, part) => (typeof part === 'number' ? `${part}` : part))
+}
+
 async function restored(chunks: Iterable<Uint8Array>): Promise<Replica> {
   const replica = new Replica(machine)
   await replica.restore(Readable.from([...chunks]))
   return replica
 }
 
-test('library: a value that JSON cannot preserve is refused as an input, fails a snapshot, and gets one warning as a result', async () => {
+test('library: a value that JSON cannot preserve is refused as an input, fails a snapshot unless it is a number, and gets one warning as a result', async () => {
   for (let seed = 1; seed <= 500; seed += 1) {
     const { value, json, dropped, isNulled, hasClass } = sample(new Random(seed, 'value'), 0.2)
     const isLossy = dropped !== null || isNulled
@@ -73,8 +78,11 @@ test('library: a value that JSON cannot preserve is refused as an input, fails a
     const { replica, told, write } = opened()
     for (const _ of [1, 2]) assert.deepEqual(write('make', seed), json, `${seed}`)
     for (const chunks of [replica.snapshot(), replica.backup()]) {
-      if (!isLossy && !hasClass) assert.deepEqual((await restored(chunks)).state, [json, json])
-      else {
+      if (dropped === null && !hasClass) {
+        const { state } = await restored(chunks)
+        if (!isNulled) assert.deepEqual(state, [json, json])
+        assert.equal(asText(state), asText([value, value]), `${seed}`)
+      } else {
         const where = isNulled || hasClass ? '' : `${dropped} is a`
         const names = (error: Error) =>
           error.name === 'StateNotSaved' && error.message.includes(`row 1: row${where}`)

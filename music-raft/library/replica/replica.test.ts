@@ -154,3 +154,17 @@ test('Replica: after a code downgrade, restoring a snapshot logs an error if its
   assert.deepEqual(told, Array(3).fill('error The command "note"'))
   assert.equal(older.stateHash(), replica.stateHash())
 })
+
+test('Replica: a machine that lacks a used command refuses a snapshot only if it passes over rows, and only then is it asked to save', async (context) => {
+  const replica = registered({ ...machine, save: (state) => [...(state as Notes), ['more', []]] })
+  apply(replica, notes(2, 'x'))
+  const restored = async (changes: Partial<AnyMachine>): Promise<number> => {
+    const save = context.mock.fn(machine.save)
+    await new Replica({ ...machine, ...changes, save }).restore(Readable.from(replica.snapshot()))
+    return save.mock.callCount()
+  }
+  const commands = { other: () => 1 }
+  const passesOver = (rows: unknown[]) => machine.load(rows.splice(0).slice(1))
+  assert.deepEqual([await restored({ commands }), await restored({ load: passesOver })], [1, 0])
+  await assert.rejects(restored({ commands, load: passesOver }), /"note".* only 1 of the 2 rows/)
+})

@@ -33,6 +33,7 @@ function compactor(rules: Partial<CompactionPolicy>, lastSize = 0) {
           return current
         },
       },
+      release: async () => undefined,
       takeSnapshot: async (point) => {
         if (isFull) throw new DiskFull('full')
         current = { ...point, size: lastSize, checksum: 0 }

@@ -54,7 +54,7 @@ test('examples/jobs finishes each job once, although its workers are paused and 
   assert.equal(new Set(all('finished').map(({ job }) => job)).size, 8)
   assert.equal(new Set(all('claimed').map(({ fence }) => fence)).size, all('claimed').length)
   for (const worker of workers) {
-    worker.kill('SIGINT')
+    worker.kill('SIGTERM')
     assert.deepEqual(await once(worker, 'exit'), [0, null])
   }
 })

@@ -82,6 +82,10 @@ export class SimulatedDisk implements FileSystem {
     return this.#change('write', () => this.#disk.write(fd, bytes, position), isInstant)
   }
 
+  readonly writeNow = (fd: number, text: string, position: number): void => {
+    if (!this.#life.isOver) this.#disk.write(fd, Buffer.from(text), position).catch(() => undefined)
+  }
+
   sync(fd: number): Promise<void> {
     return this.#change('sync', () => this.#disk.sync(fd))
   }

@@ -62,6 +62,19 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     return true
   },
 
+  /** The steps for an edited command, one node at a time or all together. */
+  async closeWithSnapshot(site) {
+    const isRolling = site.random.chance(0.7)
+    site.isBusy &&= isRolling
+    await site.pass(1000)
+    for (const group of isRolling ? site.members.map((each) => [each]) : [site.members]) {
+      for (const member of group) await site.closeWithSnapshot(member)
+      for (const member of group) site.start(member)
+      await site.until('they are ready', () => group.every(({ isReady }) => isReady))
+    }
+    return true
+  },
+
   /** `Program.stops` takes a refusal, and `Site.settle` demands the report. */
   async rollBack(site) {
     const older = site.random.pick([1, 2, 2] as const)

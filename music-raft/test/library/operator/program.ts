@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import type { AnyMachine } from '../../../library/machine/machine.ts'
 import { Warnings } from '../../../library/machine/warnings.ts'
 import { Replica } from '../../../library/replica/replica.ts'
 import { RunningNode } from '../../../library/running-node.ts'
@@ -14,6 +15,10 @@ const TOO_OLD = /The log holds the command "fee"|unknown row: fees/
 export class Program extends NodeProcess {
   version: Version = 1
   isBroken = false
+  /** It runs this in place of the bank. */
+  machine: AnyMachine | null = null
+  /** Its next `close` is to take a snapshot. False again if that has succeeded. */
+  owesSnapshot = false
   /** Its supervisor starts it again when it has ended. */
   isWanted = false
   /** `ready()` of this process has resolved. */
@@ -42,10 +47,7 @@ export class Program extends NodeProcess {
 
   newReplica(): Replica {
     const warnings = new Warnings((text, level) => level === 'error' && this.errors.push(text))
-    return new Replica(
-      bankOf(this.version, () => this.isBroken),
-      warnings,
-    )
+    return new Replica(this.machine ?? bankOf(this.version, () => this.isBroken), warnings)
   }
 
   open(node: ReplicatedNode, replica: Replica, platform: Platform): Service {
@@ -57,7 +59,7 @@ export class Program extends NodeProcess {
     const library = new RunningNode(
       node,
       replica,
-      { ...platform, writeBackup },
+      { ...platform, files: { writeBackup, checkBackup: async () => false } },
       async () => undefined,
     )
     this.#library = library
@@ -67,7 +69,11 @@ export class Program extends NodeProcess {
       },
       () => undefined,
     )
-    return { serve: () => assert.fail('it has no clients'), stop: () => library.close() }
+    const stop = async (): Promise<void> => {
+      await library.close({ snapshot: this.owesSnapshot })
+      this.owesSnapshot = false
+    }
+    return { serve: () => assert.fail('it has no clients'), stop }
   }
 
   override start(): void {

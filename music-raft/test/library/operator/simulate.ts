@@ -8,7 +8,7 @@ import { Site } from './site.ts'
 const STEPS = 10
 const TRACE_LINES = 60
 /** After these, the cluster has a snapshot. */
-const COMPACTING = ['snapshot', 'restore', 'loseMajority']
+const COMPACTING = ['snapshot', 'closeWithSnapshot', 'restore', 'loseMajority']
 
 /** One cluster of the library, whose operator follows the manual in an order that the seed chooses. Resolves with counts. */
 export async function operate(seed: number, tracing = false): Promise<ReadonlyMap<string, number>> {

@@ -118,9 +118,15 @@ export class Site {
     await this.until(`n${program.id} ends`, () => !program.isUp)
   }
 
+  async closeWithSnapshot(program: Program): Promise<void> {
+    program.owesSnapshot = true
+    await this.stop(program, 'close')
+    assert(!program.owesSnapshot, `n${program.id} took no snapshot at its close`)
+  }
+
   async snapshot({ id, server }: Program): Promise<void> {
     const before = server?.raft.snapshot
-    server?.loop?.replaceSnapshot()
+    server?.loop?.compactor.replaceDamaged()
     await this.until(`n${id} takes a snapshot`, () => server?.raft.snapshot !== before)
   }
 
