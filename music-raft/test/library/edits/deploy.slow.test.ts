@@ -52,7 +52,7 @@ describe('the deploy of an edit', { concurrency }, () => {
     for (const id of [1, 2]) await cluster.node(id).close({ snapshot: true })
     // A node without a leader has applied all that it can, also right after its start.
     await (await cluster.open(2)).close({ snapshot: true })
-    await cluster.openAll(() => ({ machine: tasksOf({ refuses: 1 }) }))
+    for (const id of cluster.ids) await service.open(id, { refuses: 1 })
     await service.check()
     assert.deepEqual(service.complaints, [])
   })

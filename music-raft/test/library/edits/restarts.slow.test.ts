@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AnyMachine } from '../../../library/machine/machine.ts'
+import type { Program } from '../operator/program.ts'
 import { Site } from '../operator/site.ts'
 import { type Task, tasksOf } from './tasks.ts'
 
@@ -55,3 +56,23 @@ for (let seed = FIRST; seed < FIRST + SEEDS; seed += 1) {
   test(`library: an unchanged machine is never stopped, wherever it is closed or killed (SEED=${seed})`, () =>
     restartAtRandom(seed))
 }
+
+test('library: a close with a snapshot succeeds while the other nodes write without a pause', async () => {
+  for (const seed of [1, 2, 3]) {
+    const site = new Site(seed)
+    await site.found(3)
+    for (const member of site.members) {
+      let isBusy = true
+      const writeAt = async (other: Program): Promise<void> => {
+        while (isBusy) await site.write(other, 'transfer')
+      }
+      const writers = site.members.filter((each) => each !== member).map(writeAt)
+      await site.pass(200)
+      await site.closeWithSnapshot(member)
+      isBusy = false
+      await site.call(Promise.all(writers))
+      site.start(member)
+      await site.settle()
+    }
+  }
+})
