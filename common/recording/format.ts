@@ -93,6 +93,8 @@ export interface Completeness {
 /** Why a recording cannot be read or shown, in a sentence for people. */
 export class RecordingError extends Error {}
 
+const ENDS_EARLY = 'This file ends early, so it is only a part of a recording. Get it again.'
+
 /** Larger recordings are refused. Bytes of text: nine nodes with the default of RECORD_MAX_BYTES stay below it. */
 const MAX_BYTES = 2.5 * 1024 ** 3
 const MAX_LINE_LENGTH = 64 * 1024 ** 2
@@ -171,9 +173,7 @@ class Parser {
   result(): Recording {
     if (this.#header === null) throw new RecordingError('This file is empty.')
     if (!this.#hasEnded && (this.#header.hasEnd || this.#lastLine !== ''))
-      throw new RecordingError(
-        'This file ends early, so it is only a part of a recording. Get it again.',
-      )
+      throw new RecordingError(ENDS_EARLY)
     return { ...this.#header, missing: [...this.#missing], parts: this.#parts }
   }
 }
@@ -181,12 +181,20 @@ class Parser {
 /** The lines of a file, many at a time. */
 async function* linesOf(file: ReadableStream<Uint8Array>): AsyncGenerator<readonly string[]> {
   const decoder = new TextDecoder()
-  const reader = (await unpacked(file)).getReader()
+  let hasEnded = false
+  const reader = (
+    await unpacked(file, () => {
+      hasEnded = true
+    })
+  ).getReader()
   let rest = ''
   let bytes = 0
   for (;;) {
-    const { done, value } = await reader.read().catch(() => {
-      throw new RecordingError('This file is no recording, or it is damaged.')
+    const { done, value } = await reader.read().catch((error) => {
+      // Node.js has a code for a missing end. Browsers fail only when they are told that nothing more comes.
+      const code = error.code ?? error.cause?.code
+      const isCut = typeof code === 'string' ? code === 'Z_BUF_ERROR' : hasEnded
+      throw new RecordingError(isCut ? ENDS_EARLY : 'This file is no recording, or it is damaged.')
     })
     if (done) break
     bytes += value.length
@@ -203,16 +211,32 @@ async function* linesOf(file: ReadableStream<Uint8Array>): AsyncGenerator<readon
 /** Every gzip file begins with this byte, and no JSON text does. */
 export const GZIP_FIRST_BYTE = 0x1f
 
-/** Some browsers unpack what they download, and so do people. */
-async function unpacked(file: ReadableStream<Uint8Array>): Promise<ReadableStream<Uint8Array>> {
+/** Some browsers unpack what they download, and so do people. `onEnd`: all bytes were unpacked without an error. */
+async function unpacked(
+  file: ReadableStream<Uint8Array>,
+  onEnd: () => void,
+): Promise<ReadableStream<Uint8Array>> {
   const [start, whole] = file.tee()
   const reader = start.getReader()
   const { value } = await reader.read()
   // This settles only when the other branch has ended too.
   reader.cancel().catch(() => undefined)
   if (value?.[0] !== GZIP_FIRST_BYTE) return whole
-  // The types of browsers and of Node.js differ here.
-  return whole.pipeThrough<Uint8Array>(new DecompressionStream('gzip') as never)
+  const { readable, writable } = new DecompressionStream('gzip')
+  const writer = writable.getWriter()
+  const feed = new WritableStream({
+    write: (chunk) => writer.write(chunk),
+    close() {
+      onEnd()
+      return writer.close()
+    },
+  })
+  // The reader of the unpacked bytes gets each error.
+  whole
+    .pipeTo(feed)
+    .catch((error) => writer.abort(error))
+    .catch(() => undefined)
+  return readable
 }
 
 function parsed(text: string): unknown {

@@ -68,7 +68,10 @@ test('lab: an invalid or damaged recording file gets a clear error, and HTML ins
     [gzipSync('{"any":"json"}'), 'This file is no recording'],
     [gzipSync('{"recording":2}'), 'newer version'],
     [gzipSync('{"recording":1,"savedAt":1}'), 'No node has recorded anything'],
-    [sample('in-doubt').subarray(0, 3000), 'damaged'],
+    [sample('in-doubt').subarray(0, 3000), 'ends early'],
+    [sample('in-doubt').subarray(0, -1), 'ends early'],
+    [sample('in-doubt').fill(0xff, 3000, 3010), 'damaged'],
+    [Buffer.concat([sample('in-doubt').subarray(0, -8), Buffer.alloc(8)]), 'damaged'],
     [gzipSync(heads), 'This recording is damaged'],
   ] as const) {
     await give(page, file)
