@@ -27,14 +27,35 @@ export function participants(
   })
 }
 
-/** Whether every participant has voted yes and none knows the decision. */
-export function allVotedYes({ recording, now }: Seen<Watched>): boolean {
-  return participants(recording, now).every(({ name, view: { inDoubtSince } }) =>
-    recording.events.some(
-      ({ at, node, event }) =>
-        event.kind === 'prepared' && node === name && inDoubtSince !== null && at >= inDoubtSince,
-    ),
-  )
+/** The transaction on which every participant has voted yes during this step, and for which each still holds its lock. */
+export function preparedByAll(seen: Seen<Watched>): string | undefined {
+  const prepared = eventsOfKind(seen, 'prepared').filter(({ at }) => at >= seen.since)
+  return prepared
+    .map(({ event }) => event.transactionId)
+    .find((id) =>
+      participants(seen.recording, seen.now).every(
+        ({ name, view }) =>
+          view.locks.some(([, holder]) => holder === id) &&
+          prepared.some(({ node, event }) => node === name && event.transactionId === id),
+      ),
+    )
+}
+
+/** Whether every participant has voted yes during this step, and the coordinator has not decided. */
+export function allVotedYes(seen: Seen<Watched>): boolean {
+  const id = preparedByAll(seen)
+  return id !== undefined && verdictOn(seen, id) === undefined
+}
+
+/** Whether one participant has deleted a picture that another keeps, and no lock says that this may still change. */
+export function disksDiffer(seen: Seen<Watched>): boolean {
+  const all = participants(seen.recording, seen.now)
+  return eventsOfKind(seen, 'decided').some(({ node, event }) => {
+    if (event.decision !== 'commit' || !('by' in event)) return false
+    const holders = holdersOf(seen, event.filename)
+    const isKept = all.some(({ name, view }) => holders.includes(name) && view.locks.length === 0)
+    return isKept && !holders.includes(node)
+  })
 }
 
 function isParticipant(view: Watched['view']): view is ParticipantView {

@@ -1,6 +1,7 @@
 import type { CommitLesson } from '../commit/lesson.ts'
-import { deletesOf, eventsOfKind, holdersOf, verdictOn } from '../commit/queries.ts'
+import { deletesOf, eventsOfKind, holdersOf, preparedByAll, verdictOn } from '../commit/queries.ts'
 import { isHalfway } from '../run/lesson.ts'
+import { sentAt } from '../world/flight.ts'
 
 export const allSayYes: CommitLesson = {
   id: 'all-say-yes',
@@ -14,24 +15,35 @@ export const allSayYes: CommitLesson = {
   steps: [
     {
       text: 'Delete the sun everywhere.',
-      done: (seen) => isHalfway(eventsOfKind(seen, 'began'), seen),
+      done: (seen) =>
+        deletesOf(seen, 'sun').some((id) => {
+          const asks = seen.recording.flights.filter(
+            ({ message }) => message.kind === 'VoteRequest' && message.transactionId === id,
+          )
+          const flying = asks
+            .filter(({ end }) => end === null)
+            .map((each) => ({ at: sentAt(each) }))
+          return new Set(asks.map(({ to }) => to)).size === 3 && isHalfway(flying, seen)
+        }),
       stops: true,
       next: () => 'add',
     },
     {
       text: 'Phase 1: the coordinator asks all three (VoteRequest). Click a message to read it. Then press play.',
-      done: (seen) =>
-        deletesOf(seen, 'sun').some((id) => {
-          const prepared = eventsOfKind(seen, 'prepared').filter(
-            ({ event }) => event.transactionId === id,
-          )
-          return prepared.length === 3 && isHalfway(prepared, seen)
-        }),
+      done: (seen) => {
+        const id = preparedByAll({ ...seen, since: 0 })
+        const prepared = eventsOfKind(seen, 'prepared').filter(
+          ({ event }) => event.transactionId === id,
+        )
+        return isHalfway(prepared, seen)
+      },
       stops: true,
     },
     {
       text: 'Each forced “prepare” to its disk before it said yes. Click one to see its record and its lock. Then press play.',
-      done: (seen) => deletesOf(seen, 'sun').some((id) => verdictOn(seen, id) === 'commit'),
+      done: (seen) =>
+        holdersOf(seen, 'sun').length === 3 &&
+        deletesOf(seen, 'sun').some((id) => verdictOn(seen, id) === 'commit'),
       stops: true,
     },
     {

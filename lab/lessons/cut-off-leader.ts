@@ -10,14 +10,20 @@ function takenAlone(seen: Seen<RaftTypes>) {
   )
 }
 
-/** Whether a song was called safe on two disks, and then a node that never had it became the leader. */
+/** The viewer's songs that were called safe on two disks. */
+function onTwoDisks(seen: Seen<RaftTypes>) {
+  return eventsOfKind(seen, 'acknowledged', 0)
+    .map(({ at, event: { song } }) => ({ at, song, holders: holdersOf(seen, song, at) }))
+    .filter(({ holders }) => holders.length === 2)
+}
+
+/** Whether a node that never had such a song became the leader afterwards. */
 function isForgotten(seen: Seen<RaftTypes>): boolean {
-  return eventsOfKind(seen, 'acknowledged', 0).some(({ at, event: { song } }) => {
-    const holders = holdersOf(seen, song, at)
-    const isWithout = (won: { at: number; node: string }) =>
-      !holders.includes(won.node) && !holdersOf(seen, song, won.at).includes(won.node)
-    return holders.length === 2 && eventsOfKind(seen, 'becameLeader', at).some(isWithout)
-  })
+  return onTwoDisks(seen).some(({ at, song, holders }) =>
+    eventsOfKind(seen, 'becameLeader', at).some(
+      (won) => ![...holders, ...holdersOf(seen, song, won.at)].includes(won.node),
+    ),
+  )
 }
 
 export const cutOffLeader: RaftLesson = {
@@ -72,8 +78,18 @@ export const cutOffLeader: RaftLesson = {
       },
       {
         text: 'Time stands still for you. Add a song, and press play.',
-        done: (seen) => isViolated(seen, 'kept') && isForgotten(seen),
+        done: (seen) => onTwoDisks(seen).some(({ holders }) => holders.join() === 'n1,n2'),
+        stops: true,
         next: (seen) => (eventsOfKind(seen, 'taken', seen.since).length === 0 ? 'add' : null),
+      },
+      {
+        text: 'Node 1 has called your song safe, although only node 2 had it too. Click node 2, and turn it off.',
+        done: (seen) => seen.recording.moment('n2', seen.now)?.health === 'down',
+        next: () => 'n2 crash',
+      },
+      {
+        text: 'Press play, and watch the lamps.',
+        done: (seen) => isViolated(seen, 'kept') && isForgotten(seen),
       },
     ],
     needs:

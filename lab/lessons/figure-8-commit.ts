@@ -1,7 +1,7 @@
 import { bringsTerm } from '../raft/cluster.ts'
 import type { RaftLesson } from '../raft/lesson.ts'
-import { eventsOfKind, holdersOf, running, whoThrewAway } from '../raft/queries.ts'
-import { figure8, wake } from './figure-8.ts'
+import { holdersOf, running, whoThrewAway } from '../raft/queries.ts'
+import { figure8, voteOf, wake } from './figure-8.ts'
 
 const { without: _without, nextLabel: _nextLabel, ...beginning } = figure8
 
@@ -34,16 +34,7 @@ export const figure8Commit: RaftLesson = {
     wake,
     {
       text: 'Press play. Who votes for node 5 this time?',
-      done: (seen) =>
-        ['n2', 'n3'].every((voter) =>
-          eventsOfKind(seen, 'voteDecided', 0).some(
-            ({ node, event }) =>
-              node === voter &&
-              event.request.from === 5 &&
-              event.request.lastLogTerm === 3 &&
-              event.reason === 'logBehind',
-          ),
-        ),
+      done: (seen) => ['n2', 'n3'].every((voter) => voteOf(seen, voter)?.reason === 'logBehind'),
       stops: true,
     },
     {

@@ -22,6 +22,18 @@ function isGone(seen: Seen<RaftTypes>): boolean {
   return holdersOf(seen, 'B').every((node) => running(seen, node, seen.now) === null)
 }
 
+const named = (nodes: readonly string[]): string =>
+  capitalized(nodesWords(nodes.map((node) => Number(node.slice(1)))))
+
+/** The answer of a node to node 5, if it runs and is still in the term of that election. Its menu then shows it. */
+export function voteOf(seen: Seen<RaftTypes>, voter: string) {
+  const term = running(seen, voter, seen.now)?.term
+  return eventsOfKind(seen, 'voteDecided', 0).findLast(
+    ({ node, event: { request } }) =>
+      node === voter && request.from === 5 && request.lastLogTerm === 3 && request.term === term,
+  )?.event
+}
+
 /** What the nodes with song B did when the new leader wanted to replace it. Empty: nothing yet. */
 function fateOfB(seen: Seen<RaftTypes>): string {
   const stopped = holdersOf(seen, 'B').filter(
@@ -33,31 +45,30 @@ function fateOfB(seen: Seen<RaftTypes>): string {
   ] as const
   return fates
     .filter(([nodes]) => nodes.length > 0)
-    .map(
-      ([nodes, what]) =>
-        `${capitalized(nodesWords(nodes.map((node) => Number(node.slice(1)))))} ${what}`,
-    )
+    .map(([nodes, what]) => `${named(nodes)} ${what}`)
     .join(' ')
 }
 
 const spread: Step<RaftTypes> = {
   text: 'Press play, and watch song B reach a third disk.',
   done: (seen) =>
+    holdersOf(seen, 'B').length === 3 &&
     eventsOfKind(seen, 'counted', 0).some(
       ({ event: { entry, holders, quorum } }) => entry.song === 'B' && holders.length >= quorum,
     ),
   stops: true,
 }
 
+const aside = {
+  question: 'Why is A dashed, and why is ▲ ahead?',
+  answers: [
+    'No node knows that A is committed, however many disks have it. All have just started, and commitIndex is not on disk, so it is 0. It rises only when an entry of the leader’s own term is on three disks.',
+    'The leader moves nextIndex ▲ as soon as it sends, so that it can send more without waiting (pipelining). In the paper it moves with the reply. Only matchIndex ● waits for that, and only ● counts for a commit.',
+  ],
+}
+
 const turnOff: Step<RaftTypes> = {
   text: 'B is on three disks of five. Is it safe? Click node 1 to see what it thinks, and turn it off.',
-  aside: {
-    question: 'Why is A dashed, and why is ▲ ahead?',
-    answers: [
-      'A is on five disks, but no node knows that it is committed. All have just started, and commitIndex is not on disk, so it is 0. It rises only when an entry of the leader’s own term is on three disks.',
-      'The leader moves nextIndex ▲ as soon as it sends, so that it can send more without waiting (pipelining). In the paper it moves with the reply. Only matchIndex ● waits for that, and only ● counts for a commit.',
-    ],
-  },
   done: (seen) => running(seen, 'n1', seen.now) === null,
   stops: true,
   next: () => 'n1 crash',
@@ -65,22 +76,20 @@ const turnOff: Step<RaftTypes> = {
 
 export const wake: Step<RaftTypes> = {
   text: 'Time stands still for you. Wake node 5, click it again, and let its time run out.',
-  done: ({ actions }) => actions.some(isTimeout),
-  next: (seen) => asleep(seen, ['n5']) ?? 'n5 timeout',
+  done: (seen) => seen.actions.some(isTimeout) && !holdersOf(seen, 'B').includes('n5'),
+  next: (seen) => (seen.actions.some(isTimeout) ? null : (asleep(seen, ['n5']) ?? 'n5 timeout')),
 }
 
 const vote: Step<RaftTypes> = {
   text: 'Press play. Who votes for node 5, which lacks song B?',
   done: (seen) =>
-    eventsOfKind(seen, 'becameLeader', 0).some(({ at, node }) => {
-      const view = seen.recording.moment(node, at)?.view
-      return node === 'n5' && view?.log.at(-1)?.song === 'C'
-    }),
+    running(seen, 'n5', seen.now)?.role === 'leader' &&
+    holdersOf(seen, 'B').some((voter) => voteOf(seen, voter)?.granted),
   stops: true,
 }
 
 const WON =
-  'Node 5 wins: voters compare only the last entries, and its C of term 3 beats B of term 2. Click node 2 to see its vote.'
+  'Node 5 wins: voters compare only the last entries, and its C of term 3 beats B of term 2. Click a voter to see its vote.'
 
 /** Figure 8 of the Raft paper. The lesson begins just before its part (c). */
 export const figure8: RaftLesson = {
@@ -132,7 +141,7 @@ export const figure8: RaftLesson = {
   paused: true,
   steps: [
     spread,
-    turnOff,
+    { ...turnOff, aside },
     wake,
     vote,
     {
@@ -146,8 +155,10 @@ export const figure8: RaftLesson = {
   ],
   needs:
     'Song B must reach a third disk. Then node 5 must win the next election with song C on its disk.',
-  learned:
-    'B was on three disks and is thrown away, yet no promise is broken. It was never safe (committed): it is of term 2, so node 5, whose last entry is of term 3, could still win. Had the ★ of term 4 reached three disks, B would be committed with it. Those three would have refused node 5, because its last term 3 is lower than their 4.',
+  learned: {
+    of: (seen) =>
+      `B was on three disks. ${named(whoThrewAway(seen, 'B'))} threw it away, yet no promise is broken. It was never safe (committed): it is of term 2, so node 5, whose last entry is of term 3, could still win. Had the ★ of term 4 reached three disks, B would be committed with it. Those three would have refused node 5, because its last term 3 is lower than their 4.`,
+  },
   nextLabel: 'Play the other end',
   without: {
     bug: 'R1-commit-old-term',

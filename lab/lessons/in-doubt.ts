@@ -8,6 +8,7 @@ import {
   holdersOf,
   isUp,
   isViolated,
+  preparedByAll,
   verdictOn,
 } from '../commit/queries.ts'
 import type { CommitTypes } from '../commit/types.ts'
@@ -61,7 +62,10 @@ export const inDoubt: CommitLesson = {
     },
     {
       text: 'Press play. Who waits, and for whom?',
-      done: (seen) => !isUp(seen, COORDINATOR) && undecided(seen) !== undefined,
+      done: (seen) => {
+        const id = preparedByAll({ ...seen, since: 0 })
+        return !isUp(seen, COORDINATOR) && id !== undefined && id === undecided(seen)
+      },
     },
     {
       text: 'They will wait for ever. Wake the coordinator.',

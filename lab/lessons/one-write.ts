@@ -1,3 +1,4 @@
+import type { LogPosition } from '../../music-raft/raft/messages.ts'
 import type { RaftLesson } from '../raft/lesson.ts'
 import { eventsOfKind, running } from '../raft/queries.ts'
 import type { RaftTypes } from '../raft/raft-process.ts'
@@ -6,9 +7,21 @@ import { isHalfway, type Seen } from '../run/lesson.ts'
 /** The longest time for a message, a write to a disk and the reply. Two round trips take longer. */
 const ROUND_TRIP_MS = 600
 
-/** The index of the viewer's last song. */
-function indexOf(seen: Seen<RaftTypes>): number {
-  return eventsOfKind(seen, 'taken', 0).at(-1)?.event.index ?? Number.POSITIVE_INFINITY
+/** The first song whose leader still leads, and has no answer about it yet. */
+function unanswered(seen: Seen<RaftTypes>) {
+  return eventsOfKind(seen, 'taken', 0).find(({ node, event: { index, term } }) => {
+    const view = running(seen, node, seen.now)
+    const isKnown = view?.peers.some(
+      ({ id, matchIndex }) => `n${id}` !== node && matchIndex >= index,
+    )
+    return view?.role === 'leader' && view.term === term && !isKnown
+  })
+}
+
+/** Whether the message brings this entry. */
+function brings(message: RaftTypes['message'], entry: LogPosition | undefined): boolean {
+  const entries = message.type === 'AppendEntries' ? message.entries : []
+  return entries.some(({ index, term }) => index === entry?.index && term === entry.term)
 }
 
 export const oneWrite: RaftLesson = {
@@ -23,23 +36,28 @@ export const oneWrite: RaftLesson = {
   steps: [
     {
       text: 'Add a song.',
-      done: (seen) => isHalfway(eventsOfKind(seen, 'taken', 0), seen),
+      done: (seen) => {
+        const taken = unanswered(seen)
+        const flights = seen.recording.flightsAt(seen.now)
+        const isSent = flights.some(({ message }) => brings(message, taken?.event))
+        return taken !== undefined && isSent && isHalfway([taken], seen)
+      },
       stops: true,
       next: () => 'add',
     },
     {
       text: 'The leader has it in its log, and sends it on (AppendEntries). Click a ♪ to read it. Then press play.',
       done: (seen) => {
+        const entry = unanswered(seen)?.event
         const stored = eventsOfKind(seen, 'appendDecided', 0).filter(
-          ({ event: { success, request } }) =>
-            success && request.entries.some(({ index }) => index === indexOf(seen)),
+          ({ event }) => event.success && brings(event.request, entry),
         )
         return isHalfway(stored, seen)
       },
       stops: true,
     },
     {
-      text: 'The followers have it on disk, and answer. The leader does not know that yet. Press play: how many answers does it wait for?',
+      text: 'Each follower that gets it writes it to its disk, and answers. The leader has no answer yet. Press play: how many answers does it wait for?',
       done: (seen) => eventsOfKind(seen, 'acknowledged', 0).length > 0,
       stops: true,
     },

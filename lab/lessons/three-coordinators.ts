@@ -82,7 +82,7 @@ export const threeCoordinators: ReplicatedLesson = {
     },
     {
       text: 'Now delete another picture.',
-      done: allVotedYes,
+      done: (seen) => allVotedYes(seen) && inCharge(seen, seen.now) !== undefined,
       stops: true,
       next: () => 'add',
     },
@@ -93,7 +93,7 @@ export const threeCoordinators: ReplicatedLesson = {
     },
     {
       text: 'Press play. Who waits for ever now?',
-      done: (seen) => isDearer(seen) && endsOfDoubt(seen).length === 3,
+      done: (seen) => endsOfDoubt(seen).length === 3 && isDearer(seen),
     },
   ],
   needs:
@@ -122,8 +122,8 @@ export const threeCoordinators: ReplicatedLesson = {
       },
       {
         text: 'Turn coordinator 1 off.',
-        done: isOff,
-        next: turnOff,
+        done: ({ recording, now }) => recording.moment('c1', now)?.health === 'down',
+        next: () => 'c1 crash',
       },
       {
         text: 'Press play, and watch the lamps.',

@@ -1,18 +1,23 @@
 import type { RaftLesson } from '../raft/lesson.ts'
-import { eventsOfKind, isCutOff, whoThrewAway } from '../raft/queries.ts'
+import { eventsOfKind, isCutOff, leaders, whoThrewAway } from '../raft/queries.ts'
 import type { RaftTypes } from '../raft/raft-process.ts'
 import type { Seen } from '../run/lesson.ts'
 
 const OTHERS = ['n2', 'n3', 'n4', 'n5']
 
-function hasTruncated(seen: Seen<RaftTypes>): boolean {
-  return eventsOfKind(seen, 'truncated', 0).some(({ node }) => node === 'n1')
+function hasThrownAway(seen: Seen<RaftTypes>): boolean {
+  return ['C', 'D'].every((song) => whoThrewAway(seen, song).includes('n1'))
 }
 
-/** Whether the nextIndex for node 1 has gone back during this step, or need not any more. */
-function goesBack(seen: Seen<RaftTypes>): boolean {
-  const steps = eventsOfKind(seen, 'backedUp', seen.since)
-  return hasTruncated(seen) || steps.some(({ event }) => event.response.from === 1)
+/** Whether the nextIndex for node 1 has gone back for this reason during this step, or need not any more. */
+function goesBack(seen: Seen<RaftTypes>, reason: 'noEntry' | 'otherTerm'): boolean {
+  const responses = eventsOfKind(seen, 'backedUp', seen.since).map(({ event }) => event.response)
+  return (
+    hasThrownAway(seen) ||
+    responses.some(
+      ({ from, conflictTerm }) => from === 1 && (conflictTerm === 0) === (reason === 'noEntry'),
+    )
+  )
 }
 
 export const throwAway: RaftLesson = {
@@ -44,22 +49,23 @@ export const throwAway: RaftLesson = {
   steps: [
     {
       text: 'Click node 1 and connect it again.',
-      done: (seen) => !isCutOff(seen, 'n1', seen.now),
-      next: () => 'n1 join',
+      done: (seen) =>
+        !isCutOff(seen, 'n1', seen.now) && leaders(seen.recording, seen.now).length > 0,
+      next: (seen) => (isCutOff(seen, 'n1', seen.now) ? 'n1 join' : null),
     },
     {
       text: 'Watch the arrow ▲ in the playlist of node 1. It is the leader’s nextIndex: the place that it sends next.',
-      done: goesBack,
+      done: (seen) => goesBack(seen, 'noEntry'),
       stops: true,
     },
     {
       text: 'Node 1 said no: it lacks the entry before the arrow. So the arrow went back. Press play.',
-      done: goesBack,
+      done: (seen) => goesBack(seen, 'otherTerm'),
       stops: true,
     },
     {
       text: 'The entry before the arrow was of another term, so the arrow went back again. Press play, and watch C and D.',
-      done: (seen) => ['C', 'D'].every((song) => whoThrewAway(seen, song).includes('n1')),
+      done: hasThrownAway,
     },
   ],
   needs:

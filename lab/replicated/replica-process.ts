@@ -26,8 +26,8 @@ export interface ReplicaSetup {
   readonly observer: CommitInvariants
   readonly invariants: Invariants
   /**
-   * Switches on the known bug: a new leader takes over as the coordinator before it has applied an entry of its own
-   * term. So it may miss decisions. It also ignores participants that know a later log position.
+   * Switches on the known bug: a new leader takes over as the coordinator before it has read the decisions in its
+   * log. It also ignores participants that know a later log position.
    */
   readonly isHasty: boolean
 }
@@ -119,7 +119,9 @@ export class ReplicaProcess implements Process<ReplicatedTypes> {
 
   #observe(event: LabRaftEvent): void {
     if (event.kind === 'electionTimeout') this.#host?.emit({ kind: 'missesLeader' })
-    if (event.kind === 'becameLeader' && this.#setup.isHasty) this.#takeOver(event.term)
+    // Not at once: the first entry of its term must go to the disk before its own records.
+    if (event.kind === 'becameLeader' && this.#setup.isHasty)
+      this.#host?.after(0, () => this.#takeOver(event.term))
     if (event.kind === 'roleChanged' && event.role !== 'leader') this.#stepDown()
   }
 
@@ -135,14 +137,17 @@ export class ReplicaProcess implements Process<ReplicatedTypes> {
       this.#waiting.delete(tag)
     }
     // Entries that earlier leaders committed come before the first entry of its own term. So it knows them all now.
-    const { role, term } = this.#raft.view()
-    if (role === 'leader' && entry.term === term) this.#takeOver(term)
+    this.#takeOver(entry.term)
   }
 
   #takeOver(term: number): void {
     const host = this.#host
-    if (host === null || this.#driver !== null) return
-    const { participants, cores, observer } = this.#setup
+    const raft = this.#raft.view()
+    if (host === null || this.#driver !== null || raft.role !== 'leader' || raft.term !== term)
+      return
+    const { participants, cores, observer, isHasty } = this.#setup
+    const unread = isHasty ? this.#records.findIndex(({ type }) => type === 'commit') : -1
+    const records = unread === -1 ? this.#records : this.#records.slice(0, unread)
     const log: EffectLog<CoordinatorRecord> = {
       force: (record, done) => this.#append(record, done),
       write: (record) => this.#append(record, () => undefined),
@@ -153,13 +158,13 @@ export class ReplicaProcess implements Process<ReplicatedTypes> {
       observer,
       host,
       log,
-      records: this.#records,
+      records,
       incarnation: `${replicaName(this.#setup.id)}.${term}`,
     })
     host.emit({
       kind: 'tookOffice',
       term,
-      records: this.#records.filter(({ type }) => type === 'commit' || type === 'end').length,
+      records: records.filter(({ type }) => type === 'commit' || type === 'end').length,
     })
   }
 

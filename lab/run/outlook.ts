@@ -4,11 +4,14 @@ import type { Course } from './course.ts'
 import { detoursOf } from './detours.ts'
 import type { Lesson } from './lesson.ts'
 import { describeActions } from './lines.ts'
-import { type Detour, reaches } from './reach.ts'
+import { type Detour, ended, reaches } from './reach.ts'
 import type { Run } from './run.ts'
 
 /** Reachability is checked after every click, and again after this much time of the run. */
 const AGAIN_MS = 2_000
+
+/** How long quick and slow viewers take for a click. */
+const CLICK_MS = [700, 3_000, 10_000]
 
 /** A moment of a run, and what the viewer did before. */
 interface State<T extends Types> {
@@ -23,8 +26,8 @@ export class Outlook<T extends Types, L extends Lesson<T>> {
   isLost = false
   /** What the viewer must do before the steps lead to the goal again. Null if nothing is needed, or nothing helps. */
   detour: Detour<T['request']> | null = null
-  /** The last known state from which the steps alone reached the goal. */
-  lastReachable: State<T>
+  /** For each number of actions, the last known state from which the steps alone reached the goal. */
+  #reachable: readonly State<T>[] = []
   readonly #course: Course<T, L>
   readonly #lesson: L
   #asked: State<T> | null = null
@@ -34,13 +37,26 @@ export class Outlook<T extends Types, L extends Lesson<T>> {
     this.#course = course
     this.#lesson = lesson
     this.run = run
-    this.lastReachable = { actions: [], at: lesson.begin }
+  }
+
+  get lastReachable(): State<T> {
+    return this.#reachable.at(-1) ?? { actions: [], at: this.#lesson.begin }
+  }
+
+  /** Where Back leads. After a stray click, the goal may have been in reach only for a viewer who clicks at once. */
+  wayBack(): State<T> {
+    const isSafe = ({ actions, at }: State<T>) =>
+      CLICK_MS.every((clickMs) => {
+        const plan = { actions, bug: this.run.bug }
+        return ended(reaches(this.#course, this.#lesson, plan, at, undefined, { clickMs }))
+      })
+    return this.#reachable.findLast(isSafe) ?? { actions: [], at: this.#lesson.begin }
   }
 
   /** Computes for a few milliseconds. Returns false if there is nothing to compute. */
   think(): boolean {
-    const { actions, now, done, steps } = this.run
-    if (done.length === steps.length) return false
+    const { actions, now, step } = this.run
+    if (step === undefined) return false
     const { actions: before = null, at = 0 } = this.#asked ?? {}
     const hasClicked = before?.length !== actions.length
     if (hasClicked) this.detour = null
@@ -57,7 +73,8 @@ export class Outlook<T extends Types, L extends Lesson<T>> {
     const plan = { actions: state.actions, bug: this.run.bug }
     for (const detour of [undefined, ...detours]) {
       if (!(yield* reaches(this.#course, this.#lesson, plan, state.at, detour))) continue
-      if (detour === undefined) this.lastReachable = state
+      const earlier = this.#reachable.filter(({ actions }) => actions.length < state.actions.length)
+      if (detour === undefined) this.#reachable = [...earlier, state]
       this.isLost = false
       this.detour = detour ?? null
       return

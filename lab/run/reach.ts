@@ -2,16 +2,23 @@ import type { Types } from '../world/process.ts'
 import type { Action } from '../world/world.ts'
 import { actionsOf } from './click.ts'
 import type { Course } from './course.ts'
-import type { Lesson } from './lesson.ts'
+import { isOnlyWaiting, type Lesson } from './lesson.ts'
 import { CHECK_MS, Run, type RunPlan } from './run.ts'
 
-/** If nothing is left to click, the next step is done within this time, or never. In milliseconds of the run. */
+/** A step is done within this time, or never. In milliseconds of the run. */
 const STEP_TIMEOUT_MS = 20_000
 
 /** What the viewer must do before the steps lead to the goal again: these actions, and then wait. */
 export interface Detour<Request> {
   readonly actions: readonly Action<Request>[]
   readonly waitMs: number
+}
+
+/** How the viewer follows the card. */
+interface Pace {
+  readonly maxClicks?: number
+  /** How long a click takes while time passes. */
+  readonly clickMs?: number
 }
 
 /**
@@ -24,6 +31,7 @@ export function* reaches<T extends Types, L extends Lesson<T>>(
   { bug, actions }: Pick<RunPlan<T>, 'bug' | 'actions'>,
   until: number,
   detour: Detour<T['request']> = { actions: [], waitMs: 0 },
+  pace: Pace = {},
 ): Generator<void, boolean> {
   const run = new Run<T>({ lesson, bug, actions: [] }, course.protocol(lesson, bug))
   const repairs = detour.actions.map((action) => ({ ...action, at: until }))
@@ -35,31 +43,39 @@ export function* reaches<T extends Types, L extends Lesson<T>>(
     run.advanceTo(at)
     if ('kind' in action) run.act(action)
   }
-  return yield* follow(course, run)
+  return yield* follow(course, run, pace)
 }
 
-/** Does at most so many clicks that the steps ask for. Returns whether the goal is reached. */
+/** Does just what the card says: clicks where it asks for a click, and else lets time pass. Returns whether the goal is reached. */
 export function* follow<T extends Types, L extends Lesson<T>>(
   course: Course<T, L>,
   run: Run<T>,
-  maxClicks = 100,
+  { maxClicks = 100, clickMs = 0 }: Pace = {},
 ): Generator<void, boolean> {
-  let [clicks, last, changedAt] = [0, '', run.now]
-  while (run.done.length < run.steps.length) {
-    const index = run.done.length
-    const click = run.steps[index]?.next?.(run.seen) ?? ''
-    const isNew = clicks < maxClicks && last !== `${index} ${click}`
-    const actions = isNew ? actionsOf(course, run.world.recording, run.now, click) : null
-    if (actions === null) {
-      run.advanceTo(run.now + CHECK_MS)
-      yield
-    } else {
-      for (const action of actions) run.act(action)
+  const start = run.now
+  let [clicks, askedAt, isStopped] = [0, start, run.hasStopped]
+  for (let step = run.step; step !== undefined; step = run.step) {
+    const { seen, now } = run
+    if (now > Math.max(start, seen.since) + STEP_TIMEOUT_MS + clicks * clickMs) return false
+    const click = isOnlyWaiting(course, step, seen) ? null : (step.next?.(seen) ?? null)
+    const actions = click === null ? null : actionsOf(course, seen.recording, now, click)
+    if (actions !== null && clicks < maxClicks && (isStopped || now >= askedAt + clickMs)) {
+      for (const action of actions) isStopped = !run.act(action) || isStopped
       clicks += 1
-      last = `${index} ${click}`
+      askedAt = now
+    } else {
+      isStopped = !run.play(now + CHECK_MS)
+      if (actions === null) askedAt = run.now
+      yield
     }
-    if (actions !== null || run.done.length > index) changedAt = run.now
-    if (run.now - changedAt > STEP_TIMEOUT_MS) return false
   }
   return true
+}
+
+/** Returns what a generator returns at its end. */
+export function ended<Result>(turns: Generator<unknown, Result>): Result {
+  for (;;) {
+    const { done, value } = turns.next()
+    if (done === true) return value
+  }
 }

@@ -72,6 +72,17 @@ export class Run<T extends Types> implements RunPlan<T> {
     return this.goal.steps
   }
 
+  /** The step that the viewer is at. Undefined after the last one. */
+  get step(): Step<T> | undefined {
+    return this.steps[this.#done.length]
+  }
+
+  /** Whether time has stood still for the viewer. Only steps that come after that say to press play. */
+  get hasStopped(): boolean {
+    const finished = this.steps.slice(0, this.#done.length)
+    return this.lesson.paused === true || finished.some(({ stops }) => stops)
+  }
+
   get seen(): Seen<T> {
     const since = this.#done.at(-1) ?? this.lesson.begin
     return { now: this.now, since, recording: this.world.recording, actions: this.#actions }
@@ -114,15 +125,14 @@ export class Run<T extends Types> implements RunPlan<T> {
     return this.#checkStep()
   }
 
-  /** Checks whether the next step is done. Returns false if it is done and stops time. */
+  /** Finishes each step that is done, so the card asks for nothing that has happened. Returns false if one stops time. */
   #checkStep(): boolean {
-    const step = this.steps[this.#done.length]
+    const { step, goal } = this
     if (step?.done(this.seen) !== true) return true
-    const { learned } = this.goal
     if (step === this.steps.at(-1)) {
-      this.learned = typeof learned === 'string' ? learned : learned.of(this.seen)
+      this.learned = typeof goal.learned === 'string' ? goal.learned : goal.learned.of(this.seen)
     }
     this.#done.push(this.now)
-    return step.stops !== true
+    return this.#checkStep() && step.stops !== true
   }
 }

@@ -15,21 +15,21 @@ function history<T extends Types>({ world }: Run<T>, node: string) {
   return world.recording.moments.get(node) ?? assert.fail(node)
 }
 
-function last<T extends Types>(run: Run<T>, node: string, at = run.now) {
+export function last<T extends Types>(run: Run<T>, node: string, at = run.now) {
   return run.world.recording.moment(node, at) ?? assert.fail(node)
 }
 
 // Raft
 
-type RaftRun = Run<RaftTypes>
+export type RaftRun = Run<RaftTypes>
 
 const indexOf = (view: RaftView, song: string) => view.log.find((cell) => cell.song === song)?.index
 const has = (view: RaftView, song: string) => indexOf(view, song) !== undefined
-const disksWith = (run: RaftRun, song: string, at = run.now) =>
+export const disksWith = (run: RaftRun, song: string, at = run.now) =>
   run.world.names.filter((node) => has(last(run, node, at).view, song))
 
 /** The first moment of each leader in each of its terms. */
-function reigns(run: RaftRun) {
+export function reigns(run: RaftRun) {
   const all = run.world.names.flatMap((node) =>
     history(run, node).flatMap(({ at, view }, place, moments) =>
       view.role === 'leader' && moments[place - 1]?.view.role !== 'leader'
@@ -41,7 +41,7 @@ function reigns(run: RaftRun) {
 }
 
 /** The first moment at which a node applied this song. */
-function calledSafe(run: RaftRun, song: string) {
+export function calledSafe(run: RaftRun, song: string) {
   const all = run.world.names.flatMap((node) => {
     const found = history(run, node).find(
       ({ view }) => view.lastApplied >= (indexOf(view, song) ?? Infinity),
@@ -52,7 +52,7 @@ function calledSafe(run: RaftRun, song: string) {
 }
 
 /** The nodes that lost this song while they ran. */
-function deleters(run: RaftRun, song: string) {
+export function deleters(run: RaftRun, song: string) {
   return run.world.names.filter((node) =>
     history(run, node).some(({ view, health }, place, moments) => {
       const before = moments[place - 1]
@@ -62,7 +62,7 @@ function deleters(run: RaftRun, song: string) {
   )
 }
 
-function arrived<Type extends Message['type']>(run: RaftRun, type: Type) {
+export function arrived<Type extends Message['type']>(run: RaftRun, type: Type) {
   return run.world.recording.flights.flatMap(({ message, end }) =>
     message.type === type && end?.arrived
       ? { ...(message as Extract<Message, { type: Type }>), at: end.at }
@@ -70,10 +70,16 @@ function arrived<Type extends Message['type']>(run: RaftRun, type: Type) {
   )
 }
 
-const songsOf = (run: RaftRun) =>
+export const songsOf = (run: RaftRun) =>
   run.actions.flatMap((each) =>
     each.kind === 'ask' && each.request.kind === 'add' ? { ...each, song: each.request.song } : [],
   )
+
+/** The nodes of which the closing text says this. */
+function namedBefore(run: RaftRun, what: string): readonly string[] {
+  const [, list = ''] = new RegExp(`Nodes? ([\\d, and]+) ${what}`).exec(run.learned ?? '') ?? []
+  return (list.match(/\d/g) ?? []).map((id) => `n${id}`)
+}
 
 function assertFiveWinsWithC(run: RaftRun): void {
   assert(reigns(run).some(({ node, view }) => node === 'n5' && view.log.at(-1)?.term === 3))
@@ -177,16 +183,13 @@ export const RAFT_FACTS: Readonly<Record<string, (run: RaftRun) => void>> = {
   'figure-8'(run) {
     assertFiveWinsWithC(run)
     assert.notDeepEqual(deleters(run, 'B'), [])
+    assert.deepEqual(namedBefore(run, 'threw'), deleters(run, 'B'))
     assert.deepEqual([calledSafe(run, 'B'), run.world.recording.violations], [undefined, []])
   },
   'figure-8 off'(run) {
     assertFiveWinsWithC(run)
     assert.notEqual(calledSafe(run, 'B'), undefined)
-    const named = (what: string) =>
-      new RegExp(`Nodes? ([\\d, and]+) ${what}`)
-        .exec(run.learned ?? '')?.[1]
-        ?.match(/\d/g)
-        ?.map((id) => `n${id}`) ?? []
+    const named = (what: string) => namedBefore(run, what)
     const stopped = run.world.names.filter((node) => last(run, node).health === 'stopped')
     assert.deepEqual([named('threw'), named('had heard')], [deleters(run, 'B'), stopped])
     assert.notDeepEqual([...named('threw'), ...stopped], [])
@@ -212,16 +215,16 @@ export const RAFT_FACTS: Readonly<Record<string, (run: RaftRun) => void>> = {
 
 // Two-phase commit
 
-type CommitRun = Run<CommitTypes> | Run<ReplicatedTypes>
-const wide = (run: CommitRun) => run as Run<ReplicatedTypes>
+export type CommitRun = Run<CommitTypes> | Run<ReplicatedTypes>
+export const wide = (run: CommitRun) => run as Run<ReplicatedTypes>
 
-const NODES = ['n1', 'n2', 'n3']
+export const NODES = ['n1', 'n2', 'n3']
 const picturesOf = (run: CommitRun, node: string, at = run.now) =>
   (last(wide(run), node, at).view as ParticipantView).pictures
-const keepers = (run: CommitRun, picture: string) =>
+export const keepers = (run: CommitRun, picture: string) =>
   NODES.filter((node) => picturesOf(run, node).includes(picture))
 
-function messages<Kind extends CommitMessage['kind']>(run: CommitRun, kind: Kind) {
+export function messages<Kind extends CommitMessage['kind']>(run: CommitRun, kind: Kind) {
   return wide(run).world.recording.flights.flatMap((flight) => {
     const { message, from, to, end } = flight
     if (!('kind' in message) || message.kind !== kind || !end?.arrived) return []
@@ -236,7 +239,7 @@ function messages<Kind extends CommitMessage['kind']>(run: CommitRun, kind: Kind
 }
 
 /** When the node first had this record. */
-function wrote(run: CommitRun, node: string, id: string, type: string): number | undefined {
+export function wrote(run: CommitRun, node: string, id: string, type: string): number | undefined {
   return history(wide(run), node).find(({ view }) =>
     view.records.some((each) => each.transactionId === id && each.type === type),
   )?.at
@@ -246,7 +249,7 @@ const writers = (run: CommitRun, id: string, type: string) =>
   run.world.names.filter((node) => wrote(run, node, id, type) !== undefined)
 
 /** Fails unless the facts hold for one of the transactions. */
-function forOne(run: CommitRun, facts: (id: string, picture: string) => void): void {
+export function forOne(run: CommitRun, facts: (id: string, picture: string) => void): void {
   const errors = new Map(
     messages(run, 'VoteRequest').map(({ transactionId, filename }) => {
       try {

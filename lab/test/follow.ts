@@ -1,25 +1,17 @@
 import type { Course } from '../run/course.ts'
 import type { Lesson } from '../run/lesson.ts'
-import { follow } from '../run/reach.ts'
+import { ended, follow } from '../run/reach.ts'
 import { Run } from '../run/run.ts'
 import type { Types } from '../world/process.ts'
-
-/** Returns what a generator returns at its end. */
-export function ended<Result>(turns: Generator<unknown, Result>): Result {
-  for (;;) {
-    const { done, value } = turns.next()
-    if (done === true) return value
-  }
-}
 
 /** Plays a lesson with the clicks that its steps ask for, or with fewer of them. */
 export function played<T extends Types, L extends Lesson<T>>(
   course: Course<T, L>,
   lesson: L,
   bug: string | null = null,
-  maxClicks?: number,
+  maxClicks = 100,
 ): Run<T> {
   const run = new Run<T>({ lesson, bug, actions: [] }, course.protocol(lesson, bug))
-  ended(follow(course, run, maxClicks))
+  ended(follow(course, run, { maxClicks }))
   return run
 }

@@ -14,12 +14,11 @@ import type { Course } from '../run/course.ts'
 import { detourWords } from '../run/detours.ts'
 import type { Lesson } from '../run/lesson.ts'
 import { Outlook } from '../run/outlook.ts'
-import { type Detour, follow } from '../run/reach.ts'
+import { type Detour, ended, follow } from '../run/reach.ts'
 import { Run } from '../run/run.ts'
 import { fuzz } from '../run/search.ts'
 import type { Types } from '../world/process.ts'
 import { Random } from '../world/random.ts'
-import { ended } from './follow.ts'
 
 const cores = { RaftNode, Coordinator, Participant }
 const SEEDS = [1, 2, 3, 4, 5, 6]
@@ -35,8 +34,9 @@ function wild<T extends Types, L extends Lesson<T>>(course: Course<T, L>, lesson
   while (outlook.think());
   if (outlook.detour !== null) take(outlook.detour, run)
   if (!outlook.isLost) return ended(follow(course, run)) ? 'reached' : 'waits in silence'
-  const back = begin(outlook.lastReachable.actions)
-  back.advanceTo(outlook.lastReachable.at)
+  const { actions, at } = outlook.wayBack()
+  const back = begin(actions)
+  back.advanceTo(at)
   return ended(follow(course, back)) ? 'lost' : 'lost, and going back does not help'
 }
 
@@ -91,7 +91,7 @@ test('lab: if the user crashes a majority during a lesson, the lesson is not fai
   assert.match(detourWords(detour, raft.nameOf), /^First wake node [123]\.$/)
   run.act({ kind: 'start', node: 'n2' })
   assert.deepEqual([look().isLost, look().detour], [false, null])
-  assert.ok(ended(follow(raft, run, 0)))
+  assert.ok(ended(follow(raft, run, { maxClicks: 0 })))
 })
 
 test('lab: the split-vote lesson completes without user action, and is never wrongly reported as impossible to finish', () => {

@@ -9,7 +9,7 @@ import { type Link, readLink, writeLink } from '../run/link.ts'
 import { Outlook } from '../run/outlook.ts'
 import type { Detour } from '../run/reach.ts'
 import { Run } from '../run/run.ts'
-import { search } from '../run/search.ts'
+import { type SearchState, search } from '../run/search.ts'
 import { sequenceOf } from '../run/sequence.ts'
 import { momentWords, secondsOf } from '../run/time-words.ts'
 import type { Types } from '../world/process.ts'
@@ -35,7 +35,7 @@ const LONGEST_STEP_MS = 10_000
 
 export interface SearchProgress {
   readonly tries: number
-  /** How many clicks were enough to violate an invariant. Null if none has been violated so far. */
+  /** How many clicks are enough to violate an invariant. Null until the search is over, and if it found none. */
   readonly clicks: number | null
   readonly isOver: boolean
 }
@@ -184,28 +184,23 @@ export class Player<T extends Types, L extends Lesson<T>> {
   /** Searches for a run that violates an invariant without this rule, and plays it. The page stays responsive. */
   async search(): Promise<void> {
     const { bug } = this.run.value
-    const seed = this.actionCount.value + 1
-    let found: readonly TimedAction<T['request']>[] | null = null
-    let violatedAt = 0
-    for (const tried of search(this.course, this.lesson, bug, seed)) {
-      found = tried.found
-      violatedAt = tried.at
-      this.searchProgress.value = {
-        tries: tried.tries,
-        clicks: found?.length ?? null,
-        isOver: false,
-      }
+    const restarts = this.restarts.value
+    let last: SearchState<T['request']> = { tries: 0, found: null, at: 0 }
+    for (last of search(this.course, this.lesson, bug, this.actionCount.value + 1)) {
+      if (last.tries !== this.searchProgress.value?.tries || this.searchProgress.value.isOver)
+        this.searchProgress.value = { tries: last.tries, clicks: null, isOver: false }
       await new Promise((resolve) => setTimeout(resolve))
-      if (this.run.value.bug !== bug) return
+      if (this.restarts.value !== restarts) return
     }
+    const { tries, found, at } = last
     this.actionCount.value += 1
-    if (this.searchProgress.value !== null)
-      this.searchProgress.value = { ...this.searchProgress.value, isOver: true }
+    // Cutting a node off is one click, and several actions.
+    const clicks = found && new Set(found.map((action) => action.at)).size
+    this.searchProgress.value = { tries, clicks, isOver: true }
     if (found === null) return
-    this.#show(bug, found, Math.ceil(violatedAt))
+    this.#show(bug, found, Math.ceil(at))
     this.restarts.value += 1
-    // The viewer need not wait long until it happens.
-    this.seek(violatedAt - BEFORE_MS)
+    this.seek((found[0]?.at ?? at) - BEFORE_MS)
   }
 
   /** All lines of the run that is shown, also those after the moment that is shown. */
@@ -279,15 +274,12 @@ export class Player<T extends Types, L extends Lesson<T>> {
 
   /** Goes back to before the click that made the goal impossible. */
   back(): void {
-    const { actions = [], at = this.lesson.begin } = this.#outlook?.lastReachable ?? {}
+    const { actions = [], at = this.lesson.begin } = this.#outlook?.wayBack() ?? {}
     batch(() => {
       this.#branch(actions)
       this.run.value.advanceTo(at)
       this.seek(at)
-      // Only steps that come after a stop tell the viewer to press play.
-      const { steps, done } = this.run.value
-      const hasStopped = steps.slice(0, done.length).some(({ stops }) => stops)
-      this.playing.value = !hasStopped && this.lesson.paused !== true
+      this.playing.value = !this.run.value.hasStopped
     })
   }
 
@@ -415,5 +407,6 @@ export class Player<T extends Types, L extends Lesson<T>> {
   }
 }
 
-const BEFORE_MS = 2_500
+/** The run that a search has found is shown from this long before its first click. */
+const BEFORE_MS = 1_000
 const MAX_RUNS = 4

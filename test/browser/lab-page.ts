@@ -90,6 +90,8 @@ export const PLAYS: readonly Play[] = [
         { line: 'n1-n5' },
         { until: 'stopped' },
         { button: 'wish' },
+        ...onToStop,
+        { node: 'n2', hand: 'crash' },
         { button: 'play' },
       ],
       lamp: 'kept',

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { commitLessons, raftLessons } from '../lessons/all.ts'
+import { threeCoordinators } from '../lessons/three-coordinators.ts'
+import { HASTY } from '../replicated/course.ts'
+import type { Course } from '../run/course.ts'
+import type { Click, Lesson } from '../run/lesson.ts'
+import type { Types } from '../world/process.ts'
+import { courses, testCards } from './card.ts'
+import { straysOf } from './strays.ts'
+import { Student } from './student.ts'
+
+/** The clicks that take a node away. card.slow.test.ts tries all strays. */
+const AWAY = /^(n[1-3]|c1?) (crash|cut|wipe)$/
+
+testCards({
+  plays: 4,
+  backs: 1,
+  strays: (nodes) => straysOf(nodes).filter((stray) => AWAY.test(stray.join())),
+  strayAfterMs: [0],
+})
+
+function deleteAt(bug: string | null, ...times: readonly number[]) {
+  const student = new Student(courses.replicated, threeCoordinators, bug)
+  for (const at of times) {
+    student.watch(at)
+    assert(student.click('add'))
+  }
+  return student
+}
+
+test('three coordinators: the look-ahead does not repeat a delete, and clicks just where time stops', () => {
+  assert.equal(
+    deleteAt(null, 3536).follow(() => 500),
+    'done',
+  )
+  for (const at of [3377, 4318, 4967])
+    assert.equal(
+      deleteAt(HASTY, at).follow(() => 0),
+      'done',
+      `at ${at}`,
+    )
+})
+
+test('three coordinators: the votes on a delete that came too early do not finish the next step', () => {
+  assert.equal(
+    deleteAt(null, 3536, 5546).follow(() => 500),
+    'done',
+  )
+})
+
+/** By lesson: how many steps are done, and the click that then keeps the card from the goal. */
+const HARMFUL: Readonly<Record<string, readonly [number, Click]>> = {
+  elect: [0, 'n2 crash'],
+  'one-write': [1, 'n1 crash'],
+  'split-vote': [0, 'n3 crash'],
+  'cut-off-leader': [2, 'n1 wipe'],
+  'throw-away': [0, 'n1 wipe'],
+  'figure-8': [3, 'n5 crash'],
+  'figure-8-commit': [2, 'n2 crash'],
+  'all-say-yes': [0, 'n2 fill'],
+  'one-no': [1, 'n1 wipe'],
+  'in-doubt': [1, 'c wipe'],
+  'three-coordinators': [1, 'n2 fill'],
+}
+
+function assertNoticed<T extends Types, L extends Lesson<T>>(
+  course: Course<T, L>,
+  lesson: L,
+): void {
+  const [steps, click] = HARMFUL[lesson.id] ?? []
+  if (click === undefined) return
+  const student = new Student(course, lesson, null)
+  assert.equal(
+    student.follow(() => 300, steps),
+    'done',
+  )
+  assert.equal(student.notice(), null)
+  assert(student.click(click), `${lesson.id}: ${click} is not possible`)
+  assert.notEqual(student.notice(), null, lesson.id)
+}
+
+test('a harmful stray is noticed before any time has passed', () => {
+  for (const lesson of raftLessons) assertNoticed(courses.raft, lesson)
+  for (const lesson of commitLessons) assertNoticed(courses.commit, lesson)
+  assertNoticed(courses.replicated, threeCoordinators)
+})
