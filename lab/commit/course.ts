@@ -8,10 +8,10 @@ import { type CommitCores, commitCluster } from './cluster.ts'
 import { COORDINATOR } from './coordinator-driver.ts'
 import { messageDetails, nodeDetails } from './details.ts'
 import type { CommitLesson } from './lesson.ts'
-import { participants } from './queries.ts'
+import { disksDiffer, participants } from './queries.ts'
 import { stepsOf } from './steps.ts'
 import type { CommitRequest, CommitTypes, CoordinatorView, ParticipantView } from './types.ts'
-import { actionWords, nodeWords, pictureWords, pillOf, wordsOf } from './words.ts'
+import { actionWords, nodeWords, pictureWords, pillOf, withNames, wordsOf } from './words.ts'
 
 /** `buggyCores` has a version of the cores for each known bug, by the id of the bug. */
 export function commitCourse(
@@ -49,6 +49,8 @@ export function commitCourse(
     },
     layout: () => LAYOUT,
     nameOf: nodeWords,
+    withNames,
+    showsHarm: disksDiffer,
     look,
     pill: pillOf,
     messageDetails,

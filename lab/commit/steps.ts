@@ -1,6 +1,7 @@
 import type { Step } from '../../common/sequence/sequence.ts'
 import type { PictureTraceBody, PictureTraceEvent } from '../../picture-2pc/diagram/events.ts'
 import { pictureSteps } from '../../picture-2pc/diagram/steps.ts'
+import { withNodeNames } from '../run/names.ts'
 import type { End } from '../run/stretch.ts'
 import type { Name } from '../world/process.ts'
 import type { TimedEvent } from '../world/recording.ts'
@@ -46,7 +47,12 @@ function bodyOf(event: CommitEvent): PictureTraceBody | null {
     }
     case 'votedNo':
       return null
-    case 'voted':
+    case 'voted': {
+      const { from, vote } = event
+      const named =
+        vote.vote === 'none' ? { ...vote, reason: withNodeNames(vote.reason, nodeWords) } : vote
+      return { ...event, from: inner(from), vote: named }
+    }
     case 'deliveryFailed':
       return { ...event, from: inner(event.from) }
     default:

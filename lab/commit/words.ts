@@ -2,6 +2,7 @@ import type { Operation, Refusal } from '../../picture-2pc/protocol/messages.ts'
 import { actionWords as commonWords } from '../run/action-words.ts'
 import { lastEvent } from '../run/details.ts'
 import type { Pill, Rule, Words } from '../run/line.ts'
+import { withNodeNames } from '../run/names.ts'
 import type { Name } from '../world/process.ts'
 import type { Recording, TimedEvent } from '../world/recording.ts'
 import type { TimedAction } from '../world/world.ts'
@@ -14,7 +15,7 @@ import {
   votesIn,
   type Watched,
 } from './queries.ts'
-import { labelOf, type Transaction } from './transactions.ts'
+import { labelOf, type Transaction, transactionsOf } from './transactions.ts'
 import type { Answer, CommitEvent, CommitMessage, CommitRequest, ShownRecord } from './types.ts'
 
 const PRESUMED_ABORT =
@@ -43,6 +44,15 @@ export const RULES = {
 export function nodeWords(name: Name): string {
   if (name === COORDINATOR) return 'The coordinator'
   return `${name.startsWith('c') ? 'Coordinator' : 'Node'} ${name.slice(1)}`
+}
+
+/** A sentence of a core or of a checker, with the names that the page gives to transactions and nodes. */
+export function withNames(text: string, recording: Recording<Watched>): string {
+  const labelled = text.replace(
+    /\w[\w.-]*\w/g,
+    (word) => transactionsOf(recording).get(word)?.label ?? word,
+  )
+  return withNodeNames(labelled, nodeWords)
 }
 
 /** Real pictures have a file name extension. */
@@ -214,7 +224,7 @@ function silenceWords(node: string, reason: string): string {
   if (reason === 'it has restarted') return `learns that ${node} has restarted during the vote`
   return reason.startsWith('no answer')
     ? `heard nothing from ${node} in time`
-    : `has no vote of ${node} (${reason})`
+    : `has no vote of ${node} (${withNodeNames(reason, nodeWords)})`
 }
 
 /** How a participant came to know the decision. `text` stands between its name and what it does. */

@@ -2,6 +2,7 @@ import type { RaftNode } from '../../music-raft/raft/node.ts'
 import { commonControls } from '../run/controls.ts'
 import { AWAY, type Control, type Coordinates, type Course, type NodeLook } from '../run/course.ts'
 import type { RequestCodec } from '../run/link.ts'
+import { withNodeNames } from '../run/names.ts'
 import type { Name } from '../world/process.ts'
 import type { Moment, Recording } from '../world/recording.ts'
 import type { Action } from '../world/world.ts'
@@ -28,12 +29,14 @@ export function raftCourse(
         id: 'oneLeader',
         title: 'One leader a term',
         means: 'No two computers lead in the same term (Election Safety).',
+        guard: { assertion: /a vote is given once/, refused: 'change its vote within a term' },
       },
       {
         id: 'kept',
         title: 'Safe songs stay',
         means:
           'A song or ★ that was called safe (committed) is in the playlist of every later leader (Leader Completeness).',
+        guard: { assertion: /may not be dropped/, refused: 'delete an entry that was called safe' },
       },
       {
         id: 'same',
@@ -57,6 +60,7 @@ export function raftCourse(
     },
     layout,
     nameOf: nodeWords,
+    withNames: (text) => withNodeNames(text, nodeWords),
     look,
     pill: pillOf,
     messageDetails,

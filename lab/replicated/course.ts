@@ -1,6 +1,6 @@
 import { commitCourse, fillDisk, firstPicture, lookOfParticipant } from '../commit/course.ts'
 import type { CommitRequest } from '../commit/types.ts'
-import { actionWords, nodeWords } from '../commit/words.ts'
+import { actionWords, nodeWords, withNames } from '../commit/words.ts'
 import { commonControls } from '../run/controls.ts'
 import { AWAY, type Control, type Course, type NodeLook } from '../run/course.ts'
 import type { RequestCodec } from '../run/link.ts'
@@ -47,6 +47,7 @@ export function replicatedCourse(
         }),
       ),
     nameOf: nodeWords,
+    withNames,
     look,
     pill: pillOf,
     messageDetails,

@@ -4,7 +4,7 @@ import type { Name, Protocol, Types } from '../world/process.ts'
 import type { Moment, Recording, TimedEvent } from '../world/recording.ts'
 import type { Action, TimedAction } from '../world/world.ts'
 import type { Details } from './details.ts'
-import type { Lesson } from './lesson.ts'
+import type { Lesson, Seen } from './lesson.ts'
 import type { Chapter, Pill, Words } from './line.ts'
 import type { RequestCodec } from './link.ts'
 import type { Stretch } from './stretch.ts'
@@ -59,6 +59,8 @@ export interface InvariantLamp {
   readonly means: string
   /** Whether this invariant holds only up to a limit, for example while a majority of the disks is left. */
   readonly hasLimit?: boolean
+  /** The assertion that keeps a node from violating it, and what the node then refuses to do. */
+  readonly guard?: { readonly assertion: RegExp; readonly refused: string }
 }
 
 export type ControlIcon =
@@ -92,6 +94,10 @@ export interface Course<T extends Types, L extends Lesson<T>> {
   protocol(lesson: L, bug: string | null): Protocol<T>
   layout(names: readonly Name[]): ReadonlyMap<Name, Coordinates>
   nameOf(node: Name): string
+  /** A sentence of a core or of a checker, with the names that the page shows. */
+  withNames(text: string, recording: Recording<T>): string
+  /** Whether the disks show what a violation has done. A search goes on until they do. */
+  showsHarm?(seen: Seen<T>): boolean
   look(moment: Moment<T['view']>): NodeLook
   pill(message: T['message']): Pill
   /** The fields of a message. */

@@ -34,7 +34,8 @@ export function faultSteps<T extends Types, L extends Lesson<T>>(
     const changes = moments.slice(isOnAtFirst ? 1 : 0)
     for (const [index, { at, health }] of changes.entries()) {
       const before = changes[index - 1]?.health ?? health
-      if (health === before || health === 'unknown') continue
+      // A node that gives up has the note of its assertion.
+      if (health === before || health === 'unknown' || health === 'stopped') continue
       const back = before === 'paused' ? 'resume' : 'start'
       add(node, at, { fault: health === 'up' ? back : FAULTS[health] })
     }
@@ -49,4 +50,4 @@ export function faultSteps<T extends Types, L extends Lesson<T>>(
   return { first, last }
 }
 
-const FAULTS = { down: 'kill', stopped: 'crash', paused: 'pause' } as const
+const FAULTS = { down: 'kill', paused: 'pause' } as const

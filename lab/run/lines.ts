@@ -40,9 +40,9 @@ export class Lines<T extends Types, L extends Lesson<T>> {
       const words = this.#course.words(each, world.recording)
       if (words !== null) fresh.push({ at: each.at, ...words })
     }
-    const promises = brokenPromises(this.#course.lamps, world.recording)
+    const promises = brokenPromises(this.#course, world.recording)
     for (const each of assertions.slice(this.#assertions)) {
-      const { at, text, why } = assertionWords(each, this.#course.nameOf(each.node))
+      const { at, text, why } = assertionWords(this.#course, world.recording, each)
       fresh.push({ at, text, why, weight: 'broken', rule: null })
     }
     for (const { at, text } of promises.slice(this.#promises)) {
@@ -54,7 +54,8 @@ export class Lines<T extends Types, L extends Lesson<T>> {
       fresh.push({ at: change.at, text, weight: 'deed', rule: null })
     }
     if (real !== null && real.why !== '' && !this.#hasEnded) {
-      fresh.push({ at: real.until, text: real.why, weight: 'main', rule: null })
+      const text = this.#course.withNames(real.why, world.recording)
+      fresh.push({ at: real.until, text, weight: 'main', rule: null })
     }
     this.#hasEnded = real !== null
     this.#power = power.length

@@ -46,11 +46,13 @@ export function* search<T extends Types, L extends Lesson<T>>(
     const isEnough = (actions: readonly TimedAction<T['request']>[]) => {
       const shorter = play(actions)
       shorter.advanceTo(end + SLACK_MS)
+      if (course.showsHarm?.(shorter.seen) === false) return false
       const violatedAt = firstViolationAt(course, shorter)
       at = violatedAt ?? at
       return violatedAt !== null
     }
     let found: readonly TimedAction<T['request']>[] = run.actions.filter((each) => each.at <= end)
+    if (!isEnough(found)) continue
     yield { tries, found, at }
     for (let length = Number.POSITIVE_INFINITY; found.length < length; ) {
       length = found.length

@@ -55,15 +55,15 @@ const ORDER = { received: 0, note: 1, sent: 2 } as const
 
 /** The broken promises, and the assertions on which nodes have stopped. */
 function breakNotes<T extends Types, L extends Lesson<T>>(
-  { lamps, nameOf }: Course<T, L>,
+  course: Course<T, L>,
   { recording, from, until }: Stretch<T>,
 ): readonly NoteStep[] {
-  const failed = recording.assertions.map((each) => assertionWords(each, nameOf(each.node)))
-  return [...brokenPromises(lamps, recording), ...failed]
+  const failed = recording.assertions.map((each) => assertionWords(course, recording, each))
+  return [...brokenPromises(course, recording), ...failed]
     .filter(({ at }) => at <= until)
     .map(({ at, node, text, why }) => {
       const time = Math.max(at, from)
-      return { kind: 'note', lane: nameOf(node), time, tone: 'bad', text: `${text} ${why}` }
+      return { kind: 'note', lane: course.nameOf(node), time, tone: 'bad', text: `${text} ${why}` }
     })
 }
 

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { labelOf } from '../../common/sequence/words.ts'
+import { participants } from '../commit/queries.ts'
+import type { CommitTypes } from '../commit/types.ts'
 import { freePlay } from '../lessons/all.ts'
 import { threeCoordinators } from '../lessons/three-coordinators.ts'
 import type { Course } from '../run/course.ts'
@@ -38,6 +40,16 @@ const BREAKS: Readonly<Record<string, readonly string[] | RegExp>> = {
   'P9-decides-by-itself': ['allOrNone'],
 }
 
+function assertDisksDiffer(run: Run<CommitTypes>): void {
+  const views = participants(run.world.recording, run.now).map(({ view }) => view)
+  const deleters = views.filter(({ records }) => records.some(({ type }) => type === 'commit'))
+  const isKept = (picture: string) => deleters.some(({ pictures }) => !pictures.includes(picture))
+  assert(
+    views.some(({ pictures }) => pictures.some(isKept)),
+    'all disks agree',
+  )
+}
+
 function testRules<T extends Types, L extends Lesson<T>>(course: Course<T, L>, lesson: L): void {
   for (const { bug } of lesson.rules ?? []) {
     test(`lab: without the rule of ${bug}, the search names the moment of the break, and lamp, story and diagram tell it`, () => {
@@ -46,6 +58,10 @@ function testRules<T extends Types, L extends Lesson<T>>(course: Course<T, L>, l
       const run = new Run({ lesson, bug, actions: found }, course.protocol(lesson, bug))
       run.advanceTo(Math.ceil(at))
       const { violations, assertions } = run.world.recording
+      assert(
+        found.every((click) => click.at <= at),
+        'a click comes after the break',
+      )
       assert.equal([...violations, ...assertions][0]?.at, at)
       const story = new Lines(course, run).all()
       const rows = sequenceOf(course, run, run.now).rows.map(labelOf)
@@ -53,9 +69,16 @@ function testRules<T extends Types, L extends Lesson<T>>(course: Course<T, L>, l
       if (expected instanceof RegExp) {
         assert.deepEqual(violations, [])
         const line = story.find(({ weight }) => weight === 'broken')
-        assert.match(line?.text ?? '', /^Node \d gives up/)
+        assert.match(
+          line?.text ?? '',
+          /^Node \d gives up rather than .+, which would break the promise “.+”\.$/,
+        )
         assert.match(line?.why ?? '', expected)
-        assert(rows.some((row) => expected.test(row)))
+        const notes = rows.filter((row) => /gives up|assertion/.test(row))
+        assert.deepEqual(
+          notes.map((row) => expected.test(row)),
+          assertions.map(() => true),
+        )
       } else {
         assert.deepEqual([...new Set(violations.map(({ invariant }) => invariant))], expected)
         for (const { title } of course.lamps.filter(({ id }) => expected.includes(id))) {
@@ -65,6 +88,7 @@ function testRules<T extends Types, L extends Lesson<T>>(course: Course<T, L>, l
       }
       // Whatever else breaks, it is a promise of its own lamp, and the story agrees with the disks.
       run.advanceTo(run.now + 10_000)
+      if (lesson.id === 'free-commit') assertDisksDiffer(run as unknown as Run<CommitTypes>)
       for (const { invariant, what } of violations) assert.match(what, TEXTS[invariant] ?? /^$/)
       for (const { why = '' } of new Lines(course, run).all()) {
         const [, label] = /has no commit record of (T\d+)/.exec(why) ?? []
@@ -102,6 +126,32 @@ function testNoRuleOff<T extends Types, L extends Lesson<T>>(
     }
   })
 }
+
+function testWords<T extends Types, L extends Lesson<T>>(course: Course<T, L>, lesson: L): void {
+  test(`lab: with any rule off, story and diagram of random play in ${lesson.id} have no raw name, and say why a node gives up`, () => {
+    for (const { bug } of (lesson.rules ?? []).concat(lesson.without ?? [])) {
+      for (let seed = 1; seed <= 40; seed += 1) {
+        const run = new Run<T>({ lesson, bug, actions: [] }, course.protocol(lesson, bug))
+        fuzz(course, run, new Random(seed, 'clicks').next, 25_000)
+        run.advanceTo(run.now + 5_000)
+        const texts = [
+          ...new Lines(course, run).all().map(({ text, why }) => `${text} ${why}`),
+          ...sequenceOf(course, run, run.now).rows.map(labelOf),
+        ]
+        const raw = /\b(n\d|c\d?)\b|promise: “[a-z]|a check in its own code/
+        assert.deepEqual(
+          texts.filter((text) => raw.test(text)),
+          [],
+          `${bug}, seed ${seed}`,
+        )
+      }
+    }
+  })
+}
+
+testWords(raft, freePlay.raft)
+testWords(commit, freePlay.commit)
+testWords(replicated, { ...threeCoordinators, steps: [] })
 
 testNoRuleOff(raft, freePlay.raft, /n/)
 testNoRuleOff(commit, freePlay.commit, /./)

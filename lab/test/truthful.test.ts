@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { gunzipSync } from 'node:zlib'
+import { gunzipSync, gzipSync } from 'node:zlib'
 import { readRecording } from '../../common/recording/format.ts'
 import { labelOf, remarksOf, timeOf } from '../../common/sequence/words.ts'
 import { RaftNode } from '../../music-raft/raft/node.ts'
@@ -136,6 +136,24 @@ test('lab: the figure of a recording gives a node’s end no time that the story
   const sequence = sequenceOf(commit, run, run.now)
   const row = sequence.rows.find(({ mark }) => mark === 'kill') ?? assert.fail()
   assert.deepEqual([labelOf(row), timeOf(row, sequence)], [`stops${span}`, ''])
+})
+
+test('lab: a node that is not asked is named in the story and the figure as on the stage', () => {
+  const run = clicked(commit, freePlay.commit, 'n2 crash', 'add', 5000)
+  const rows = sequenceOf(commit, run, run.now).rows.map(labelOf).join('\n')
+  for (const text of [storyOf(commit, run), rows]) assert.match(text, /first hear from node 2/)
+})
+
+test('lab: a compressed recording that is cut short says so, and a damaged one does not', async () => {
+  const file = readFileSync(join(import.meta.dirname, '../../../samples/in-doubt.recording'))
+  const read = (bytes: Buffer) => readRecording(new Blob([bytes]).stream())
+  for (const length of [2, 11, 200, 3000, file.length - 9, file.length - 1])
+    await assert.rejects(read(file.subarray(0, length)), /ends early/, `${length} bytes`)
+  for (const place of [2, file.length >> 1, file.length - 6]) {
+    const damaged = Buffer.from(file).fill(0xff, place, place + 2)
+    await assert.rejects(read(damaged), /damaged/, `at ${place}`)
+  }
+  await assert.rejects(read(gzipSync('a song\n')), /no recording/)
 })
 
 test('lab: an unpacked recording that is cut short says so, within a line or after one', async () => {

@@ -69,7 +69,7 @@ test('lab: on a phone, the lamps are in sight with the card that says to watch t
   }
 })
 
-test('lab: the search goes to just before the break, and a node that gives up says why with no red lamp', async () => {
+test('lab: the search goes to just before its first click, and a node that gives up says why with no red lamp', async () => {
   await using tab = await openLab(browser)
   const { page } = tab
   await openLesson(page, 'free-raft', 'mouse')
@@ -77,17 +77,17 @@ test('lab: the search goes to just before the break, and a node that gives up sa
     await page.locator(byId('rule')).selectOption(bug)
     await page.locator(byId('search')).click()
     await page.getByText(/\. Watch\./).waitFor()
-    const clock = async () => Number.parseFloat(await page.locator('.clock').innerText())
-    const from = await clock()
+    assert.equal(await page.locator('.story .deed').count(), 0, `${bug}: a click has passed`)
+    await page.getByLabel('Time shown').press('End')
+    await page.locator(byId('play')).click()
     await page.locator(sign).first().waitFor()
-    assert((await clock()) - from < 4, `${bug}, from ${from} s`)
   }
   await searched('R6-log-not-compared', '.lamp.out')
   await searched('R24-wiped-disk-votes', '.lamp.out')
   await searched('R6-vote-seen-is-vote-given', '[data-role="Gave up"]')
   await page.locator(byId('play')).click()
   await page
-    .getByText(/gives up, because a check/)
+    .getByText(/gives up rather than change its vote .* “One leader a term”/)
     .first()
     .waitFor()
   await page

@@ -115,6 +115,7 @@ test('lab: with a Raft safety rule disabled, the counterexample search finds and
   await tab.page.locator(byId('rule')).selectOption('O4-minority-elects')
   await tab.page.locator(byId('search')).click()
   await tab.page.getByText(/clicks are enough. Watch./).waitFor()
+  await toEnd(tab.page)
   await tab.page.locator('.lamp.out').waitFor()
   await tab.assertSound()
 })

@@ -1,38 +1,41 @@
+import { useState } from 'preact/hooks'
+import type { BrokenPromise } from '../../run/breaks.ts'
 import type { InvariantLamp } from '../../run/course.ts'
-import type { Violation } from '../../world/recording.ts'
 
 interface LampsProps {
   readonly lamps: readonly InvariantLamp[]
   /** The invariant violations up to the moment that is shown. */
-  readonly broken: readonly Violation[]
+  readonly broken: readonly BrokenPromise[]
 }
 
 /** A lamp for each invariant of the protocol. It turns red when a checker finds a violation. */
 export function Lamps({ lamps, broken }: LampsProps) {
+  const [open, setOpen] = useState<InvariantLamp | null>(null)
+  const violationOf = ({ id }: InvariantLamp) => broken.find(({ invariant }) => invariant === id)
   return (
-    <ul class="lamps" aria-label="Promises">
-      {lamps.map(({ id, title, means }) => {
-        const end = broken.find(({ invariant }) => invariant === id)
-        return (
-          <li key={id}>
-            <details
-              class={end === undefined ? 'lamp' : 'lamp out'}
-              name="lamp"
-              data-testid={`lamp-${id}`}
+    <>
+      <ul class="lamps" aria-label="Promises">
+        {lamps.map((lamp) => (
+          <li key={lamp.id}>
+            <button
+              type="button"
+              class={violationOf(lamp) ? 'lamp out' : 'lamp'}
+              aria-expanded={lamp === open}
+              data-testid={`lamp-${lamp.id}`}
+              onClick={() => setOpen(lamp === open ? null : lamp)}
             >
-              <summary>
-                <i class="bulb" aria-hidden="true" />
-                {title}
-                <span class="visually-hidden">{end === undefined ? ': holds' : ': broken'}</span>
-              </summary>
-              <div class="lamp-more">
-                <p>{means}</p>
-                {end !== undefined && <p class="mono">{end.what}</p>}
-              </div>
-            </details>
+              <i class="bulb" aria-hidden="true" />
+              {lamp.title}
+              <span class="visually-hidden">{violationOf(lamp) ? ': broken' : ': holds'}</span>
+            </button>
           </li>
-        )
-      })}
-    </ul>
+        ))}
+      </ul>
+      {open !== null && (
+        <p class="lamp-more" role="status">
+          {open.means} <span class="because">{violationOf(open)?.why}</span>
+        </p>
+      )}
+    </>
   )
 }

@@ -1,6 +1,7 @@
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import type { Details } from '../../run/details.ts'
+import { hasClicked } from '../pointer.ts'
 import { Facts } from './Facts.tsx'
 
 export interface Choice {
@@ -18,15 +19,17 @@ interface MenuProps {
   readonly details: Details
   readonly choices: readonly Choice[]
   close(): void
+  play(): void
 }
 
 /** What is in the thing that was clicked, and what the viewer can do with it. Time stands still while the menu is open. */
-export function Menu({ title, x, y, details, choices, close }: MenuProps) {
+export function Menu({ title, x, y, details, choices, close, play }: MenuProps) {
   const menu = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
     const before = document.activeElement
-    const first = menu.current?.querySelector('button') ?? menu.current
-    first?.focus({ preventScroll: true })
+    const first = hasClicked.value ? null : menu.current?.querySelector('button')
+    const focused = first ?? menu.current
+    focused?.focus({ preventScroll: true })
     return () => {
       if (before instanceof SVGElement || before instanceof HTMLElement) before.focus()
     }
@@ -45,12 +48,17 @@ export function Menu({ title, x, y, details, choices, close }: MenuProps) {
   const onKeyDown = (event: KeyboardEvent) => {
     event.stopPropagation()
     if (event.key === 'Escape') close()
+    if (event.key === ' ' && event.target === menu.current) {
+      event.preventDefault()
+      close()
+      play()
+    }
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key]
     if (step === undefined || menu.current === null) return
     event.preventDefault()
     const buttons = [...menu.current.querySelectorAll('button')]
     const place = buttons.findIndex((button) => button.matches(':focus'))
-    buttons[(place + step + buttons.length) % buttons.length]?.focus()
+    buttons.at(step === 1 ? (place + 1) % buttons.length : Math.max(0, place) - 1)?.focus()
   }
   return (
     <div
