@@ -140,15 +140,17 @@ test('lab: the lecture view shows votes in large type, slows elections down, and
     .waitFor()
 })
 
-test('lab: the demo of what goes wrong without a Raft safety rule skips ahead to less than 4 s before the violation', async () => {
+test('lab: the demo of what goes wrong without a Raft safety rule begins less than 4 s before its first click', async () => {
   await using tab = await projector()
   await openLesson(tab.page, 'free-raft', 'mouse')
   await tab.page.locator(byId('rule')).selectOption('O4-minority-elects')
   await tab.page.locator(byId('search')).click()
   await tab.page.getByText(/enough. Watch./).waitFor()
   const from = await clock(tab.page)
-  await tab.page.locator('.lamp.out').waitFor()
+  await tab.page.locator('.track .mark').first().waitFor()
   assert.ok((await clock(tab.page)) - from < 4, `from ${from} s`)
+  await tab.page.getByLabel('Time shown').press('End')
+  await tab.page.locator('.lamp.out').waitFor()
 })
 
 test('lab: node 1 is reachable within 15 Tab presses, and the space bar starts the simulation even while that node has the focus', async () => {
