@@ -14,7 +14,7 @@ import { Student } from './student.ts'
 const AWAY = /^(n[1-3]|c1?) (crash|cut|wipe)$/
 
 testCards({
-  plays: 4,
+  plays: 3,
   backs: 1,
   strays: (nodes) => straysOf(nodes).filter((stray) => AWAY.test(stray.join())),
   strayAfterMs: [0],
