@@ -11,7 +11,7 @@ import { straysOf } from './strays.ts'
 import { Student } from './student.ts'
 
 /** The clicks that take a node away. card.slow.test.ts tries all strays. */
-const AWAY = /^(n[1-3]|c1?) (crash|cut|wipe)$/
+const AWAY = /^(n[12]|c1?) (crash|cut)$/
 
 testCards({
   plays: 3,
@@ -45,6 +45,18 @@ test('three coordinators: the look-ahead does not repeat a delete, and clicks ju
 test('three coordinators: the votes on a delete that came too early do not finish the next step', () => {
   assert.equal(
     deleteAt(null, 3536, 5546).follow(() => 500),
+    'done',
+  )
+})
+
+test('three coordinators: after a delete that came too early and a stray, Back leads to the goal', () => {
+  const student = deleteAt(null, 3536, 5546)
+  student.follow(() => 500, 2)
+  for (const click of ['c2 wipe', 'c3 wipe']) assert(student.click(click))
+  assert.notEqual(student.notice(), null)
+  student.player.back()
+  assert.equal(
+    student.follow(() => 500),
     'done',
   )
 })
