@@ -99,7 +99,8 @@ function queueOf({ machine }: Replica): string {
 /** Calls the RPC of a command with its example, always with the same idempotency key. `write` stands for Raft. */
 async function call(name: CommandName, write: (proposal: Proposal) => Uint8Array): Promise<object> {
   const { method } = COMMANDS[name]
-  const deps = { limits: DEFAULT_LIMITS, node: { write }, describe: () => undefined }
+  const describe = () => undefined
+  const deps = { limits: DEFAULT_LIMITS, node: { write }, describe, describeCluster: describe }
   const { handlers } = bindQueueService(deps as unknown as QueueServiceDependencies)
   const handler = handlers[method] as (request: object, call: object) => Promise<Buffer>
   const rpc: MethodDefinition<object, object> = queueService.definition[method]

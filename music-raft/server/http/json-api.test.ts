@@ -217,7 +217,7 @@ test('JSON API: a malformed request is rejected before it reaches a handler', as
   await refused(post(path, {}, { 'content-encoding': 'gzip' }), 415, 'NOT_JSON')
   await refused(post(path, { offset: 'x'.repeat(64 * 1024) }), 413, 'BODY_TOO_LARGE')
   await refused(post(path, { nothing: 1 }), 400, 'INVALID_ARGUMENT')
-  await refused(post(path, []), 400, 'INVALID_ARGUMENT')
+  await refused(post(path, [{}]), 400, 'INVALID_ARGUMENT')
   await refused(post(path, {}, { 'x-client-id': 'é' }), 400, 'INVALID_ARGUMENT')
   assert.equal(calls, 0)
   assert.equal(seen.filter(({ peer }) => peer !== 'http').length, 0)
