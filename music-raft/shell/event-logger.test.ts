@@ -143,17 +143,21 @@ test('the details of a line follow its text, but in JSON they are fields and lea
   assert.equal(timeout.msg, 'Node 5 Election Timeout. Becoming CANDIDATE.')
 })
 
-test('a failed pre-vote is logged as no election, and a lost election as one', () => {
-  const printed = written('pretty', (log) => {
+test('a failed pre-vote is logged as no election, and JSON keeps its released msg', () => {
+  const write = (log: Logger) => {
     const logger = new EventLogger(log, 5)
     const change = { kind: 'roleChanged', term: 2, leaderId: null } as const
     for (const roles of [['preCandidate'], ['preCandidate', 'candidate']] as const) {
       for (const role of roles) logger.event({ ...change, role, reason: 'electionTimeout' })
       logger.event({ ...change, role: 'follower', reason: 'lost' })
     }
-  })
-  assert.deepEqual(
-    printed.flatMap((line) => line.split('FOLLOWER term=2 · ').slice(1)),
-    ['its pre-vote failed, so it began no election', 'the election was lost'],
-  )
+  }
+  const lines = (format: 'pretty' | 'json') =>
+    written(format, write).filter((line) => line.includes('FOLLOWER'))
+  const msg = 'Node 5 Transition to FOLLOWER term=2 · the election was lost'
+  const details = 'its pre-vote failed, so it began no election'
+  assert.deepEqual(lines('pretty'), [`Node 5 Transition to FOLLOWER term=2 · ${details}`, msg])
+  const [preVote, election] = lines('json').map((line) => JSON.parse(line))
+  assert.deepEqual([preVote.msg, preVote.details], [msg, details])
+  assert.deepEqual([election.msg, election.details], [msg, undefined])
 })
