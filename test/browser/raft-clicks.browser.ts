@@ -43,6 +43,7 @@ async function openQueue(options: TabOptions = {}): Promise<RaftPage> {
 
 const remove = (id: string) => leader.call('queue', 'RemoveTrack', { id })
 const upvote = (id: string) => leader.call('queue', 'VoteTrack', { id, up: true })
+const downvote = (id: string) => leader.call('queue', 'VoteTrack', { id, up: false })
 const button = (raft: RaftPage, id: string, name: string) =>
   raft.track(id).getByRole('button', { name })
 const playNext = (raft: RaftPage) => middleOf(raft.page.getByRole('button', { name: 'Play next' }))
@@ -160,6 +161,8 @@ test('presses of Play next that are 0.8 s apart all count, not counting the time
   page.on('request', (request) => request.url().includes('/api/') && open.add(request))
   page.on('requestfinished', (request) => open.delete(request))
   for (let press = 0; press < 6; press += 1) {
+    // After reading the vote of somebody else, the page rests for a second.
+    if (press % 2 === 0) await Promise.all([page.waitForResponse('**/GetQueue'), downvote('s30')])
     await click(page, place)
     for (let step = 0; step < 7; step += 1) {
       await sleep(100)

@@ -101,6 +101,50 @@ test('votes that are cast during an outage count once with two tabs open, and bo
   assert.deepEqual(await counts(), [BROWSERS, 0, 0])
 })
 
+/**
+ * A tab reads its own copy of the storage, which learns late of what other tabs write. This makes that last until
+ * `catchUp()`.
+ */
+const LAG = `{
+  const copy = new Map(Object.entries(localStorage))
+  const { getItem, setItem } = Storage.prototype
+  const missed = []
+  const hold = (event) => (event.stopImmediatePropagation(), missed.push(event.key))
+  addEventListener('storage', hold, true)
+  Storage.prototype.getItem = (key) => copy.get(key) ?? null
+  Storage.prototype.setItem = (key, text) => (copy.set(key, text), setItem.call(localStorage, key, text))
+  window.catchUp = () => {
+    Object.assign(Storage.prototype, { getItem, setItem })
+    removeEventListener('storage', hold, true)
+    for (const key of missed) dispatchEvent(new StorageEvent('storage', { key }))
+  }
+  undefined
+}`
+
+test('votes count once if a second tab sends them before it has learnt that the first has finished them', async () => {
+  await using raft = await openQueue()
+  const { page } = raft
+  await killThree()
+  await page.getByTestId('no-majority').waitFor()
+  await raft.noticed()
+  for (const id of SONGS) await up(page, id).click(HAND)
+  const gate = new EventEmitter()
+  const opened = once(gate, 'open')
+  const late = await page.context().newPage()
+  await late.route('**/VoteTrack', (route) => opened.then(() => route.continue()))
+  await late.goto(page.url())
+  await late.getByText('3 not answered yet').waitFor()
+  await late.evaluate(LAG)
+  await heal()
+  await isSettled(page)
+  assert.deepEqual(await counts(), [1, 1, 1])
+  gate.emit('open')
+  await isSettled(late)
+  await late.evaluate('catchUp()')
+  assert.deepEqual(await counts(), [1, 1, 1])
+  for (const tab of [page, late]) for (const id of SONGS) await up(tab, id, true).waitFor()
+})
+
 test('the row of a withdrawn vote says in every tab what has become of it', async () => {
   await using raft = await openQueue()
   await killThree()
