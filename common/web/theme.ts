@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals'
+import { storage } from './storage.ts'
 
 export type Theme = 'auto' | 'light' | 'dark'
 
@@ -6,35 +7,19 @@ const THEMES: readonly Theme[] = ['auto', 'light', 'dark']
 const KEY = 'theme'
 
 /** The theme that the viewer chose. `auto` follows the system. */
-export const theme = signal<Theme>(stored())
+export const theme = signal<Theme>(THEMES.find((each) => each === storage.get(KEY)) ?? 'auto')
 
 /** Call once, before the first rendering. */
 export function initTheme(): void {
-  show()
+  theme.subscribe((chosen) => {
+    const { dataset } = document.documentElement
+    if (chosen === 'auto') delete dataset['theme']
+    else dataset['theme'] = chosen
+  })
 }
 
 export function nextTheme(): void {
   const index = THEMES.indexOf(theme.value)
   theme.value = THEMES[(index + 1) % THEMES.length] ?? 'auto'
-  try {
-    localStorage.setItem(KEY, theme.value)
-  } catch {
-    // The browser may forbid storage. Then the choice is forgotten when the page is closed.
-  }
-  show()
-}
-
-function show(): void {
-  const { dataset } = document.documentElement
-  if (theme.value === 'auto') delete dataset['theme']
-  else dataset['theme'] = theme.value
-}
-
-function stored(): Theme {
-  try {
-    const value = localStorage.getItem(KEY)
-    return THEMES.find((each) => each === value) ?? 'auto'
-  } catch {
-    return 'auto'
-  }
+  storage.set(KEY, theme.value)
 }

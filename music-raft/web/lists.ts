@@ -13,7 +13,7 @@ export type Freshness =
   | { readonly kind: 'confirmed'; readonly at: number; readonly behindSince?: number }
   /** A local read, which may be stale. There is no leader that could confirm it. */
   | { readonly kind: 'unconfirmed'; readonly at: number }
-  | { readonly kind: 'failed'; readonly since: number; readonly before: number | null }
+  | { readonly kind: 'failed'; readonly before: number | null }
 
 /** The cluster has changed since this read. */
 export function overtaken(freshness: Freshness): Freshness {
@@ -97,9 +97,7 @@ class RemoteList {
       this.freshness.value = this.#again ? overtaken(freshness) : freshness
       return true
     } catch {
-      const known = this.freshness.peek()
-      const since = known.kind === 'failed' ? known.since : Date.now()
-      this.freshness.value = { kind: 'failed', since, before: this.#readAt }
+      this.freshness.value = { kind: 'failed', before: this.#readAt }
       return false
     }
   }

@@ -79,7 +79,7 @@ function machineOf({ processors, processor, node_js: nodeJs }: Record<string, un
 export async function list(after: string, limit: number, text: string): Promise<ListPage> {
   const query = new URLSearchParams({ after, limit: String(limit), etags: 'true' })
   if (text !== '') query.set('search', text)
-  const response = await get(`list?${query}`)
+  const response = await call(`list?${query}`)
   if (!response.ok) throw new Error(await sentenceOf(response))
   const next = response.headers.get('x-next-after')
   const silent = response.headers.get('x-unreachable-nodes') ?? ''
@@ -103,7 +103,7 @@ export async function transactions(limit: number): Promise<readonly unknown[]> {
 /** Whether the coordinator and all participants answer, so that a transaction can commit. */
 export async function allAnswer(): Promise<boolean> {
   try {
-    const { ready, participants } = fieldsOf(await (await get('readyz')).json())
+    const { ready, participants } = fieldsOf(await (await call('readyz')).json())
     const answers = (state: unknown) => state === 'connected' || state === 'disk full'
     return ready === true && Object.values(fieldsOf(participants)).every(answers)
   } catch {
@@ -134,7 +134,7 @@ export type ImageFailure = 'noImage' | 'noThumbnail' | 'notNow'
 
 /** Why an <img> has failed. The element itself does not say it. */
 export async function whyNotShown(url: string): Promise<ImageFailure> {
-  const answer = await get(url, 'HEAD').catch(() => null)
+  const answer = await call(url, { method: 'HEAD' }).catch(() => null)
   if (answer?.status === 422) return 'noThumbnail'
   // If a thumbnail has come now, the failure has passed. An original that comes is one that the browser cannot decode.
   const isOriginal = answer?.ok === true && answer.headers.has('x-picture-node')
@@ -216,39 +216,28 @@ function target({ kind, filename, nodes }: Change): { method: string; url: strin
   }
 }
 
-/** A random idempotency key. Browsers offer randomUUID() only to pages over HTTPS or from localhost. */
-export function newKey(): string {
-  const bytes = crypto.getRandomValues(new Uint8Array(16))
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
-}
-
 function path(name: string): string {
   return encodeURIComponent(name)
 }
 
 async function json(url: string): Promise<unknown> {
-  const response = await get(url)
+  const response = await call(url)
   if (!response.ok) throw new Error(await sentenceOf(response))
   return response.json()
 }
 
-async function get(url: string, method: 'GET' | 'HEAD' = 'GET'): Promise<Response> {
+async function call(url: string, init?: RequestInit): Promise<Response> {
   try {
-    return await fetch(url, { method, cache: 'no-store', signal: AbortSignal.timeout(IDLE_MS) })
+    return await fetch(url, { ...init, cache: 'no-store', signal: AbortSignal.timeout(IDLE_MS) })
   } catch {
     throw new Error('No answer came.') // browsers do not say why a request failed
   }
 }
 
 /** Sends a request and reads the whole answer. Returns false if it was refused or not answered. */
-export async function attempt(
-  method: string,
-  url: string,
-  init: RequestInit = {},
-): Promise<boolean> {
+export async function attempt(method: string, url: string, init?: RequestInit): Promise<boolean> {
   try {
-    const signal = AbortSignal.timeout(IDLE_MS)
-    const response = await fetch(url, { ...init, method, cache: 'no-store', signal })
+    const response = await call(url, { ...init, method })
     await response.arrayBuffer()
     return response.ok
   } catch {

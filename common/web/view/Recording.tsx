@@ -1,10 +1,11 @@
 import { useSignal } from '@preact/signals'
-import { useEffect } from 'preact/hooks'
 import type { Completeness } from '../../recording/format.ts'
 import { Dialog } from './Dialog.tsx'
 import { Icon } from './Icon.tsx'
-import { sendCommand } from './NodeCommands.tsx'
+import { nameOf, sendCommand } from './NodeCommands.tsx'
 import { Badge, Button, Notice } from './parts.tsx'
+import { useFetched } from './use-fetched.ts'
+import { now } from './use-now.ts'
 
 /** Says that the nodes record what happens, and saves it. */
 export function Recording() {
@@ -66,43 +67,22 @@ function SaveDialog({ onClose }: { onClose(): void }) {
 }
 
 const CHECK_INTERVAL_MS = 2000
-const CHECK_TIMEOUT_MS = 10_000
-
-/** Asks again and again whose parts are missing. Null until the first answer. */
-function useCompleteness(): Completeness | 'failed' | null {
-  const answer = useSignal<Completeness | 'failed' | null>(null)
-  useEffect(() => {
-    let isOpen = true
-    const check = async () => {
-      if (!isOpen) return
-      const signal = AbortSignal.timeout(CHECK_TIMEOUT_MS)
-      answer.value = await fetch('./recording?show=missing', { signal })
-        .then(async (response) =>
-          response.ok ? ((await response.json()) as Completeness) : ('failed' as const),
-        )
-        .catch(() => 'failed' as const)
-      setTimeout(check, CHECK_INTERVAL_MS)
-    }
-    void check()
-    return () => {
-      isOpen = false
-    }
-  }, [answer])
-  return answer.value
-}
 
 /** Says whose parts the file would lack, and offers to start these nodes. */
 function MissingNodes() {
-  const completeness = useCompleteness()
-  if (completeness === null) return <Notice tone="off">Asking the nodes…</Notice>
-  if (completeness === 'failed') {
+  const completeness = useFetched(
+    './recording?show=missing',
+    Math.floor(now.value / CHECK_INTERVAL_MS),
+  )
+  if (completeness === undefined) return <Notice tone="off">Asking the nodes…</Notice>
+  if (completeness === null) {
     return (
       <Notice tone="bad">
         No node answers this page. Start one, or save on the page of another node.
       </Notice>
     )
   }
-  const { missing, fromFolder, control } = completeness
+  const { missing, fromFolder, control } = completeness as Completeness
   const start = (node: string) =>
     control && (
       <Button subject={node} onClick={() => void sendCommand(node, 'start')}>
@@ -132,8 +112,4 @@ function MissingNodes() {
       ))}
     </>
   )
-}
-
-function nameOf(node: string): string {
-  return /^\d+$/.test(node) ? `node ${node}` : node
 }

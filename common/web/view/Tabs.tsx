@@ -3,7 +3,6 @@ import { useRef } from 'preact/hooks'
 export interface Tab {
   readonly id: string
   readonly label: string
-  readonly count?: string
 }
 
 interface TabsProps {
@@ -28,7 +27,7 @@ export function Tabs({ label, tabs, chosen, choose }: TabsProps) {
   }
   return (
     <div class="tabs" role="tablist" aria-label={label} ref={list} onKeyDown={move}>
-      {tabs.map(({ id, label: name, count }) => (
+      {tabs.map(({ id, label: name }) => (
         <button
           key={id}
           type="button"
@@ -41,7 +40,6 @@ export function Tabs({ label, tabs, chosen, choose }: TabsProps) {
           onClick={() => choose(id)}
         >
           {name}
-          {count !== undefined && <span class="count">{count}</span>}
         </button>
       ))}
     </div>

@@ -17,7 +17,7 @@ import { LeaderBanner } from './LeaderBanner.tsx'
 import { LogBars } from './LogBars.tsx'
 import { Members } from './Members.tsx'
 import { NodeCards } from './NodeCards.tsx'
-import { acceptDrops, OfferedPlaylist } from './playlist-file.tsx'
+import { OfferedPlaylist } from './playlist-file.tsx'
 import { Queue } from './Queue.tsx'
 import { Timeline } from './Timeline.tsx'
 import { useFaults } from './use-kept.ts'
@@ -61,7 +61,6 @@ export function initPage(): void {
   watchVotes()
   watchNewSong()
   watchClusterId()
-  acceptDrops(() => choose('queue'))
   startListening()
 }
 
@@ -84,7 +83,7 @@ export function Page() {
         {chosen.value === 'queue' && <Queue />}
         {chosen.value === 'members' && <Members />}
       </TabPanel>
-      <OfferedPlaylist />
+      <OfferedPlaylist onDrop={() => choose('queue')} />
     </Shell>
   )
 }
@@ -101,10 +100,10 @@ function introSentence(): string {
 function Cluster() {
   const faults = useFaults()
   return (
-    <div class="cluster">
+    <div class="stack">
       <LeaderBanner />
       <NodeCards />
-      <div class="two wide-first">
+      <div class="two">
         <Timeline faults={faults} />
         <WhatHappened faults={faults} />
       </div>

@@ -100,9 +100,7 @@ async function fetchOnce(): Promise<readonly Track[]> {
     searchFreshness.value = before === version ? freshness : overtaken(freshness)
     return items
   } catch {
-    const known = searchFreshness.peek()
-    const since = known.kind === 'failed' ? known.since : Date.now()
-    searchFreshness.value = { kind: 'failed', since, before: fetched.peek()?.at ?? null }
+    searchFreshness.value = { kind: 'failed', before: fetched.peek()?.at ?? null }
     // Until a node answers, the tracks that the page shows can still be searched.
     fetched.value ??= { version: -1, at: null, search: searcher(queue.listed.peek()?.items ?? []) }
     return []

@@ -2,6 +2,7 @@ import { signal } from '@preact/signals'
 import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
+import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
 import { more, rewinds } from '../gallery.ts'
 import { nearest, type Picture } from '../model/shelf.ts'
 import { Tile } from './Tile.tsx'
@@ -21,7 +22,8 @@ interface GridProps {
 /** The pictures that have been fetched. Scrolling fetches more. */
 export function Grid({ pictures, empty }: GridProps) {
   const box = useRef<HTMLDivElement>(null)
-  const focus = useKeptFocus(box, pictures)
+  // If the picture that had the focus is removed, the next one gets the focus, or else the gallery itself.
+  useKeptFocus(box, pictures.length > 0 ? '.thumbnail[tabindex="0"]' : '.long-list')
   const readOn = () => {
     const list = box.current?.firstElementChild
     if (list == null) return
@@ -33,7 +35,7 @@ export function Grid({ pictures, empty }: GridProps) {
   useLayoutEffect(() => box.current?.firstElementChild?.scrollTo(0, 0), [rewinds.value])
   const tabStop = nearest(pictures, current.value)
   return (
-    <div ref={box} class="gallery" {...focus}>
+    <div ref={box} class="gallery" onFocusIn={noteFocus}>
       <Scroll class="long-list" label="Gallery" onScroll={readOn}>
         {pictures.length === 0 && <div class="empty">{empty}</div>}
         <ul onKeyDown={moveFocus}>{pictures.map((each) => tileOf(each, each === tabStop))}</ul>
@@ -79,27 +81,7 @@ function tileOf(picture: Picture, isTabStop: boolean): VNode {
   return tile
 }
 
-/** If the picture that had the focus is removed, the next one gets the focus, or else the gallery itself. */
-function useKeptFocus(box: { readonly current: HTMLElement | null }, pictures: unknown) {
-  const inside = useRef(false)
-  useLayoutEffect(() => {
-    if (!inside.current || document.activeElement !== document.body) return
-    const find = (selector: string) => box.current?.querySelector<HTMLElement>(selector)
-    const heir = find('.thumbnail[tabindex="0"]') ?? find('.long-list')
-    heir?.focus({ preventScroll: true })
-  }, [box, pictures])
-  return {
-    onFocusIn: ({ target }: FocusEvent) => {
-      inside.current = true
-      const name =
-        target instanceof Element && target.closest('.picture')?.getAttribute('data-name')
-      if (typeof name === 'string') current.value = name
-    },
-    onFocusOut: ({ target }: FocusEvent) => {
-      // An element that is removed loses the focus too, but the user did not leave.
-      queueMicrotask(() => {
-        if (target instanceof Node && target.isConnected) inside.current = false
-      })
-    },
-  }
+function noteFocus({ target }: FocusEvent): void {
+  const name = target instanceof Element && target.closest('.picture')?.getAttribute('data-name')
+  if (typeof name === 'string') current.value = name
 }
