@@ -68,10 +68,12 @@ export class CheckFile {
     const [, checksum, text = ''] = /^(\d+) (.*)\n/.exec(line) ?? []
     if (Number(checksum) !== crc32c(text)) return
     const [results, seenIn] = JSON.parse(text) as [LastResults, number]
-    const { identity } = this.#disk
+    const { identity, found } = this.#disk
     const { term, index } = results
     if (index > (identity.results?.index ?? 0)) identity.results = results
     if (index <= (identity.committed?.index ?? 0)) return
+    // A node can apply an entry before it has stored it. Only one that the log holds lets the replay begin.
+    if (!found.entries.some((entry) => entry.index === index && entry.term === term)) return
     identity.committed = { term, index }
     identity.committedInTerm = Math.max(seenIn, identity.committedInTerm ?? 0)
   }

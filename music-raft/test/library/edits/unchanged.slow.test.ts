@@ -1,10 +1,13 @@
 // A program that nobody has changed is never stopped.
 import assert from 'node:assert/strict'
+import { cpSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { eventually } from '../../../../test/child.ts'
 import { concurrency } from '../../../../test/runner/budget.ts'
 import { checkMachine, defineMachine } from '../../../library/index.ts'
+import { dataFolder } from '../../../shell/storage/data-folder.ts'
+import { readIdentity } from '../../../shell/storage/identity.ts'
 import { Cluster } from '../cluster.ts'
 import { Service } from './service.ts'
 import { tasksOf } from './tasks.ts'
@@ -25,6 +28,22 @@ const dates = defineMachine({
   save: (rows) => rows,
   load: (rows) => rows.map((row) => ({ ...row, at: new Date(row.at) })),
 })
+
+/** Closes all nodes. Node 1 is left with a log that lacks the last entries which its `check-results` has seen. */
+async function loseEndOfLog({ cluster }: Service): Promise<void> {
+  const folder = await dataFolder(cluster.options(1).dataDir)
+  const copy = join(cluster.folder, 'copy')
+  const { appliedIndex } = cluster.node(1).status()
+  await eventually('the identity is saved', async () => {
+    return ((await readIdentity(folder))?.committed?.index ?? 0) >= appliedIndex
+  })
+  cpSync(folder, copy, { recursive: true, filter: (path) => !path.endsWith('.tmp') })
+  for (let left = 30; left > 0; left -= 1) await cluster.node(1).write('other', '')
+  cpSync(join(folder, 'check-results'), join(copy, 'check-results'))
+  await cluster.close()
+  rmSync(folder, { recursive: true })
+  renameSync(copy, folder)
+}
 
 describe('an unchanged machine', { concurrency }, () => {
   for (const size of [1, 3]) {
@@ -80,6 +99,25 @@ describe('an unchanged machine', { concurrency }, () => {
       assert.deepEqual(rows, ['Invalid Date,Infinity,NaN'])
     })
   }
+
+  test('library: a copy of a running node, whose log is older than its hash, is checked again and can be deployed', async (context) => {
+    const service = await Service.start(context, 1, 'short')
+    await loseEndOfLog(service)
+    await service.open(1)
+    await service.add(1)
+    await service.cluster.close()
+    assert.match(await service.stops(1, { refuses: 2 }), /other results/)
+    await service.open(1)
+    await service.deploy({ refuses: 2 })
+    await service.check()
+  })
+
+  test('library: a node that was killed before it had stored an applied entry replays its log without a leader', async (context) => {
+    const service = await Service.start(context, 3, 'short')
+    await loseEndOfLog(service)
+    const node = await service.open(1)
+    assert.deepEqual(await node.read((tasks) => [...tasks.keys()], { stale: true }), service.added)
+  })
 
   test('library: checkMachine ignores the order of keys too', () => {
     checkMachine(tasksOf(), [
