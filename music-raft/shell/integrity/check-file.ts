@@ -16,6 +16,8 @@ const EXPLANATION =
  */
 export class CheckFile {
   readonly path: string
+  /** The results that the file held at the start, if they are newer than those in the identity. */
+  newer: LastResults | undefined
   readonly #disk: Disk
   readonly #fileSystem: FileSystem
   #fd: number | null = null
@@ -70,7 +72,7 @@ export class CheckFile {
     const [results, seenIn] = JSON.parse(text) as [LastResults, number]
     const { identity, found } = this.#disk
     const { term, index } = results
-    if (index > (identity.results?.index ?? 0)) identity.results = results
+    if (index > (identity.results?.index ?? 0)) this.newer = results
     if (index <= (identity.committed?.index ?? 0)) return
     // A node can apply an entry before it has stored it. Only one that the log holds lets the replay begin.
     if (!found.entries.some((entry) => entry.index === index && entry.term === term)) return

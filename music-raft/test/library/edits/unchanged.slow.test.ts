@@ -119,6 +119,15 @@ describe('an unchanged machine', { concurrency }, () => {
     assert.deepEqual(await node.read((tasks) => [...tasks.keys()], { stale: true }), service.added)
   })
 
+  for (const size of [1, 3]) {
+    test(`library: a log that lacks the entry of its newest hash is checked against the one before (${size})`, async (context) => {
+      const service = await Service.start(context, size, 'short')
+      await loseEndOfLog(service)
+      assert.match(await service.stops(1, { refuses: 2 }), /other results/)
+      assert.match(await service.stops(1, { refuses: 2 }), /other results/)
+    })
+  }
+
   test('library: checkMachine ignores the order of keys too', () => {
     checkMachine(tasksOf(), [
       ['add', 1],
