@@ -106,6 +106,14 @@ describe('the deploy of an edit', { concurrency }, () => {
     })
   }
 
+  test('library: close serves as a callback, whose argument it ignores', async (context) => {
+    const service = await Service.start(context, 1, 'short')
+    const node = service.cluster.node(1)
+    const onSignal: (signal: string) => Promise<void> = node.close.bind(node)
+    await onSignal('SIGTERM')
+    assert.match(await service.stops(1, MENDED), /other results/)
+  })
+
   test('library: unasked, a node neither saves nor loads nor compares', async (context) => {
     const machine = tasksOf()
     const [save, load] = [context.mock.fn(machine.save), context.mock.fn(machine.load)]
