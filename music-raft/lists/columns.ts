@@ -91,8 +91,9 @@ function byHeading(field: Field, free: readonly number[], sample: Sample): Choic
   const similar = matches.find(({ kind }) => kind === 'words')
   // Serato has both `length` and `playtime`, and may leave the first empty.
   const sure = field === 'duration' ? matches.filter(({ kind }) => kind === 'name') : []
+  const filled = (at: number) => valuesAt(sample, at).filter(isDuration).length
   const isSparse = (at: number) =>
-    sure.some((other) => valuesAt(sample, other.at).length > 2 * valuesAt(sample, at).length)
+    sure.some((other) => filled(other.at) > 2 * valuesAt(sample, at).length)
   const [best, next] = matches.filter(
     (match) =>
       !isSparse(match.at) &&

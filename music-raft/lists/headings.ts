@@ -82,13 +82,15 @@ const UNIT_ENDINGS: readonly (readonly [Unit | null, RegExp])[] = [
 const ITUNES = listed('name, artist, composer, album, size')
 const REKORDBOX = listed('artwork, bpm, key, rating, date added, bitrate, dj play count')
 
-/** Whether the column is the `Time` of iTunes or rekordbox, whose users choose the columns. `separator` is as in Layout. */
-export function isTrackTime(headings: readonly string[], at: number, separator: string): boolean {
-  if (headings[at] !== 'Time') return false
+/** The program whose `Time` the column is. Users of rekordbox choose the columns. `separator` is as in Layout. */
+export function programOfTime(headings: readonly string[], at: number, separator: string) {
+  if (headings[at] !== 'Time') return null
   const names = headings.map(plainName)
   const has = (name: string) => names.includes(name)
-  const signs = [headings[0] === '#', separator === 'tabs', REKORDBOX.some(has)].filter(Boolean)
-  return ITUNES.every(has) || (headings.includes('Track Title') && signs.length >= 2)
+  if (ITUNES.every(has)) return 'iTunes'
+  const title = headings.indexOf('Track Title')
+  const signs = [headings[0] === '#', separator === 'tabs', REKORDBOX.some(has), title < at]
+  return title !== -1 && signs.filter(Boolean).length >= 3 ? 'rekordbox' : null
 }
 
 /** How well a heading names a field. */

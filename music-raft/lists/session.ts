@@ -54,6 +54,9 @@ function hasValuesOfSession(
   if (!isTimed && !(names.includes('name') && names.some((name) => OF_HISTORY.test(name))))
     return false
   const cell = (name: string) => first[column(name)] ?? ''
+  const time = names.includes('playtime') ? 'playtime' : 'length'
+  const isOutlasted = (other: string) => clockSeconds(other) > clockSeconds(cell(time))
+  if (!isTimed && cell(time) !== '' && others(column(time)).some(isOutlasted)) return false
   const lacks = (name: string) => cell(name) === '' && others(column(name)).length > 0
   const played = others(column('playtime')).reduce((sum, time) => sum + clockSeconds(time), 0)
   const lastsAsAll =

@@ -240,9 +240,25 @@ test('a radio log that shares some headings with rekordbox stays refused', async
     '#,Time,Track Title,Artist\n1,08:14,Blue,Me\n2,08:10,Red,You',
     'Time\tTrack Title\tArtist\n08:14\tBlue\tMe\n08:10\tRed\tYou',
     '#\tTime\tTitle\tArtist\tBPM\n1\t08:14\tBlue\tMe\t120',
+    '#\tTime\tTrack Title\tArtist\n1\t14:03\tBlue\tMe\n2\t14:07\tRed\tYou',
+    '#\tTrack Title\tArtist\tTime\n1\tBlue\tMe\t14:03:22\n2\tRed\tYou\t14:07:01',
   ]) {
     assert.match((await refusalOf(list))?.message ?? '', /times of day/, list)
   }
+})
+
+test('under a program’s heading, values that it does not write are read as in any table', async () => {
+  const read = async (heading: string, times: readonly string[]) => {
+    const cells = 'Me,'.repeat(heading.split(',').length - 2)
+    const list = [heading, ...times.map((time, at) => `${at + 1},${cells}${time}`)].join('\n')
+    return (await refusalOf(list))?.reason ?? (await songs(list)).join()
+  }
+  const rekordbox = '#,Track Title,Artist,BPM,Time'
+  assert.match(await read(rekordbox, ['00:00', '05:10', '11:30', '17:02']), /may be start times/)
+  assert.match(await read(rekordbox, ['4', '3']), /can be minutes as well as seconds/)
+  assert.match(await read(rekordbox, ['0.15625']), /can be minutes or seconds/)
+  assert.match(await read(rekordbox, ['07:41', '08:05', '10:05:00']), /would be 10 hours/)
+  assert.equal(await read('Name,Artist,Composer,Album,Size,Time', ['225000']), '1 / Me / 225')
 })
 
 test('a Serato history gives its songs with their durations, whichever columns it shows', async () => {
@@ -275,6 +291,7 @@ test('a first song is not taken for a session, and a length that the songs fill 
     ['name,artist,playtime', 'Intro,,00:01:00'],
     ['name,artist,length', '9/11/2001,Her,3:00'],
     ['name,artist,length', 'Live 12/31/1999,,3:00'],
+    ['name,artist,length', '12/31/1999 (Live),,3:00'],
   ]) {
     const list = `${heading}\n${first}\nBlue,Me,00:03:45\nRed,You,00:03:03`
     assert.equal((await songs(list)).length, 3, list)
@@ -282,4 +299,6 @@ test('a first song is not taken for a session, and a length that the songs fill 
   assert.equal((await songs('name,playtime\nLong,00:07:00\nA,00:03:00\nB,00:03:00')).length, 3)
   const both = 'name,artist,playtime,length\nBlue,Me,2:00,3:45\nRed,You,2:00,3:03'
   assert.deepEqual(await songs(both), [BLUE, RED])
+  const words = 'title,artist,duration,length\nBlue,Me,3:45,long\nA,Me,,short\nB,Me,,short'
+  assert.deepEqual(await songs(words), [BLUE, 'A / Me / 0', 'B / Me / 0'])
 })
