@@ -110,12 +110,18 @@ async function previewOf(sharp: Sharp, picture: Buffer, options: InputOptions): 
   const size = scaled(autoOrient, (short, long) =>
     Math.min(MAX_WEBP_SIDE / long, Math.max(PREVIEW_SIDE / long, PREVIEW_SHORT_SIDE / short)),
   )
-  const encoded = (image: Image) =>
+  const encoded = (image: Image, to = size) =>
     image
-      .resize({ ...size, fit: 'fill' })
+      .resize({ ...to, fit: 'fill' })
       .webp({ quality: 80, effort: 0 })
       .toBuffer()
-  const still = () => encoded(sharp(picture, options))
+  const half = scaled(size, () => 0.5)
+  // A long picture can have more detail than the encoder takes.
+  const still = () =>
+    encoded(sharp(picture, options)).catch((error: unknown) => {
+      if (Math.max(size.width, size.height) <= PREVIEW_SIDE) throw error
+      return encoded(sharp(picture, options), half)
+    })
   // libvips cannot turn an animation.
   if (delay === undefined || orientation !== 1) return still()
   // All frames together may have too many pixels, or take too long.
