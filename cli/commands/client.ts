@@ -35,7 +35,7 @@ export async function client(
   const running = found?.nodes ?? null
   const namesNodes =
     environment['QUEUE_ENDPOINTS'] || words.some((word) => /^--endpoints(=|$)/.test(word))
-  const isOther = found !== null && running === null && !namesNodes
+  const isOther = found !== null && running === null && !found.isBarred && !namesNodes
   const other = `has other data than ${data}. ${whereItRuns(control, found)}`.trim()
   const refusal =
     isOther && isNamed && found.folder

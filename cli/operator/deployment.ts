@@ -35,8 +35,6 @@ export interface Deployment {
   readonly clusters: readonly DeployedCluster[]
   /** In a container, files go through standard input and output. */
   readonly isContainer: boolean
-  /** As in Directories. */
-  readonly isNamed?: boolean | undefined
   readonly cwd: string
 }
 
@@ -49,6 +47,8 @@ export interface DeployedCluster {
   readonly usage: 'here' | 'unused' | 'elsewhere' | 'moved'
   /** For the last two, a sentence that names the folder of the nodes. '': unknown. */
   readonly whereItRuns: string
+  /** `--data` has named this folder, and a `start` on another one answers. */
+  readonly isNotMeant?: boolean
   /** Its nodes as they are now. */
   nodes(): Promise<readonly InventoryNode[]>
   readonly joiner?: Inventory['joiner']

@@ -30,12 +30,11 @@ export async function processDeployment(
 ): Promise<Deployment> {
   const kinds = KINDS.filter((kind) => cluster === undefined || CLUSTER_NAMES[kind] === cluster)
   const found = await Promise.all(kinds.map((kind) => processCluster(context, kind)))
-  const { cwd, directories } = context
-  return { clusters: found, isContainer: false, isNamed: directories.isNamed, cwd }
+  return { clusters: found, isContainer: false, cwd: context.cwd }
 }
 
 async function processCluster(
-  { directories: { data, certificates }, called, environment }: Context,
+  { directories: { data, certificates, isNamed }, called, environment }: Context,
   kind: Kind,
 ): Promise<DeployedCluster> {
   const name = CLUSTER_NAMES[kind]
@@ -85,6 +84,7 @@ async function processCluster(
     kind,
     usage: found?.isMoved ? 'moved' : usage,
     whereItRuns: whereItRuns(control, found),
+    isNotMeant: Boolean(isNamed && usage === 'elsewhere' && found?.folder && !found.isBarred),
     nodes: async () => {
       const now = await states()
       return Promise.all(members.map((each) => nodeOf(each, now)))

@@ -1,7 +1,7 @@
 // Two people on one machine have the same ports.
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { copyFile, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { usualPorts } from '../../cli/clusters/clusters.ts'
@@ -73,4 +73,17 @@ test('the suggested ports.json keeps the ports of a cluster that runs with the s
   await followRefusal(mine, 'raft')
   assert.match(await mine.succeed('nodes'), /raft does not run.*http-node1 +running/s)
   await write(mine, '2pc', 'picture')
+})
+
+test('a user who cannot read the secret of start can still name its folder to the client and backup', async () => {
+  await using at = await Installation.create()
+  await at.start('raft')
+  await write(at, 'raft', 'song')
+  // Root can read any file, but no folder as a file.
+  await rm(join(at.data, 'control-raft'))
+  await mkdir(join(at.data, 'control-raft'))
+  for (const words of ['client queue', 'backup b.gz --cluster raft']) {
+    assert.doesNotMatch(await at.succeed(...words.split(' ')), /taken that place/)
+  }
+  await rm(join(at.data, 'control-raft'), { recursive: true })
 })
