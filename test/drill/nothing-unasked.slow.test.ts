@@ -233,6 +233,7 @@ describe('with running clusters, in a shell that exports HOST', () => {
     }
     for (const path of [
       'queue/PlayNext?id=e',
+      'queue/PlayNext?ID=e',
       'queue/GetQueue?limit=1',
       'admin/TransferLeadership?to=2',
     ]) {

@@ -121,7 +121,8 @@ export class JsonApi {
     if (!url.includes('?')) return
     const methods = [...this.#services.values()].flatMap((service) => [...service.values()])
     for (const name of new URLSearchParams(url.slice(url.indexOf('?'))).keys()) {
-      if (!methods.some(({ request }) => request.has(name))) continue
+      if (!methods.some(({ request }) => request.has(name) || request.has(name.toLowerCase())))
+        continue
       const why = `${name} is in the address, but a call takes its fields only in the body`
       throw new CodedError('INVALID_ARGUMENT', why)
     }
