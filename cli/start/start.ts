@@ -47,7 +47,7 @@ export async function start(
   const { HOST } = environment
   if (HOST && !hasRoom && hostOf(environment, certificates) !== HOST) {
     console.log(
-      `The nodes stay on loopback although HOST is ${HOST}. To listen there, make certificates (${called('certificates')}), or set LOCAL_PORTS=true if only this machine can reach the ports.`,
+      `The nodes stay on loopback although HOST is ${HOST}. To listen there, make certificates (${called('certificates')}), or set LOCAL_PORTS=true if only machines that you trust can reach the ports.`,
     )
   }
   try {

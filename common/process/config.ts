@@ -204,6 +204,6 @@ export const commonSchema = {
     .optional(),
   /** A recording ends when it has this size. */
   RECORD_MAX_BYTES: integer(1024 * 1024, 64 * 1024 ** 3, 256 * 1024 * 1024),
-  /** `true`: the process may listen beyond loopback without certificates, because only this machine can reach its ports, as in a container. */
+  /** `true`: the process may listen beyond loopback without certificates, because only trusted machines can reach its ports, as in a container. */
   LOCAL_PORTS: oneOf(['true', 'false'], 'false'),
 }
