@@ -68,7 +68,9 @@ export async function assertSaysNotTaken(page: Page, [, y]: Point): Promise<void
       [own.top + 4, own.bottom - 4].map((y) => document.elementFromPoint(x, y) === line),
     )
     line.style.pointerEvents = ''
-    const notices = line.parentElement.querySelectorAll('.notice, .toast, .changes, [role=status]')
+    const notices = line.parentElement.querySelectorAll(
+      '.notice, .toast, .changes, .playing-next, [role=status]',
+    )
     const covered = [...notices].filter((notice) => {
       const { left, right, top, bottom, width } = notice.getBoundingClientRect()
       const isShown = width > 1 && notice.textContent !== ''

@@ -199,6 +199,13 @@ test('a slow double click on Play next plays one song, and its second half does 
   await raft.track('s2').waitFor({ state: 'detached' })
 })
 
+test('the words about a press of Play next leave the next song in sight on a phone', async () => {
+  await using raft = await openQueue({ size: 'phone' })
+  const place = await playNext(raft)
+  await clickJustAfter(raft.page, '[data-testid=up-next]', place, () => remove('s1'))
+  await assertSaysNotTaken(raft.page, place)
+})
+
 test('two people who press Play next for the same song play one, whether or not the page of the second has just changed', async () => {
   await using first = await openQueue()
   await using second = await openQueue()

@@ -12,7 +12,7 @@ import { LONG_TIMEOUTS, type Node, RaftCluster } from '../../music-raft/test/clu
 import { eventually } from '../child.ts'
 import { PRESS_MS } from './hand.ts'
 import { RaftPage, votesOf } from './raft-page.ts'
-import { openBrowser } from './tab.ts'
+import { openBrowser, type TabOptions } from './tab.ts'
 
 const SONGS = ['a', 'b', 'c']
 const HAND = { delay: PRESS_MS }
@@ -65,7 +65,7 @@ async function anotherTab({ page }: RaftPage): Promise<Page> {
   return other
 }
 
-const openQueue = () => RaftPage.open(browser, `${leader.url}/#queue`)
+const openQueue = (options?: TabOptions) => RaftPage.open(browser, `${leader.url}/#queue`, options)
 const counts = () => Promise.all(SONGS.map((id) => votesOf(leader, id)))
 const isSettled = (page: Page) => page.getByText('each takes effect once').waitFor()
 
@@ -145,8 +145,8 @@ test('votes count once if a second tab sends them before it has learnt that the 
   for (const tab of [page, late]) for (const id of SONGS) await up(tab, id, true).waitFor()
 })
 
-test('the row of a withdrawn vote says in every tab what has become of it', async () => {
-  await using raft = await openQueue()
+test('the row of a withdrawn vote says in every tab what has become of it, and fits on a phone', async () => {
+  await using raft = await openQueue({ size: 'phone' })
   await killThree()
   await raft.page.getByTestId('no-majority').waitFor()
   await raft.noticed()
@@ -156,6 +156,8 @@ test('the row of a withdrawn vote says in every tab what has become of it', asyn
   pages.push(await anotherTab(raft))
   const rows = pages.map((page) => page.getByTestId('change'))
   for (const row of rows) await row.getByText('it is still sent, and then undone').waitFor()
+  const line = raft.page.getByTestId('latest-change').getByText('and then undone')
+  assert.equal(await line.evaluate((words) => words.scrollWidth - words.clientWidth), 0)
   await heal()
   for (const row of rows) {
     await row.getByText('it was sent and undone').waitFor()
@@ -199,7 +201,7 @@ test('the words about the cuts that remain go when these end', async () => {
   await cut(other, [own])
   await page.getByRole('button', { name: `Cut off node ${other.id}`, pressed: true }).waitFor()
   await page.getByRole('button', { name: `Cut off node ${own.id}`, pressed: true }).click(HAND)
-  const words = `The cuts that were made on node ${other.id} still cut off node ${own.id}.`
+  const words = `The cuts that were made on node ${other.id} still cut off node ${own.id} from it.`
   await page.getByRole('dialog').getByText(words).waitFor()
   // No toast goes by itself.
   await page.evaluate(

@@ -2,7 +2,8 @@
 const SHOWN_MS = 6000
 /** A finger hides this much around its tip. */
 const FINGER_PX = 28
-const NOTICES = '.notice, .toast, .changes, .latest-change:not(:empty), .banner, .top'
+const NOTICES =
+  '.notice, .toast, .changes, .latest-change:not(:empty), .banner, .playing-next, .top'
 
 let shown: { readonly line: HTMLElement; readonly x: number; readonly y: number } | null = null
 
