@@ -61,6 +61,16 @@ test('three coordinators: after a delete that came too early and a stray, Back l
   )
 })
 
+test('three coordinators: Back goes before a stray after which only a quick viewer gets through', () => {
+  const student = new Student(courses.replicated, threeCoordinators, HASTY)
+  assert(student.click('c3-n3'))
+  assert.equal(student.notice(), null)
+  const slowly = () => student.follow(() => 5_000)
+  assert.match(slowly(), /^notice/)
+  student.player.back()
+  assert.equal(slowly(), 'done')
+})
+
 /** By lesson: how many steps are done, and the click that then keeps the card from the goal. */
 const HARMFUL: Readonly<Record<string, readonly [number, Click]>> = {
   elect: [0, 'n2 crash'],
