@@ -37,6 +37,8 @@ export interface SearchProgress {
   readonly tries: number
   /** How many clicks are enough to violate an invariant. Null until the search is over, and if it found none. */
   readonly clicks: number | null
+  /** When they violate it, for people. */
+  readonly time?: string
   readonly isOver: boolean
 }
 
@@ -196,7 +198,7 @@ export class Player<T extends Types, L extends Lesson<T>> {
     this.actionCount.value += 1
     // Cutting a node off is one click, and several actions.
     const clicks = found && new Set(found.map((action) => action.at)).size
-    this.searchProgress.value = { tries, clicks, isOver: true }
+    this.searchProgress.value = { tries, clicks, time: this.timeWords(at), isOver: true }
     if (found === null) return
     this.#show(bug, found, Math.ceil(at))
     this.restarts.value += 1

@@ -57,6 +57,23 @@ test('lab: Space plays after a click on the slider, on a lamp or on the speed', 
   }
 })
 
+test('lab: a search says when the run that it has found breaks, and the slider skips there', async () => {
+  await using tab = await openLab(browser)
+  const { page } = tab
+  await choose(page, 'free-commit')
+  await page.getByLabel('Speed').selectOption('slow')
+  await page.locator(byId('rule')).selectOption('P6-no-taken-for-yes')
+  await does(page, { button: 'search' }, 'mouse')
+  const words = await page.getByText(/enough\. Watch\./).innerText()
+  const [, time] = /It breaks at (.+?s)\. /.exec(words) ?? assert.fail(words)
+  await page.getByLabel('Time shown').press('End')
+  await page.locator('.lamp.out').first().waitFor()
+  await page
+    .locator('.story .broken', { hasText: time ?? '' })
+    .first()
+    .waitFor()
+})
+
 const boxOf = async (locator: Locator) => (await locator.boundingBox()) ?? assert.fail('not shown')
 
 async function assertApart(one: Locator, others: Locator, what: string): Promise<void> {
@@ -110,6 +127,8 @@ for (const [width, height] of [
           ]
           await assertInside(more, page, what)
           await assertApart(more, page.locator('.lamp, .ring, .disks'), what)
+          if (width > 390 && view === 'normal')
+            await assertApart(page.locator('.time'), page.locator(byId('wish')), `beside ${what}`)
           await assertInside(page.locator(byId('play')), page, `play beside ${what}`)
           assert.equal(await page.evaluate(SIDEWAYS), 0, what)
         }
