@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { clusters } from '../../cli/clusters/clusters.ts'
+import { OLDEST_PEER } from '../../common/oldest-peer.ts'
 import { Child, eventually } from '../child.ts'
 import { Installation } from '../drill/installation.ts'
 import { missing, write } from '../drill/users.ts'
@@ -16,7 +17,10 @@ const HALVES = [
 ] as const
 
 async function assertRefused(at: Installation): Promise<void> {
-  const refusal = /(-node\d) runs a version that is older than 1\.5\.2\. Stop all nodes/g
+  const refusal = new RegExp(
+    `-node\\d runs a version that is older than ${OLDEST_PEER.release}\\. Stop all nodes`,
+    'g',
+  )
   const doctor = await at.run(['doctor'])
   assert.deepEqual([doctor.code, doctor.text.match(refusal)?.length], [1, 2], doctor.text)
   for (const node of ['grpc-node2', 'raft-node2']) {
