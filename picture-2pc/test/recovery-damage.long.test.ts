@@ -144,7 +144,9 @@ describe('real processes with damaged disks', { concurrency }, () => {
     await rm(join(pictures, gone))
     await flip(join(pictures, rotten), () => 3)
     child.start()
-    await child.line(/ERROR the bytes of gone\.png are gone from this disk: delete the picture or/)
+    await child.line(
+      /ERROR the bytes of gone\.png are gone from this disk: delete the picture, upload it again, or run the repair/,
+    )
     await cluster.ready()
     for (const name of ['gone', 'rotten']) {
       const { status, body } = await cluster.get(`/download/${name}.png?node=${child.name}`)
