@@ -11,8 +11,9 @@ type RaftPhase = LivenessPhase<RaftJudge>
 /** So many commands may get lost, and so many leaders may fall, without any comment. */
 const FREE_ATTEMPTS = 3
 const MAX_SHORT_TERMS = 20
-/** After a back-off, a tenure can be hours. A leader that has cost so much work has lasted. */
+/** After a back-off, a tenure can be hours, so work limits it. A flood is much work, and must have time to show first. */
 const MAX_WORK_OF_TENURE = 20_000
+const WORK_LIMIT_AFTER_MS = 30_000
 
 /** Repairs the network, and then expects the goal. In every other run with faults, the largest minority stays down. */
 export function healed(goal: (phase: RaftPhase) => unknown): (phase: RaftPhase) => void {
@@ -111,8 +112,10 @@ export function keepsLeader(phase: RaftPhase): void {
     const { id } = leader
     const { term } = judge.stateOf(id)
     const maxWork = phase.world.work + MAX_WORK_OF_TENURE
+    const limitedFrom = phase.now + WORK_LIMIT_AFTER_MS
+    const isTooCostly = () => phase.now > limitedFrom && phase.world.work > maxWork
     const hasFallen = () => judge.stateOf(id).term !== term
-    phase.runUntil(tenureMs, () => hasFallen() || phase.world.work > maxWork)
+    phase.runUntil(tenureMs, () => hasFallen() || isTooCostly())
     if (!hasFallen()) return
     const text = `The network works, but none of ${attempt} leaders in a row lasts for ${duration(tenureMs)}.`
     if (attempt === MAX_SHORT_TERMS) return phase.world.fail(ELECTION_PROGRESS, text)

@@ -114,6 +114,16 @@ const FORGETFUL = variants({
   },
 })
 
+const FLOODS = variants({
+  'elections-plain': {
+    'answers each reply with heartbeats to all': [
+      "if (m.type === 'Heartbeat')",
+      "if (m.type === 'HeartbeatReply' && role === 'leader') beat(); if (m.type === 'Heartbeat')",
+    ],
+    'sends heartbeats of 1 MB': ['{ type, term }', "{ type, term, text: 'x'.repeat(1e6) }"],
+  },
+})
+
 const WHOLE = [...RIGHT, ...SLOW].filter(({ exercise }) => exercise === raft)
 const WRONG_LOG = { ...sample('raft-paper', '>= majority', '>= 1'), name: 'a wrong replication' }
 
@@ -152,6 +162,15 @@ for (const wrong of FORGETFUL) {
       assert(run !== null && failure?.rule.name === 'Progress', `it passes with seed ${seed}`)
       const read = readReplayCode(writeReplayCode(run), exercise, run.setup.solution)
       assert.deepEqual(read && replay(read.setup, read.steps).world.failure, failure)
+    }
+  })
+}
+
+for (const wrong of FLOODS) {
+  test(`a leader that ${wrong.name} has not lasted, with or without faults before`, () => {
+    for (const stages of [elections.stages.slice(0, 1), elections.stages.slice(-1)]) {
+      const { failure } = verdictOf({ ...wrong, exercise: { ...elections, stages } })
+      assert.equal(failure?.rule.name, 'Flood', stages[0]?.name)
     }
   })
 }
