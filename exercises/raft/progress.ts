@@ -11,7 +11,7 @@ type RaftPhase = LivenessPhase<RaftJudge>
 /** So many commands may get lost, and so many leaders may fall, without any comment. */
 const FREE_ATTEMPTS = 3
 const MAX_SHORT_TERMS = 20
-/** After a back-off, a tenure can be hours, so work limits it. A flood is much work, and must have time to show first. */
+/** After faults, a back-off can make a tenure hours long, so work limits it. A flood is much work, and must have time to show first. */
 const MAX_WORK_OF_TENURE = 20_000
 const WORK_LIMIT_AFTER_MS = 30_000
 
@@ -113,7 +113,8 @@ export function keepsLeader(phase: RaftPhase): void {
     const { term } = judge.stateOf(id)
     const maxWork = phase.world.work + MAX_WORK_OF_TENURE
     const limitedFrom = phase.now + WORK_LIMIT_AFTER_MS
-    const isTooCostly = () => phase.now > limitedFrom && phase.world.work > maxWork
+    const isTooCostly = () =>
+      phase.options.followsFaults && phase.now > limitedFrom && phase.world.work > maxWork
     const hasFallen = () => judge.stateOf(id).term !== term
     phase.runUntil(tenureMs, () => hasFallen() || isTooCostly())
     if (!hasFallen()) return

@@ -174,3 +174,15 @@ for (const wrong of FLOODS) {
     }
   })
 }
+
+test('without faults, a leader that falls after much time and work has not lasted', () => {
+  const wrong = sample(
+    'elections-plain',
+    "role = 'follower' wait()",
+    "role = 'follower'",
+    TIMEOUT,
+    '150000 + Math.random() * 150000',
+  )
+  const exercise = { ...elections, stages: elections.stages.slice(0, 1) }
+  assert.match(verdictOf({ ...wrong, exercise }).failure?.text ?? '', /none of 20 leaders/)
+})
