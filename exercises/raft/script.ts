@@ -6,7 +6,7 @@ import type { RaftJudge } from './judge.ts'
 const MAX_TIMEOUTS = 4
 /** In some solutions, every reply causes another request. */
 const MAX_DELIVERIES = 40
-const MAX_HEARTBEATS = 100
+const MAX_HEARTBEATS = 1_000
 
 /** Takes ordinary steps, so the run is shrunk and replayed like any other. It never reads what a message says. */
 export class Script {

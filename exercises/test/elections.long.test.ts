@@ -105,6 +105,13 @@ const FORGETFUL = variants({
       ...NO_TIMER_WHEN_DEPOSED,
       ...SLOW_TIMES,
     ],
+    'sets no election timer when it is deposed, and sends 100 heartbeats in a timeout': [
+      ...NO_TIMER_WHEN_DEPOSED,
+      TIMEOUT,
+      '1000 + Math.random() * 1000',
+      "'beat', 50",
+      "'beat', 10",
+    ],
     'never sets its election timer after it has led': [
       'const wait = () =>',
       'let hasLed = false; const wait = () => hasLed ||',
