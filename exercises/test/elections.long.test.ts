@@ -6,6 +6,7 @@ import { elections, raft } from '../raft/stages.ts'
 import { readReplayCode, writeReplayCode } from '../search/replay-code.ts'
 import { replay } from '../search/run.ts'
 import { diagramOf } from '../verdict/diagram.ts'
+import { withRepeatsCounted } from '../verdict/repeats.ts'
 import { RIGHT, SLOW } from './right.ts'
 import { sample, variants, verdictOf } from './samples.ts'
 
@@ -169,6 +170,9 @@ for (const wrong of FORGETFUL) {
       assert(run !== null && failure?.rule.name === 'Progress', `it passes with seed ${seed}`)
       const read = readReplayCode(writeReplayCode(run), exercise, run.setup.solution)
       assert.deepEqual(read && replay(read.setup, read.steps).world.failure, failure)
+      const drawn = withRepeatsCounted(run.world.trace ?? [])
+      const faults = drawn.findIndex(({ entry }) => entry.cause.kind === 'notice')
+      assert(faults < 40, `the faults of seed ${seed} are drawn in ${faults} steps`)
     }
   })
 }

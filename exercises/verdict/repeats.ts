@@ -11,11 +11,15 @@ export interface DrawnStep {
   varies: boolean
 }
 
-/** A step repeats another only in the liveness phase, and only if no node has changed its state or made a new call between. */
+/**
+ * A step repeats another only if no node has changed its state or made a new call between. Before the liveness phase, only
+ * a timer that fires again and again unheard does, and only in a run that reaches that phase.
+ */
 export function withRepeatsCounted(trace: readonly TraceEntry[]): readonly DrawnStep[] {
   const steps: DrawnStep[] = []
   const sinceNews = new Map<string, DrawnStep[]>()
   const knownCalls = new Set<string>()
+  const hasLivenessPhase = trace.some(({ cause }) => cause.kind === 'notice')
   let isInLivenessPhase = false
   for (const entry of trace) {
     const { node, cause, calls, newState } = entry
@@ -24,7 +28,8 @@ export function withRepeatsCounted(trace: readonly TraceEntry[]): readonly Drawn
     const isRoutine = cause.kind === 'timer' || cause.kind === 'message'
     const isNews = !isRoutine || newState !== null || knownCalls.size > callsBefore
     isInLivenessPhase ||= cause.kind === 'notice'
-    if (!isInLivenessPhase || isNews || entry === trace.at(-1)) sinceNews.clear()
+    const mayRepeat = isInLivenessPhase || (hasLivenessPhase && waitsOn(steps.at(-1)?.entry, entry))
+    if (!mayRepeat || isNews || entry === trace.at(-1)) sinceNews.clear()
 
     const outline = outlineOf(entry)
     const variants = sinceNews.get(outline) ?? []
@@ -40,6 +45,12 @@ export function withRepeatsCounted(trace: readonly TraceEntry[]): readonly Drawn
     if (!isNews) sinceNews.set(outline, [...variants, step])
   }
   return steps
+}
+
+function waitsOn(before: TraceEntry | undefined, entry: TraceEntry): boolean {
+  const isUnheardTimer = ({ cause, sent }: TraceEntry) =>
+    cause.kind === 'timer' && sent.every(({ arrivals }) => arrivals === 0)
+  return before?.node === entry.node && isUnheardTimer(before) && isUnheardTimer(entry)
 }
 
 /** A node that logs every retry changes another key each time, and still only repeats itself. */
