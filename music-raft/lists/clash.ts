@@ -1,8 +1,9 @@
 // An id that is in the queue may belong to another song. `load` and the page tell that in the same way.
 import type { Song } from './names.ts'
 
-/** A URI, or Spotify's id without one. Its catalogue gives it to one song, however an export spells the names. */
-const CATALOGUE_ID = /^(?:spotify:\S+|https?:\/\/\S+|[\dA-Za-z]{22})$/
+/** Spotify gives these ids to one song each, however an export spells the names. Songs may share any other address. */
+const CATALOGUE_ID =
+  /^(?:spotify:(?:track|episode|local):\S+|https?:\/\/open\.spotify\.com\/(?:intl-[\w-]+\/)?(?:track|episode)\/\S+|[\dA-Za-z]{22})$/
 
 export function namesOneSong(id: string): boolean {
   return CATALOGUE_ID.test(id)

@@ -148,13 +148,30 @@ test('music-queue load: a row is skipped with a message if its id already belong
 
 test('music-queue load: a song that two exports spell differently under one Spotify id is already queued', async () => {
   const id = '0bbbbbbbbbbbbbbbbbbbb2'
-  for (const each of [`spotify:track:${id}`, `https://open.spotify.com/track/${id}`, id]) {
+  for (const each of [
+    `spotify:track:${id}`,
+    'spotify:local:Me:Sky:Blue:200',
+    `https://open.spotify.com/track/${id}`,
+    `https://open.spotify.com/intl-de/track/${id}?si=1`,
+    id,
+  ]) {
     await writeFile(file, `Track URI,Track Name,Artist Name(s)\n${each},Blue,Me;You\n`)
     assert.equal((await load()).code, 0)
     await writeFile(file, `Track URI,Track Name,Artist Name(s)\n${each},Blue - Live,"Me, You"\n`)
     const { code, stdout, stderr } = await load()
     assert.deepEqual([code, stdout], [0, '1 rows: 0 added, 1 already queued, 0 refused\n'])
     assert.doesNotMatch(stderr, /--id-column/)
+  }
+})
+
+test('music-queue load names a song that shares the address of its album with another', async () => {
+  const album = 'album/0bbbbbbbbbbbbbbbbbbbb3'
+  const spotify = [`https://open.spotify.com/${album}`, `spotify:${album.replace('/', ':')}`]
+  for (const id of [`https://shop.example/${album}`, ...spotify]) {
+    await writeFile(file, `id,title,artist\n${id},One,Me\n${id},Two,Me\n`)
+    const { code, stdout, stderr } = await load()
+    assert.deepEqual([code, stdout], [1, '2 rows: 1 added, 0 already queued, 1 refused\n'])
+    assert.match(stderr, /row 2 .* is already queued as One \/ Me/)
   }
 })
 
