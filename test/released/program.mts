@@ -1,5 +1,6 @@
 // A program that follows the manual of the newest release. This build must compile it, with declarations.
 import {
+  type CloseOptions,
   type Commands,
   checkMachine,
   defineMachine,
@@ -157,3 +158,8 @@ export const inputsOf = <Name extends 'push' | 'pop'>(
   ...all: Parameters<typeof other.write<Name>>
 ) => all
 export const optionsOf = (...[, given]: Parameters<typeof other.read>) => given
+
+const withSnapshot: CloseOptions = { snapshot: true }
+await other.close(withSnapshot)
+// @ts-expect-error: there is no such option
+await node.close({ snapshto: true })

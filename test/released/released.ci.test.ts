@@ -37,6 +37,7 @@ const RELEASED = [
   'b2ec18bc',
   '444d87cb',
   'fc8cc086',
+  'ac85c376',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
