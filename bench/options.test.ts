@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { removeFolder, temporaryFolder } from '../test/leftovers.ts'
+import { removeFolder, temporaryFolder } from '../test/support/leftovers.ts'
 import { buildsOptions, photosOptions, raftOptions, twoPhaseCommitOptions } from './options.ts'
 
 const raft = (line: string) => raftOptions(line.split(' '))

@@ -1,4 +1,4 @@
-import { residentBytesOf } from '../test/child.ts'
+import { residentBytesOf } from '../test/support/child.ts'
 import { bulkLoad, SONGS } from './bulk.ts'
 import { Comparison, inTurn, progress, type Task, withSystems } from './compare.ts'
 import { failover } from './failover.ts'

@@ -8,7 +8,7 @@ export interface Trick {
   readonly edit: readonly [files: readonly string[], pattern: RegExp, replacement: string]
 }
 
-/** `shipped` in test/child.ts takes the flags from the compose files. */
+/** `shipped` in test/support/child.ts takes the flags from the compose files. */
 function flag(half: 'raft' | '2pc', name: string): Trick {
   return { name, edit: [[`docker-compose.${half}.yml`], new RegExp(` ${name}(=\\d+)?,`, 'g'), ''] }
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { residentBytesOf } from '../test/child.ts'
-import { removeFolder, temporaryFolder } from '../test/leftovers.ts'
+import { residentBytesOf } from '../test/support/child.ts'
+import { removeFolder, temporaryFolder } from '../test/support/leftovers.ts'
 import { Comparison, progress, type Task, WARMING_PASSES } from './compare.ts'
 import { cpuMicrosOf } from './load/load.ts'
 import { forPhotos } from './photos.ts'

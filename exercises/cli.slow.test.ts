@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { temporaryFolder } from '../test/leftovers.ts'
+import { temporaryFolder } from '../test/support/leftovers.ts'
 import { ROOT, sample } from './test/samples.ts'
 
 const folder = temporaryFolder('exercise-')

@@ -1,5 +1,5 @@
 // Replaces the programs of the test build with their bundles. Those are what ships, and they start with half the CPU time.
-// What the compiler wrote stays beside each, for test/unbundled.ts.
+// What the compiler wrote stays beside each, for test/support/unbundled.ts.
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

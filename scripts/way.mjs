@@ -44,7 +44,9 @@ async function node(build) {
     )
     process.send(ran)
   })
-  const { unbundled } = await import(pathToFileURL(join(testBuild, 'test/unbundled.js')).href)
+  const { unbundled } = await import(
+    pathToFileURL(join(testBuild, 'test/support/unbundled.js')).href
+  )
   await import(unbundled(pathToFileURL(join(build, 'music-raft/server/main.js')).href))
 }
 

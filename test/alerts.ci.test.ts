@@ -8,8 +8,8 @@ import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { RaftCluster } from '../music-raft/test/cluster.ts'
 import { PictureCluster } from '../picture-2pc/test/cluster.ts'
-import { eventually } from './child.ts'
-import { freePorts } from './ports.ts'
+import { eventually } from './support/child.ts'
+import { freePorts } from './support/ports.ts'
 
 const FOLDER = join(import.meta.dirname, '../../operating')
 const run = promisify(execFile)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { test } from 'node:test'
-import { build, copyOfSources } from './working-copy.ts'
+import { build, copyOfSources } from './support/working-copy.ts'
 
 const copy = copyOfSources()
 

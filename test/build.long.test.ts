@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { eventually } from './child.ts'
+import { eventually } from './support/child.ts'
 
 const root = join(import.meta.dirname, '../..')
 

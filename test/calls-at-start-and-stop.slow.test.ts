@@ -12,7 +12,7 @@ import { exampleMachine } from '../music-raft/library/test/example.ts'
 import { RaftCluster } from '../music-raft/test/cluster.ts'
 import { Cluster } from '../music-raft/test/library/cluster.ts'
 import { PictureCluster } from '../picture-2pc/test/cluster.ts'
-import type { Child } from './child.ts'
+import type { Child } from './support/child.ts'
 
 type Method = grpc.MethodDefinition<object, object>
 

@@ -8,8 +8,8 @@ import { after, describe, test } from 'node:test'
 import { oldDisk } from '../music-raft/operator/test/disks.ts'
 import { RaftCluster } from '../music-raft/test/cluster.ts'
 import { PictureCluster } from '../picture-2pc/test/cluster.ts'
-import { Child, eventually } from './child.ts'
-import { mountDisk, whyNoDisks } from './disk-mount.ts'
+import { Child, eventually } from './support/child.ts'
+import { mountDisk, whyNoDisks } from './support/disk-mount.ts'
 
 /** A user that owns nothing; only root can start processes as another one. */
 const NOBODY = 65534

@@ -4,12 +4,12 @@ import { once } from 'node:events'
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { replaceByCopy } from './accidents.ts'
-import { eventually } from './child.ts'
 import { Installation } from './drill/installation.ts'
-import { watchProcess } from './leftovers.ts'
-import { needsLinux } from './needs.ts'
-import { copyOfSources, ENVIRONMENT } from './working-copy.ts'
+import { replaceByCopy } from './support/accidents.ts'
+import { eventually } from './support/child.ts'
+import { watchProcess } from './support/leftovers.ts'
+import { needsLinux } from './support/needs.ts'
+import { copyOfSources, ENVIRONMENT } from './support/working-copy.ts'
 
 test('npm run dev counts only files whose content has changed, and its footer counts type errors', {
   skip: needsLinux,

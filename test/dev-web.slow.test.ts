@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer, get, type IncomingMessage } from 'node:http'
 import { test } from 'node:test'
-import { freePort } from './ports.ts'
-import { copyOfSources, run } from './working-copy.ts'
+import { freePort } from './support/ports.ts'
+import { copyOfSources, run } from './support/working-copy.ts'
 
 test('npm run dev:web refuses a foreign Host or Origin, for the page and for the node behind it', async () => {
   const nodePort = await freePort()

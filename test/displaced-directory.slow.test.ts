@@ -7,10 +7,10 @@ import { exampleMachine } from '../music-raft/library/test/example.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from '../music-raft/test/cluster.ts'
 import { Cluster } from '../music-raft/test/library/cluster.ts'
 import { NO_VOTE_TIMEOUT, PictureCluster } from '../picture-2pc/test/cluster.ts'
-import { ACCIDENTS } from './accidents.ts'
-import { type Child, eventually } from './child.ts'
-import { needsShell } from './needs.ts'
 import { concurrency } from './runner/budget.ts'
+import { ACCIDENTS } from './support/accidents.ts'
+import { type Child, eventually } from './support/child.ts'
+import { needsShell } from './support/needs.ts'
 
 const FOUND =
   /is lost, so this node is not ready · .*Do not stop it.*votelab doctor.*npm run doctor/

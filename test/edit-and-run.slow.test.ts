@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process'
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { eventually } from './child.ts'
 import { Installation } from './drill/installation.ts'
-import { copyOfSources, ENVIRONMENT, run } from './working-copy.ts'
+import { eventually } from './support/child.ts'
+import { copyOfSources, ENVIRONMENT, run } from './support/working-copy.ts'
 
 const RULES = 'picture-2pc/protocol/pictures.ts'
 

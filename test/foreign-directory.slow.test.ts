@@ -11,10 +11,10 @@ import { Cluster } from '../music-raft/test/library/cluster.ts'
 import { writeSavedState } from '../picture-2pc/shell/storage/saved-state.ts'
 import { WriteAheadLog } from '../picture-2pc/shell/storage/write-ahead-log.ts'
 import { PictureCluster } from '../picture-2pc/test/cluster.ts'
-import { type Child, eventually } from './child.ts'
-import { filesBelow } from './files-below.ts'
-import { temporaryFolder } from './leftovers.ts'
-import { needsShell } from './needs.ts'
+import { type Child, eventually } from './support/child.ts'
+import { filesBelow } from './support/files-below.ts'
+import { temporaryFolder } from './support/leftovers.ts'
+import { needsShell } from './support/needs.ts'
 
 const NOTICED = /another disk has taken the place of/
 const foreign = temporaryFolder('foreign-')

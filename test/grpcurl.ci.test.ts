@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { NO_ELECTIONS, RaftCluster } from '../music-raft/test/cluster.ts'
 import { PictureCluster } from '../picture-2pc/test/cluster.ts'
-import { eventually } from './child.ts'
+import { eventually } from './support/child.ts'
 
 const skip = spawnSync('grpcurl', ['-version']).error !== undefined && 'grpcurl is not installed'
 const HEALTH = 'grpc.health.v1.Health'

@@ -5,7 +5,7 @@ import { protoPath } from 'grpc-health-check'
 import { NO_ELECTIONS, RaftCluster } from '../music-raft/test/cluster.ts'
 import { PictureCluster } from '../picture-2pc/test/cluster.ts'
 import { PlainClient, refusal } from '../picture-2pc/test/grpc-clients.ts'
-import { eventually } from './child.ts'
+import { eventually } from './support/child.ts'
 
 const HEALTH = 'grpc.health.v1.Health'
 const SERVING = 1

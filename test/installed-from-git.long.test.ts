@@ -4,10 +4,10 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
-import { needsLinux } from './needs.ts'
-import { OrdinaryUser } from './ordinary-user.ts'
-import { needsThorough } from './thorough.ts'
-import { findAgain, tryOut } from './tried-out.ts'
+import { needsLinux } from './support/needs.ts'
+import { OrdinaryUser } from './support/ordinary-user.ts'
+import { needsThorough } from './support/thorough.ts'
+import { findAgain, tryOut } from './support/tried-out.ts'
 
 test('an ordinary user installs the program from a Git address', {
   skip: needsLinux,

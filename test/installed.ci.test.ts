@@ -4,13 +4,13 @@ import { cp, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
-import { checkBundles } from './installed-bundles.ts'
-import { tryExercises } from './installed-exercises.ts'
-import { tryLibrary } from './installed-library.ts'
-import { needsLinux } from './needs.ts'
-import { OrdinaryUser } from './ordinary-user.ts'
-import { freePorts } from './ports.ts'
-import { findAgain, tryOut } from './tried-out.ts'
+import { checkBundles } from './support/installed-bundles.ts'
+import { tryExercises } from './support/installed-exercises.ts'
+import { tryLibrary } from './support/installed-library.ts'
+import { needsLinux } from './support/needs.ts'
+import { OrdinaryUser } from './support/ordinary-user.ts'
+import { freePorts } from './support/ports.ts'
+import { findAgain, tryOut } from './support/tried-out.ts'
 
 const run = promisify(execFile)
 const ROOT = join(import.meta.dirname, '../..')
@@ -56,7 +56,7 @@ test('the library works under Jest as the manual starts it, and Jest ends by its
   const user = await OrdinaryUser.create(context)
   await user.run('sh', '-c', 'npm init -y && npm pkg set type=module')
   await install(user, await packed(user), 'jest@30.5.2')
-  await cp(join(ROOT, 'test/installed-jest.mjs'), join(user.folder, 'library.test.js'))
+  await cp(join(ROOT, 'test/support/installed-jest.mjs'), join(user.folder, 'library.test.js'))
   const peers = (await freePorts(3)).map((port, at) => [at + 1, `127.0.0.1:${port}`])
   await writeFile(join(user.folder, 'peers.json'), JSON.stringify(Object.fromEntries(peers)))
   await user.own('library.test.js', 'peers.json')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
 import { RaftCluster } from '../music-raft/test/cluster.ts'
 import { PictureCluster } from '../picture-2pc/test/cluster.ts'
-import { eventually } from './child.ts'
+import { eventually } from './support/child.ts'
 
 const FAULTS = { FAULTS: 'true' }
 

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Client } from '../music-raft/test/client.ts'
 import { RaftCluster } from '../music-raft/test/cluster.ts'
 import { PictureCluster } from '../picture-2pc/test/cluster.ts'
-import { eventually, type See } from './child.ts'
-import { whyNoDisks } from './disk-mount.ts'
-import { NameServer } from './name-server.ts'
+import { eventually, type See } from './support/child.ts'
+import { whyNoDisks } from './support/disk-mount.ts'
+import { NameServer } from './support/name-server.ts'
 
 // To mount a file over /etc/resolv.conf needs the same rights as to mount a disk.
 const skip = (await whyNoDisks()) ?? false

@@ -8,7 +8,7 @@ import { nodeFlagsFor } from '../cli/processes/node-flags.ts'
 import { readRaftConfig } from '../music-raft/server/config.ts'
 import { readCoordinatorConfig } from '../picture-2pc/coordinator/config.ts'
 import { readParticipantConfig } from '../picture-2pc/participant/config.ts'
-import { flagsOf } from './child.ts'
+import { flagsOf } from './support/child.ts'
 
 interface Service {
   readonly build?: string

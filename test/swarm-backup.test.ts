@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { temporaryFolder } from './leftovers.ts'
-import { needsShell } from './needs.ts'
+import { temporaryFolder } from './support/leftovers.ts'
+import { needsShell } from './support/needs.ts'
 
 const manual = readFileSync(join(import.meta.dirname, '../../docs/MACHINES.md'), 'utf8')
 const [, lines = ''] = /## Make a backup\n.*?```(.*?)```/s.exec(manual) ?? []

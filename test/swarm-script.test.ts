@@ -3,8 +3,8 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { removeFolder, temporaryFolder } from './leftovers.ts'
-import { needsLinux } from './needs.ts'
+import { removeFolder, temporaryFolder } from './support/leftovers.ts'
+import { needsLinux } from './support/needs.ts'
 
 const SCRIPT = join(import.meta.dirname, '../../operating/swarm.sh')
 /** A swarm whose job has ended, and whose logs never do. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isThorough, sampleOf } from './thorough.ts'
+import { isThorough, sampleOf } from './support/thorough.ts'
 
 test('no sample is empty, and consecutive seeds reach every item', {
   skip: isThorough && 'a thorough run takes no samples',

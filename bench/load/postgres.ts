@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { Client, type QueryResult } from 'pg'
-import { temporaryFolder } from '../../test/leftovers.ts'
+import { temporaryFolder } from '../../test/support/leftovers.ts'
 import { LIKED_NAME, type LoadClient, type Operation } from './client.ts'
 import { DecisionLog } from './decision-log.ts'
 

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { temporaryFolder } from '../../test/leftovers.ts'
+import { temporaryFolder } from '../../test/support/leftovers.ts'
 import { certificates } from './certificates.ts'
 
 /** Runs the command, and resolves with what it has printed. */

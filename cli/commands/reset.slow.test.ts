@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { before, test } from 'node:test'
-import { writeFreePortMap } from '../../test/port-map.ts'
-import { build, copyOfSources, ENVIRONMENT } from '../../test/working-copy.ts'
+import { writeFreePortMap } from '../../test/support/port-map.ts'
+import { build, copyOfSources, ENVIRONMENT } from '../../test/support/working-copy.ts'
 
 const NODES = ['data/raft-node1', 'data/grpc-node1', 'x/raft-node1', 'x/grpc-node1']
 const copy = copyOfSources()

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { test } from 'node:test'
-import { needsLinux } from '../../test/needs.ts'
+import { needsLinux } from '../../test/support/needs.ts'
 import { asAdvice, linesOf } from './advice.ts'
 
 test('operator advice: printed commands are chained, so that a pasted block stops at its first failure', {

@@ -5,8 +5,8 @@ import { after, before, test } from 'node:test'
 import { gzipSync } from 'node:zlib'
 import { backupOf, oldDisk } from '../../music-raft/operator/test/disks.ts'
 import { Installation } from '../../test/drill/installation.ts'
-import { filesBelow } from '../../test/files-below.ts'
-import { freePort } from '../../test/ports.ts'
+import { filesBelow } from '../../test/support/files-below.ts'
+import { freePort } from '../../test/support/ports.ts'
 
 const MUSIC = gzipSync(backupOf(20_000))
 const HALF = MUSIC.subarray(0, MUSIC.length >> 1)

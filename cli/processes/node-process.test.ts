@@ -4,8 +4,8 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { PORT_IN_USE } from '../../common/process/listen-error.ts'
-import { eventually } from '../../test/child.ts'
-import { freePort } from '../../test/ports.ts'
+import { eventually } from '../../test/support/child.ts'
+import { freePort } from '../../test/support/ports.ts'
 import { NodeProcess } from './node-process.ts'
 
 /**

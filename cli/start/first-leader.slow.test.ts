@@ -4,8 +4,8 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '../../test/child.ts'
 import { Installation } from '../../test/drill/installation.ts'
+import { eventually } from '../../test/support/child.ts'
 
 const LINE = '--> The first leader is elected. Open '
 /** Longer than a launch waits for a node. */

@@ -5,8 +5,8 @@ import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/p
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '../../test/child.ts'
-import { temporaryFolder } from '../../test/leftovers.ts'
+import { eventually } from '../../test/support/child.ts'
+import { temporaryFolder } from '../../test/support/leftovers.ts'
 import { deleteLogs, LogFiles, logFilesOf, logsIn, MAX_LOG_BYTES } from './log-files.ts'
 
 async function open() {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { LogView } from './log-view.ts'
 
 const ID = 'f3a6dbc0-c693-4e34-aa3a-2285bf7e932a'

@@ -3,9 +3,9 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '../../test/child.ts'
 import { Installation, MAIN } from '../../test/drill/installation.ts'
-import { watchProcess } from '../../test/leftovers.ts'
+import { eventually } from '../../test/support/child.ts'
+import { watchProcess } from '../../test/support/leftovers.ts'
 
 const [COLUMNS, ROWS] = [100, 30]
 const skip =

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { closeSync, openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { temporaryFolder } from '../../test/leftovers.ts'
-import { needsShell } from '../../test/needs.ts'
+import { temporaryFolder } from '../../test/support/leftovers.ts'
+import { needsShell } from '../../test/support/needs.ts'
 import { OpenSegments } from './open-segments.ts'
 
 test('a deleted segment is not lost if the log closes it while the guard examines it', {

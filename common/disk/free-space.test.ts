@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { statfs } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { test } from 'node:test'
-import { needsLinux } from '../../test/needs.ts'
+import { needsLinux } from '../../test/support/needs.ts'
 import { freeSpace } from './free-space.ts'
 
 test('freeSpace uses the file system’s block size, even if its I/O size is 256 times larger', {

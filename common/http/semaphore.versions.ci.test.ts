@@ -5,7 +5,7 @@ import { connect } from 'node:net'
 import { type TestContext, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import express from 'express'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import type { CodedError } from '../errors.ts'
 import {
   downloadProgress,

@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers'
 import { test } from 'node:test'
 import { gzipSync } from 'node:zlib'
 import { type Headers, pack } from 'tar-stream'
-import { temporaryFolder } from '../../test/leftovers.ts'
+import { temporaryFolder } from '../../test/support/leftovers.ts'
 import { KINDS, type Kind, openBackup, unpackedBackup } from './backup-file.ts'
 import { writeBackup } from './backup-writer.ts'
 

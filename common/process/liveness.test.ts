@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
-import { needsLinux } from '../../test/needs.ts'
+import { needsLinux } from '../../test/support/needs.ts'
 import { writeLivenessFile } from './liveness.ts'
 
 const dockerfile = readFileSync(join(import.meta.dirname, '../../../Dockerfile'), 'utf8')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { test } from 'node:test'
-import { needsLinux } from '../../test/needs.ts'
+import { needsLinux } from '../../test/support/needs.ts'
 
 test('residentBytes returns 0 instead of throwing when the process has run out of file descriptors', {
   skip: needsLinux,

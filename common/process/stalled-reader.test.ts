@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { needsShell } from '../../test/needs.ts'
+import { needsShell } from '../../test/support/needs.ts'
 
 const main = join(import.meta.dirname, 'test/stalled-reader-main.js')
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { crc32c } from '@node-rs/crc32'
 import fc from 'fast-check'
-import { testDecoder } from '../../test/decoder.ts'
+import { testDecoder } from '../../test/support/decoder.ts'
 import { CorruptLog } from '../disk/storage-errors.ts'
 import { frameEnd, MARKER_BYTES, readHeader } from './frame.ts'
 import { decodeSegmentHeader, MAX_SEGMENT_BYTES, SEGMENT_HEADER_BYTES } from './segment.ts'

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
+import { removeFolder, temporaryFolder } from '../../test/support/leftovers.ts'
 import { type FileSystem, nodeFileSystem } from '../disk/file-system.ts'
 import { preallocate, WRITE_STEP_BYTES as STEP } from './segment.ts'
 

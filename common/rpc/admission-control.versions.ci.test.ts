@@ -4,8 +4,8 @@ import { type ClientHttp2Session, connect, type Http2Stream } from 'node:http2'
 import { type TestContext, test } from 'node:test'
 import { gzipSync } from 'node:zlib'
 import * as grpc from '@grpc/grpc-js'
-import { eventually } from '../../test/child.ts'
-import { freePort } from '../../test/ports.ts'
+import { eventually } from '../../test/support/child.ts'
+import { freePort } from '../../test/support/ports.ts'
 import { http2ServersOf } from '../private-fields.ts'
 import {
   AdmissionControl,

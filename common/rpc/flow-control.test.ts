@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:http2'
 import { test } from 'node:test'
-import { freePort } from '../../test/ports.ts'
+import { freePort } from '../../test/support/ports.ts'
 import { growingWindow, widenWindow } from './flow-control.ts'
 
 const KIB = 1024

@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { promisify } from 'node:util'
-import { temporaryFolder } from '../../test/leftovers.ts'
-import { freePorts } from '../../test/ports.ts'
 import { concurrency } from '../../test/runner/budget.ts'
+import { temporaryFolder } from '../../test/support/leftovers.ts'
+import { freePorts } from '../../test/support/ports.ts'
 
 const folder = temporaryFolder('self-check-')
 

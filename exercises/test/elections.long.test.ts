@@ -1,7 +1,7 @@
 // `--part elections`. With THOROUGH=1, each solution gets 20 seeds.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isThorough } from '../../test/thorough.ts'
+import { isThorough } from '../../test/support/thorough.ts'
 import { elections, raft } from '../raft/stages.ts'
 import { readReplayCode, writeReplayCode } from '../search/replay-code.ts'
 import { replay } from '../search/run.ts'

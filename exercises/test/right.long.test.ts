@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isThorough } from '../../test/thorough.ts'
+import { isThorough } from '../../test/support/thorough.ts'
 import { RIGHT, SLOW } from './right.ts'
 import { verdictOf } from './samples.ts'
 

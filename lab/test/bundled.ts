@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { temporaryFolder } from '../../test/leftovers.ts'
+import { temporaryFolder } from '../../test/support/leftovers.ts'
 import type { commitCourse } from '../commit/course.ts'
 import type { raftCourse } from '../raft/course.ts'
 import type { replicatedCourse } from '../replicated/course.ts'

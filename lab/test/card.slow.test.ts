@@ -1,4 +1,4 @@
-import { isThorough } from '../../test/thorough.ts'
+import { isThorough } from '../../test/support/thorough.ts'
 import { testCards } from './card.ts'
 import { straysOf } from './strays.ts'
 

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { temporaryFolder } from '../../test/leftovers.ts'
+import { temporaryFolder } from '../../test/support/leftovers.ts'
 
 /** Types each argument into an interactive zsh without settings, and prints what its terminal shows. */
 const TYPIST = `zmodload zsh/zpty

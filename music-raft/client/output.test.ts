@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { needsLinux, needsShell } from '../../test/needs.ts'
+import { needsLinux, needsShell } from '../../test/support/needs.ts'
 
 /** A program that prints lines with `writerTo`, and says on standard error how it ended. */
 const PROGRAM = `

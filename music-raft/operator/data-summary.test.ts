@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
 import { type TestContext, test } from 'node:test'
-import { temporaryFolder } from '../../test/leftovers.ts'
+import { temporaryFolder } from '../../test/support/leftovers.ts'
 import { FakeCluster } from '../client/test/fake-cluster.ts'
 import { maintenance } from './maintenance.ts'
 import { exampleLog, OLD_CLUSTER, oldDisk, PEERS } from './test/disks.ts'

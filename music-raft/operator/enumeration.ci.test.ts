@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { MUSIC_NODES, type Situation, situations, type Trouble } from '../../test/situations.ts'
+import {
+  MUSIC_NODES,
+  type Situation,
+  situations,
+  type Trouble,
+} from '../../test/support/situations.ts'
 import type { Description, NodeDescription } from './description.ts'
 import { ADVISOR, type Advisor, Enumeration } from './test/follow-advice.ts'
 

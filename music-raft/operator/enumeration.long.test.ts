@@ -1,6 +1,11 @@
 import { test } from 'node:test'
-import { drawSituation, MUSIC_NODES, situations, type Trouble } from '../../test/situations.ts'
-import { isThorough, sampleOf } from '../../test/thorough.ts'
+import {
+  drawSituation,
+  MUSIC_NODES,
+  situations,
+  type Trouble,
+} from '../../test/support/situations.ts'
+import { isThorough, sampleOf } from '../../test/support/thorough.ts'
 import { seeded } from '../raft/test/random.ts'
 import { Enumeration } from './test/follow-advice.ts'
 

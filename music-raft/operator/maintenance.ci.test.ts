@@ -11,7 +11,7 @@ import {
   RESTORE_MARKER,
   Refusal,
 } from '../../common/operator/maintenance.ts'
-import { freePorts } from '../../test/ports.ts'
+import { freePorts } from '../../test/support/ports.ts'
 import { restoreBackup } from './command.ts'
 import { maintenance } from './maintenance.ts'
 import { readAnyNode } from './read-disk.ts'

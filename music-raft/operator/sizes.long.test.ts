@@ -1,5 +1,5 @@
 import { test } from 'node:test'
-import { musicNodes, situations, type Trouble } from '../../test/situations.ts'
+import { musicNodes, situations, type Trouble } from '../../test/support/situations.ts'
 import { Enumeration } from './test/follow-advice.ts'
 
 const isLost = ({ disk }: Trouble) => disk === 'empty'

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { COMMAND_NAMES, COMMANDS } from '../queue/command.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from './cluster.ts'
 

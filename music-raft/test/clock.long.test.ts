@@ -9,7 +9,7 @@ import { LONG_TIMEOUTS, type Node, RaftCluster } from './cluster.ts'
 import { assertOneLeaderATerm, Workload } from './workload.ts'
 
 const HOUR_MS = 3_600_000
-const PRELOAD = pathToFileURL(join(import.meta.dirname, '../../test/shifted-clock.js')).href
+const PRELOAD = pathToFileURL(join(import.meta.dirname, '../../test/support/shifted-clock.js')).href
 
 describe('the wall clock of a process jumps', { timeout: 300_000 }, () => {
   let cluster: RaftCluster

@@ -10,10 +10,10 @@ import type { StatusReply__Output } from '../../protos/types/admin/StatusReply.t
 import type { QueueList__Output } from '../../protos/types/queue/QueueList.ts'
 import type { QueueResponse__Output } from '../../protos/types/queue/QueueResponse.ts'
 import type { QueueServiceDefinition } from '../../protos/types/queue/QueueService.ts'
-import { Child, eventually, type Measured, shipped } from '../../test/child.ts'
-import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
-import { freePorts } from '../../test/ports.ts'
 import { RelayMesh } from '../../test/proof/relay-mesh.ts'
+import { Child, eventually, type Measured, shipped } from '../../test/support/child.ts'
+import { removeFolder, temporaryFolder } from '../../test/support/leftovers.ts'
+import { freePorts } from '../../test/support/ports.ts'
 
 const queueService = loadService<QueueServiceDefinition>('queue.proto', 'queue.QueueService')
 const adminService = loadService<AdminServiceDefinition>('admin.proto', 'admin.AdminService')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { eventually } from '../../test/child.ts'
 import { concurrency } from '../../test/runner/budget.ts'
+import { eventually } from '../../test/support/child.ts'
 import { LONG_TIMEOUTS, RaftCluster } from './cluster.ts'
 
 const MORE_THAN_ENOUGH = '1000000'

@@ -3,11 +3,11 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { LONG_TIMEOUTS, RaftCluster } from './cluster.ts'
 import { assertOneLeaderATerm, Workload } from './workload.ts'
 
-const PRELOAD = pathToFileURL(join(import.meta.dirname, '../../test/failing-disk.js')).href
+const PRELOAD = pathToFileURL(join(import.meta.dirname, '../../test/support/failing-disk.js')).href
 
 describe('a disk that fails', { timeout: 300_000 }, () => {
   test('a follower or leader whose disk fails exits with code 74 and an error message, and the other nodes keep serving', async () => {

@@ -4,9 +4,9 @@ import { status as grpc, type ServiceError } from '@grpc/grpc-js'
 import { MAX_MESSAGE_BYTES } from '../../common/rpc/proto.ts'
 import type { QueueList__Output } from '../../protos/types/queue/QueueList.ts'
 import type { QueueResponse__Output } from '../../protos/types/queue/QueueResponse.ts'
-import { eventually } from '../../test/child.ts'
-import { mountDisk, whyNoDisks } from '../../test/disk-mount.ts'
 import { concurrency } from '../../test/runner/budget.ts'
+import { eventually } from '../../test/support/child.ts'
+import { mountDisk, whyNoDisks } from '../../test/support/disk-mount.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from './cluster.ts'
 
 const skip = (await whyNoDisks()) ?? false

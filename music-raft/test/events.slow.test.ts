@@ -8,8 +8,8 @@ import { promisify } from 'node:util'
 import { Client, credentials, type status } from '@grpc/grpc-js'
 import { loadService } from '../../common/rpc/proto.ts'
 import type { AdminServiceDefinition } from '../../protos/types/admin/AdminService.ts'
-import { eventually } from '../../test/child.ts'
-import { assertNoHoles, EventSourceClient, type Seen } from '../../test/event-source.ts'
+import { eventually } from '../../test/support/child.ts'
+import { assertNoHoles, EventSourceClient, type Seen } from '../../test/support/event-source.ts'
 import { type Node, RaftCluster } from './cluster.ts'
 
 const watch = (node: Node, headers = {}) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { Client } from './client.ts'
 import { LONG_TIMEOUTS, RaftCluster } from './cluster.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { RaftCluster } from './cluster.ts'
 
 const SUSPECTS = /suspects that its leader/

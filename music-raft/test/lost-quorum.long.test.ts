@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { Client } from './client.ts'
 import { type Node, RaftCluster } from './cluster.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
 import { after, before, describe, test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { Client } from './client.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from './cluster.ts'
 

@@ -1,7 +1,7 @@
 import { type LoadHook, register } from 'node:module'
 import { isMainThread } from 'node:worker_threads'
 import { edit, patched } from '../../lab/bugs/mutation.ts'
-import { unbundled } from '../../test/unbundled.ts'
+import { unbundled } from '../../test/support/unbundled.ts'
 
 // Loaded with `--import`, before a node: makes of it what the next build could be. That one knows another kind
 // of log entry, and writes it as soon as its cluster takes it.

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { saying } from '../../common/http/test/serving.ts'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { type Node, RaftCluster } from './cluster.ts'
 
 const FELLOW = 'http://localhost:18082'

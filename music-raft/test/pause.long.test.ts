@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '../../test/child.ts'
 import { concurrency } from '../../test/runner/budget.ts'
+import { eventually } from '../../test/support/child.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from './cluster.ts'
 import { assertOneLeaderATerm, Workload } from './workload.ts'
 

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
-import { SAME_CLOCK } from '../../test/child.ts'
+import { SAME_CLOCK } from '../../test/support/child.ts'
 import type { Node } from './cluster.ts'
 
 interface Ended {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { status } from '@grpc/grpc-js'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { Client } from './client.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from './cluster.ts'
 import { commandLine, isServing } from './programs.ts'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SEGMENT_HEADER_BYTES } from '../../common/record-log/segment.ts'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { Client } from './client.ts'
 import { RaftCluster } from './cluster.ts'
 

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { status as grpc } from '@grpc/grpc-js'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from './cluster.ts'
 import { Workload } from './workload.ts'
 

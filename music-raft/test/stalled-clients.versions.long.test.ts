@@ -3,7 +3,7 @@ import { connect, constants } from 'node:http2'
 import { connect as connectTcp } from 'node:net'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { residentBytesOf } from '../../test/child.ts'
+import { residentBytesOf } from '../../test/support/child.ts'
 import { NO_ELECTIONS, type Node, RaftCluster } from './cluster.ts'
 
 // `npm test -- stalled-clients` shows how much memory a node takes while 1,000 clients begin requests and never finish them, or

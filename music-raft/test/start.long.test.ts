@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { Child } from '../../test/child.ts'
-import { freePorts } from '../../test/ports.ts'
 import { concurrency } from '../../test/runner/budget.ts'
+import { Child } from '../../test/support/child.ts'
+import { freePorts } from '../../test/support/ports.ts'
 import { type Node, RaftCluster } from './cluster.ts'
 
 /** Each when the one before serves: the orders of three nodes, those in a row forth and back. */

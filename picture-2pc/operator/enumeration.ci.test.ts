@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PICTURE_NODES, type Situation, situations } from '../../test/situations.ts'
-import { sampleOf } from '../../test/thorough.ts'
+import { PICTURE_NODES, type Situation, situations } from '../../test/support/situations.ts'
+import { sampleOf } from '../../test/support/thorough.ts'
 import { planCopy } from './plan-participant.ts'
 import { Checker, isFirstOfItsKind, PRODUCT } from './test/follow.ts'
 

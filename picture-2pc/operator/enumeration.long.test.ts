@@ -1,7 +1,7 @@
 import { test } from 'node:test'
 import { Random } from '../../lab/world/random.ts'
-import { drawSituation, PICTURE_NODES, situations } from '../../test/situations.ts'
-import { isThorough, sampleOf } from '../../test/thorough.ts'
+import { drawSituation, PICTURE_NODES, situations } from '../../test/support/situations.ts'
+import { isThorough, sampleOf } from '../../test/support/thorough.ts'
 import { Checker, isFirstOfItsKind } from './test/follow.ts'
 
 const SAMPLES = isThorough ? 10_000 : 500

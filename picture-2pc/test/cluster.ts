@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { ownCertificates } from '../../common/tls/own.ts'
-import { Child, eventually, shipped } from '../../test/child.ts'
-import { removeFolder, temporaryFolder } from '../../test/leftovers.ts'
-import { freePorts } from '../../test/ports.ts'
 import { RelayMesh } from '../../test/proof/relay-mesh.ts'
+import { Child, eventually, shipped } from '../../test/support/child.ts'
+import { removeFolder, temporaryFolder } from '../../test/support/leftovers.ts'
+import { freePorts } from '../../test/support/ports.ts'
 
 /** For tests in which every transaction must commit, however busy the machine is. */
 export const NO_VOTE_TIMEOUT = { VOTE_TIMEOUT_MS: '20000' } as const

@@ -7,7 +7,7 @@ import { createClient, type RpcClient } from '../../common/rpc/client.ts'
 import { defaultFormatter } from '../../common/rpc/logging.ts'
 import type { DecisionServiceDefinition } from '../../protos/types/coordinator/DecisionService.ts'
 import type { PictureServiceDefinition } from '../../protos/types/PictureService.ts'
-import { type Child, eventually } from '../../test/child.ts'
+import { type Child, eventually } from '../../test/support/child.ts'
 import { decisionService, pictureService } from '../shell/wire.ts'
 import { type ClusterOptions, PictureCluster } from './cluster.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { type Child, eventually } from '../../test/child.ts'
+import { type Child, eventually } from '../../test/support/child.ts'
 import type { Answer, PictureCluster } from './cluster.ts'
 import { agreement, heal, metric, settled, startCrashCluster } from './crash-cluster.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
-import { assertNoHoles, EventSourceClient, type Seen } from '../../test/event-source.ts'
+import { eventually } from '../../test/support/child.ts'
+import { assertNoHoles, EventSourceClient, type Seen } from '../../test/support/event-source.ts'
 import { PictureCluster } from './cluster.ts'
 
 const COORDINATOR = 'http-node1'

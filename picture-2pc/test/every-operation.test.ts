@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { fingerprintOf } from '../coordinator/http/fingerprint.ts'
 import { type Action, isSameOperation, OPERATIONS, type Operation } from '../protocol/messages.ts'
 import type { Participant } from '../protocol/participant.ts'

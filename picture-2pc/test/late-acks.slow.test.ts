@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { PictureCluster } from './cluster.ts'
 
 test('a commit completes even if every participant takes far longer to reply than the ack timeout', async () => {

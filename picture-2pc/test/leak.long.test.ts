@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Child } from '../../test/child.ts'
-import { needsShell } from '../../test/needs.ts'
-import { needsThorough } from '../../test/thorough.ts'
+import type { Child } from '../../test/support/child.ts'
+import { needsShell } from '../../test/support/needs.ts'
+import { needsThorough } from '../../test/support/thorough.ts'
 import { NO_VOTE_TIMEOUT, PictureCluster } from './cluster.ts'
 
 const REQUESTS = Number(process.env['REQUESTS'] ?? 120_000)
@@ -21,7 +21,7 @@ async function memoryOf(child: Child): Promise<{ live: number; resident: number 
 test('no node’s heap grows under prolonged load, measured after garbage collection', {
   skip: needsShell || needsThorough,
 }, async (t) => {
-  const preload = `--import=${new URL('../../test/report-heap.js', import.meta.url)}`
+  const preload = `--import=${new URL('../../test/support/report-heap.js', import.meta.url)}`
   await using cluster = await PictureCluster.start({
     env: { ...NO_VOTE_TIMEOUT, LOG_LEVEL: 'warn', NODE_OPTIONS: preload },
   })

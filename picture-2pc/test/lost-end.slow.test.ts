@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { PictureCluster } from './cluster.ts'
 
 test('participants acknowledge a finished commit again if the coordinator lost its end record', async () => {

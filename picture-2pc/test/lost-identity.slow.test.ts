@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
 import { Installation } from '../../test/drill/installation.ts'
 import { write } from '../../test/drill/users.ts'
+import { eventually } from '../../test/support/child.ts'
 
 const NODE = 'grpc-node1'
 

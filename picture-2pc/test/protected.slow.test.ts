@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
-import { temporaryFolder } from '../../test/leftovers.ts'
-import { protectTest } from '../../test/protected.ts'
+import { temporaryFolder } from '../../test/support/leftovers.ts'
+import { protectTest } from '../../test/support/protected.ts'
 import { PictureCluster } from './cluster.ts'
 import { fullClient, refusal } from './grpc-clients.ts'
 

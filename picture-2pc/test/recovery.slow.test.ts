@@ -3,9 +3,9 @@ import { cp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
-import { Child } from '../../test/child.ts'
-import { freePorts } from '../../test/ports.ts'
 import { concurrency } from '../../test/runner/budget.ts'
+import { Child } from '../../test/support/child.ts'
+import { freePorts } from '../../test/support/ports.ts'
 import type { PictureCluster } from './cluster.ts'
 import {
   addressOf,
@@ -28,7 +28,9 @@ async function dieUndecided(cluster: PictureCluster, filename: string): Promise<
   await dead(cluster.coordinator)
 }
 
-const SHIFTED_CLOCK = pathToFileURL(join(import.meta.dirname, '../../test/shifted-clock.js')).href
+const SHIFTED_CLOCK = pathToFileURL(
+  join(import.meta.dirname, '../../test/support/shifted-clock.js'),
+).href
 const IN_DOUBT = /In doubt about \S+: \S+ stays locked, asking again/
 
 function secondCoordinator(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { after, before, test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { PictureCluster } from './cluster.ts'
 import { MULTIPART, multipart, RawHttp } from './raw-http.ts'
 import { assertUntouched } from './traces.ts'

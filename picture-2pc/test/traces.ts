@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import type { PictureCluster } from './cluster.ts'
 
 /** The files with bytes of pictures, on all participants. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
+import { eventually } from '../../test/support/child.ts'
 import { arm, dead, startCrashCluster } from './crash-cluster.ts'
 
 test('a retry of a committed request gets "outcome unknown" until at least one participant has acknowledged the commit', async () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../../test/child.ts'
-import { freePorts } from '../../test/ports.ts'
 import { Relay } from '../../test/proof/relay.ts'
+import { eventually } from '../../test/support/child.ts'
+import { freePorts } from '../../test/support/ports.ts'
 import { PictureCluster } from './cluster.ts'
 
 test('a participant running at another participant’s address does not vote in its place', async () => {

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { writeFreePortMap } from '../port-map.ts'
+import { writeFreePortMap } from '../support/port-map.ts'
 import { followPage } from './page.ts'
 
 const skip =

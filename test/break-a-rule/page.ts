@@ -5,9 +5,9 @@ import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '../child.ts'
-import { temporaryFolder } from '../leftovers.ts'
-import { copyOfSources, edit } from '../working-copy.ts'
+import { eventually } from '../support/child.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
+import { copyOfSources, edit } from '../support/working-copy.ts'
 import { CLONE, OWN, Reader, ROOT, SECTIONS, type Way } from './reader.ts'
 
 const PACE_MS = Number(process.env['PACE_MS'] ?? 0)

@@ -5,9 +5,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { readPortMap } from '../../cli/clusters/port-map.ts'
-import { eventually } from '../child.ts'
 import { whenPortsAreFree } from '../compose/engine.ts'
-import { watchProcess } from '../leftovers.ts'
+import { eventually } from '../support/child.ts'
+import { watchProcess } from '../support/leftovers.ts'
 
 export const ROOT = join(import.meta.dirname, '../../..')
 const BUILD_MS = 7 * 60_000

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
-import { eventually } from '../child.ts'
 import { Installation } from '../drill/installation.ts'
-import { copyOfSources, run } from '../working-copy.ts'
+import { eventually } from '../support/child.ts'
+import { copyOfSources, run } from '../support/working-copy.ts'
 import { openBrowser, Tab } from './tab.ts'
 
 const HAS_STYLE = `getComputedStyle(document.body).getPropertyValue('--edited') !== ''`

@@ -1,5 +1,5 @@
 import { test } from 'node:test'
-import { needsThorough } from '../thorough.ts'
+import { needsThorough } from '../support/thorough.ts'
 import { playEvening } from './evening.ts'
 
 // A fault outlasts the keepalive, so that the nodes also give up their connections to a paused one.

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { WebSocket } from 'undici'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { findProgram } from './chromium.ts'
 
 interface Reply {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { Firefox, findFirefox } from './firefox.ts'
 import { byId, type Click, LAB, PLAYS, stepsDone } from './lab-page.ts'
 

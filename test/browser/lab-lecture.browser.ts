@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import type { Browser, Locator, Page } from 'playwright-core'
-import { sampleOf } from '../thorough.ts'
+import { sampleOf } from '../support/thorough.ts'
 import { SIDEWAYS } from './in-page.ts'
 import { byId, choose, does, LAB, openLab, openLesson, PLAYS, playToGoal } from './lab-page.ts'
 import { openBrowser, Tab } from './tab.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import type { Browser } from 'playwright-core'
-import { sampleOf } from '../thorough.ts'
+import { sampleOf } from '../support/thorough.ts'
 import { byId, does, openLab, openLesson, PLAYS, playLesson } from './lab-page.ts'
 import { openBrowser } from './tab.ts'
 

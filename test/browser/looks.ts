@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
 import type { Browser } from 'playwright-core'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { FOCUSED, MOVING, SIDEWAYS } from './in-page.ts'
 import { Tab } from './tab.ts'
 

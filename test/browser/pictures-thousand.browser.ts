@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import { NEEDS_SHARP, photo, variant } from '../../picture-2pc/test/photos.ts'
-import { eventually, type See } from '../child.ts'
+import { eventually, type See } from '../support/child.ts'
 import { PATIENT, PicturesPage } from './pictures-page.ts'
 import { openBrowser } from './tab.ts'
 

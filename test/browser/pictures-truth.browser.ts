@@ -1,5 +1,5 @@
 import { test } from 'node:test'
-import { isThorough } from '../thorough.ts'
+import { isThorough } from '../support/thorough.ts'
 import { holdAgainstTruth } from './pictures-truth.ts'
 
 const STEPS = isThorough ? 200 : 40

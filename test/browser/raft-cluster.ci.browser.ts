@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { after, before, beforeEach, test } from 'node:test'
 import type { Browser } from 'playwright-core'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { RaftPage } from './raft-page.ts'
 import { OFFLINE, openBrowser } from './tab.ts'
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { after, before, beforeEach, test } from 'node:test'
 import type { Browser } from 'playwright-core'
 import { NO_ELECTIONS, type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { RaftPage, SCREENS, votesOf } from './raft-page.ts'
 import { openBrowser } from './tab.ts'
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { after, before, beforeEach, test } from 'node:test'
 import type { Browser } from 'playwright-core'
 import { LONG_TIMEOUTS, type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { RaftPage, votesOf } from './raft-page.ts'
 import { OFFLINE, openBrowser } from './tab.ts'
 

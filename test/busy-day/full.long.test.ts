@@ -1,5 +1,5 @@
 import { test } from 'node:test'
-import { needsThorough } from '../thorough.ts'
+import { needsThorough } from '../support/thorough.ts'
 import { playDay } from './day.ts'
 
 /** The defaults of the nodes. The clusters of tests would have shorter ones. */

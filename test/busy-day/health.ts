@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf } from '../../common/errors.ts'
 import type { RaftCluster } from '../../music-raft/test/cluster.ts'
 import type { PictureCluster } from '../../picture-2pc/test/cluster.ts'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { DEADLINE_MS } from './tally.ts'
 
 const POLL_MS = 500

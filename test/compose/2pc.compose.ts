@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { Compose, command, docker } from './engine.ts'
 import { PageClient } from './page-client.ts'
 

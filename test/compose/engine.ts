@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { eventually } from '../child.ts'
-import { openLog } from '../evidence.ts'
+import { eventually } from '../support/child.ts'
+import { openLog } from '../support/evidence.ts'
 
 const run = promisify(execFile)
 const ROOT = join(import.meta.dirname, '../../..')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { chownSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { temporaryFolder } from '../leftovers.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 import { Compose } from './engine.ts'
 
 const PAGE = join(import.meta.dirname, '../../../docs/EXERCISES.md')

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { eventually, type See } from '../child.ts'
-import { temporaryFolder } from '../leftovers.ts'
+import { eventually, type See } from '../support/child.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 import { Compose, command, docker } from './engine.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')

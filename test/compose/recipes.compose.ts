@@ -6,8 +6,8 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { makeCertificates } from '../../cli/tls/certificate-authority.ts'
-import { eventually } from '../child.ts'
-import { temporaryFolder } from '../leftovers.ts'
+import { eventually } from '../support/child.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 import { Compose, command, docker } from './engine.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')

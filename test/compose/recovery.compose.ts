@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { eventually } from '../child.ts'
-import { temporaryFolder } from '../leftovers.ts'
+import { eventually } from '../support/child.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 import { Compose, command } from './engine.ts'
 
 const PICTURES = ['http-node1', 'grpc-node1', 'grpc-node2', 'grpc-node3']

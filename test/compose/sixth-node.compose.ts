@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { eventually } from '../child.ts'
 import { MAIN } from '../drill/installation.ts'
-import { openLog } from '../evidence.ts'
-import { temporaryFolder } from '../leftovers.ts'
+import { eventually } from '../support/child.ts'
+import { openLog } from '../support/evidence.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 import { Compose, docker } from './engine.ts'
 
 const nodes = (...ids: number[]) => ids.map((id) => `raft-node${id}`)

@@ -1,8 +1,8 @@
 // For tests that cause a fault, and follow what is printed about it.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { ACCIDENTS } from '../accidents.ts'
-import { eventually } from '../child.ts'
+import { ACCIDENTS } from '../support/accidents.ts'
+import { eventually } from '../support/child.ts'
 import type { Installation } from './installation.ts'
 
 export async function displace(

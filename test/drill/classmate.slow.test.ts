@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { usualPorts } from '../../cli/clusters/clusters.ts'
 import { readPortMap } from '../../cli/clusters/port-map.ts'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { Installation } from './installation.ts'
 import { missing, write } from './users.ts'
 

@@ -4,7 +4,7 @@ import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { Installation } from './installation.ts'
 import { missing, write } from './users.ts'
 

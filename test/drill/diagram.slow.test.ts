@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { Installation } from './installation.ts'
 
 // These tests build on each other. The nodes use TLS and a token, log only warnings, and nobody reads their events.

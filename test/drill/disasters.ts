@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
-import { MUSIC_NODES, PICTURE_NODES } from '../situations.ts'
+import { MUSIC_NODES, PICTURE_NODES } from '../support/situations.ts'
 import { damageLogs, emptyDisk, replaceDisk } from './disks.ts'
 import { type Installation, killedAtStep } from './installation.ts'
 

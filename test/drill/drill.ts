@@ -4,14 +4,14 @@ import { mkdir, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Random } from '../../lab/world/random.ts'
-import { whyNoDisks } from '../disk-mount.ts'
+import { whyNoDisks } from '../support/disk-mount.ts'
 import {
   describeSituation,
   drawSituation,
   MUSIC_NODES,
   PICTURE_NODES,
   type Situation,
-} from '../situations.ts'
+} from '../support/situations.ts'
 import { ALL, DISASTERS, PARTICIPANTS } from './disasters.ts'
 import { copyDisk } from './disks.ts'
 import { Installation } from './installation.ts'

@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { UNKNOWN_DISK } from '../../music-raft/shell/integrity/stale-disk-detector.ts'
 import type { Identity } from '../../music-raft/shell/storage/identity.ts'
-import { eventually } from '../child.ts'
-import { MUSIC_NODES } from '../situations.ts'
+import { eventually } from '../support/child.ts'
+import { MUSIC_NODES } from '../support/situations.ts'
 import type { Installation } from './installation.ts'
 
 /**

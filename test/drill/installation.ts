@@ -11,10 +11,10 @@ import { faultService } from '../../common/faults/fault-injector.ts'
 import { createLogger } from '../../common/process/logger.ts'
 import { createClient } from '../../common/rpc/client.ts'
 import { defaultFormatter } from '../../common/rpc/logging.ts'
-import { eventually } from '../child.ts'
-import { removeFolder, temporaryFolder, watchProcess } from '../leftovers.ts'
-import { writeFreePortMap } from '../port-map.ts'
-import { protectTest } from '../protected.ts'
+import { eventually } from '../support/child.ts'
+import { removeFolder, temporaryFolder, watchProcess } from '../support/leftovers.ts'
+import { writeFreePortMap } from '../support/port-map.ts'
+import { protectTest } from '../support/protected.ts'
 
 const { PATH, NODE_COMPILE_CACHE } = process.env
 

@@ -12,8 +12,8 @@ import { writeBackup } from '../../common/operator/backup-writer.ts'
 import { listedTrack } from '../../music-raft/queue/test/tracks.ts'
 import { encodeSnapshot } from '../../music-raft/server/wire/queue-snapshot.ts'
 import { backupEntry } from '../../picture-2pc/shell/backup-entry.ts'
-import { needsLinux } from '../needs.ts'
-import { needsThorough } from '../thorough.ts'
+import { needsLinux } from '../support/needs.ts'
+import { needsThorough } from '../support/thorough.ts'
 import { Installation } from './installation.ts'
 
 const PICTURES = 10_000

@@ -1,5 +1,5 @@
 import { describe, test } from 'node:test'
-import { needsThorough } from '../thorough.ts'
+import { needsThorough } from '../support/thorough.ts'
 import { drill } from './drill.ts'
 
 // The seeds are in two files, which run at the same time. few-seeds.ci.test.ts is the sample.

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { gunzipSync } from 'node:zlib'
 import { writeIdentity } from '../../common/disk/identity.ts'
 import { readOwner } from '../../picture-2pc/shell/storage/disk.ts'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { Installation } from './installation.ts'
 import { missing, write } from './users.ts'
 

@@ -9,8 +9,8 @@ import * as music from '../../music-raft/operator/survey.ts'
 import * as musicModel from '../../music-raft/operator/test/expected.ts'
 import * as pictures from '../../picture-2pc/operator/survey.ts'
 import * as pictureModel from '../../picture-2pc/operator/test/expected.ts'
-import { freePort } from '../ports.ts'
-import { MUSIC_NODES, PICTURE_NODES, type Situation } from '../situations.ts'
+import { freePort } from '../support/ports.ts'
+import { MUSIC_NODES, PICTURE_NODES, type Situation } from '../support/situations.ts'
 import type { Installation } from './installation.ts'
 
 /** An election or a handshake may still be under way. */

@@ -1,4 +1,4 @@
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import type { Installation } from './installation.ts'
 
 export type ClusterName = '2pc' | 'raft'

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { filesBelow } from '../files-below.ts'
-import { temporaryFolder } from '../leftovers.ts'
-import { needsShell } from '../needs.ts'
+import { filesBelow } from '../support/files-below.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
+import { needsShell } from '../support/needs.ts'
 import { pasteWayBack } from './way-back.ts'
 
 /** Each file holds its own path. */

@@ -1,6 +1,6 @@
 import { describe, test } from 'node:test'
 import { concurrency } from '../runner/budget.ts'
-import { sampleOf } from '../thorough.ts'
+import { sampleOf } from '../support/thorough.ts'
 import { checkCell, FAULTS, ROLES } from './music.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 

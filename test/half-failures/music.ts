@@ -6,8 +6,8 @@ import { findingsOf } from '../../music-raft/operator/diagnosis.ts'
 import { survey } from '../../music-raft/operator/survey.ts'
 import { type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { Operator } from '../../music-raft/test/operated.ts'
-import { eventually, type See } from '../child.ts'
 import type { Relay } from '../proof/relay.ts'
+import { eventually, type See } from '../support/child.ts'
 import { SlowDisk } from './slow-disk.ts'
 
 /** One clear fault is usually overcome within this time. */

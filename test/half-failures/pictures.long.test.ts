@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { describe, test } from 'node:test'
 import { assertUntouched } from '../../picture-2pc/test/traces.ts'
 import { concurrency } from '../runner/budget.ts'
-import { needsThorough, sampleOf } from '../thorough.ts'
+import { needsThorough, sampleOf } from '../support/thorough.ts'
 import { checkCell, FAULTS, ROLES, startWith } from './pictures.ts'
 import { needsSlowDisk } from './slow-disk.ts'
 

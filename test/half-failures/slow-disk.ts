@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '../leftovers.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 
 /** For the option `skip` of a test. */
 export const needsSlowDisk =

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { freePorts } from '../ports.ts'
+import { freePorts } from '../support/ports.ts'
 import { type Direction, Relay } from './relay.ts'
 
 /** A process that others connect to. */

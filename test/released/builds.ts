@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after } from 'node:test'
-import { Child, shipped } from '../child.ts'
-import { removeFolder, temporaryFolder } from '../leftovers.ts'
+import { Child, shipped } from '../support/child.ts'
+import { removeFolder, temporaryFolder } from '../support/leftovers.ts'
 
 export const ROOT = join(import.meta.dirname, '../../..')
 const builds = temporaryFolder('released-build-')

@@ -14,8 +14,8 @@ import { Cluster } from '../../music-raft/test/library/cluster.ts'
 import { COORDINATOR_RECORDS } from '../../picture-2pc/protocol/coordinator-io.ts'
 import { PARTICIPANT_RECORDS } from '../../picture-2pc/protocol/participant-records.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
-import { temporaryFolder } from '../leftovers.ts'
 import { concurrency } from '../runner/budget.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 import {
   LIBRARY_NODES,
   MUSIC_NODES,

@@ -1,7 +1,7 @@
 // What an archive with every kind of entry and record consists of, and how its content is asked for.
 import type { RaftCluster } from '../../music-raft/test/cluster.ts'
 import type { PictureCluster } from '../../picture-2pc/test/cluster.ts'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 
 export const MUSIC_NODES = 3
 export const PARTICIPANTS = 2

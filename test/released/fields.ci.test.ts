@@ -1,5 +1,5 @@
 import { test } from 'node:test'
-import { needsShell } from '../needs.ts'
+import { needsShell } from '../support/needs.ts'
 import { jsonFields } from './json-fields.ts'
 import { assertKept } from './promised.ts'
 

@@ -2,7 +2,7 @@
 // compares values too, but only those of a quiet cluster of one music node.
 import { RaftCluster } from '../../music-raft/test/cluster.ts'
 import { NO_VOTE_TIMEOUT, PictureCluster } from '../../picture-2pc/test/cluster.ts'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 
 type Build = { readonly measured?: string }
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { temporaryFolder } from '../leftovers.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 const PROGRAM = 'program.mts'

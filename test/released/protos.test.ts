@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { temporaryFolder } from '../leftovers.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 import { assertKept } from './promised.ts'
 import { protoLines } from './proto-lines.ts'
 

@@ -12,9 +12,9 @@ import type * as Library from '../../music-raft/library/index.ts'
 import { LONG_TIMEOUTS, RaftCluster } from '../../music-raft/test/cluster.ts'
 import { NO_VOTE_TIMEOUT, PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import { MAINS } from '../../picture-2pc/test/crash-cluster.ts'
-import { Child, eventually } from '../child.ts'
-import { temporaryFolder } from '../leftovers.ts'
-import { freePorts } from '../ports.ts'
+import { Child, eventually } from '../support/child.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
+import { freePorts } from '../support/ports.ts'
 import {
   LIBRARY_NODES,
   MUSIC_NODES,

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { NO_VOTE_TIMEOUT, PictureCluster } from '../../picture-2pc/test/cluster.ts'
-import { Child, eventually } from '../child.ts'
-import { removeFolder, temporaryFolder } from '../leftovers.ts'
-import { freePorts } from '../ports.ts'
+import { Child, eventually } from '../support/child.ts'
+import { removeFolder, temporaryFolder } from '../support/leftovers.ts'
+import { freePorts } from '../support/ports.ts'
 import { NEWEST } from './releases.ts'
 
 /**

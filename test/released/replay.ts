@@ -8,7 +8,7 @@ import { loadSync } from '@grpc/proto-loader'
 import protobuf from 'protobufjs'
 import { RaftCluster } from '../../music-raft/test/cluster.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
-import { removeFolder, temporaryFolder, watchProcess } from '../leftovers.ts'
+import { removeFolder, temporaryFolder, watchProcess } from '../support/leftovers.ts'
 import { FOLDER, isObject, masked, type Row, type Section } from './table.ts'
 
 // The table was recorded with this switch. With it, a 64-bit field that was not sent is the number 0, and not a string.

@@ -8,7 +8,7 @@ import { fetch } from 'undici'
 import { SONGS, SPARE_CONNECTIONS, UPLOAD_BYTES } from '../../cli/gateway/guest-limits.ts'
 import { SseParser } from '../../common/web/model/sse-parser.ts'
 import { plain } from '../browser/png.ts'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { needsNamespaces } from './machine.ts'
 import { type Caller, GUESTS, LAPTOP, PHONES, Room } from './room.ts'
 

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { join } from 'node:path'
 import { Agent } from 'undici'
-import { temporaryFolder, watchProcess } from '../leftovers.ts'
+import { temporaryFolder, watchProcess } from '../support/leftovers.ts'
 
 /** For the option `skip`. */
 export const needsNamespaces =

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
-import { timeOfDay, timeOfEvidence } from '../evidence.ts'
+import { timeOfDay, timeOfEvidence } from '../support/evidence.ts'
 import { allFiles, commandOf, ROOT, type TestFile } from './files.ts'
 import type { Report } from './reporter.ts'
 import { isFailure, OUTPUT, type Outcome } from './run-file.ts'

@@ -1,19 +1,23 @@
 import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '../leftovers.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 import { BUILD } from './files.ts'
 
 const NEEDED = [
   'test/runner',
   'cli/processes/node-flags.js',
-  ...['child', 'evidence', 'leftovers', 'browser/chromium', 'browser/pages'].map(
-    (name) => `test/${name}.js`,
-  ),
+  ...[
+    'support/child',
+    'support/evidence',
+    'support/leftovers',
+    'browser/chromium',
+    'browser/pages',
+  ].map((name) => `test/${name}.js`),
 ]
 const IMPORTS = `import fs from 'node:fs'
   import { before, describe, test } from 'node:test'
-  import { Child, eventually } from './test/child.js'
+  import { Child, eventually } from './test/support/child.js'
   import { concurrency } from './test/runner/budget.js'\n`
 
 /** For the tests of the runner: a folder with a copy of it, and with these test files. */

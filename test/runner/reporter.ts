@@ -2,7 +2,7 @@
 import { appendFileSync } from 'node:fs'
 import type { TestEvent } from 'node:test/reporters'
 import { inspect } from 'node:util'
-import { evidencePath, wallTime } from '../evidence.ts'
+import { evidencePath, wallTime } from '../support/evidence.ts'
 
 export const REPORTS = 'tests.jsonl'
 

@@ -1,7 +1,7 @@
 // Runs test files within the budget. It prints a line for each file when it ends, then what was skipped or failed.
 import { chromiumOrInstall } from '../browser/chromium.ts'
 import { buildPages } from '../browser/pages.ts'
-import { removeFolder } from '../leftovers.ts'
+import { removeFolder } from '../support/leftovers.ts'
 import { budget } from './budget.ts'
 import { describeFailure, failedFiles, folderOf, keepFailure, notePass } from './failures.ts'
 import { chosenFiles, isSimulation, type TestFile, TIERS, type Tier } from './files.ts'

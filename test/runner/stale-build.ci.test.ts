@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { temporaryFolder } from '../leftovers.ts'
+import { temporaryFolder } from '../support/leftovers.ts'
 import { ROOT } from './files.ts'
 
 const CASES = [

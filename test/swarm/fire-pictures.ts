@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import type { Answer, PictureHttp } from './picture-http.ts'
 
 /**

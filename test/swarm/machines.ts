@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 
 /** The commands of the program in MACHINES. docs/TESTING.md explains them. */
 type Verb = 'run' | 'crash' | 'start' | 'unplug' | 'plug'

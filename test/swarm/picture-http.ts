@@ -1,4 +1,4 @@
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 
 /** One transparent pixel. */
 export const PNG = Buffer.from(

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { kindOf, readLine } from '../../cli/terminal/node-line.ts'
-import { eventually } from '../child.ts'
+import { eventually } from '../support/child.ts'
 import { checkFigure } from './figures.ts'
 
 export const ROOT = join(import.meta.dirname, '../../..')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, type TestContext, test } from 'node:test'
 import { status } from '@grpc/grpc-js'
-import { eventually } from '../../../test/child.ts'
+import { eventually } from '../../../test/support/child.ts'
 import { listedTrack } from '../../queue/test/tracks.ts'
 import { run } from '../program.ts'
 import type { NodeStatus } from '../status.ts'

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, test } from 'node:test'
 import { promisify } from 'node:util'
 import { status } from '@grpc/grpc-js'
-import { needsShell } from '../../../test/needs.ts'
+import { needsShell } from '../../../test/support/needs.ts'
 import { run } from '../program.ts'
 import { FakeCluster, FakeTerminal } from './fake-cluster.ts'
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { temporaryFolder } from '../../../test/leftovers.ts'
+import { temporaryFolder } from '../../../test/support/leftovers.ts'
 import { run } from '../program.ts'
 import { FakeCluster, FakeTerminal } from './fake-cluster.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { test } from 'node:test'
-import { freezeDate } from '../../../test/replaced-date.ts'
+import { freezeDate } from '../../../test/support/replaced-date.ts'
 import { exampleMachine } from '../test/example.ts'
 import { checkMachine } from './check-machine.ts'
 import { defineMachine } from './machine.ts'

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { temporaryFolder } from '../../../test/leftovers.ts'
+import { temporaryFolder } from '../../../test/support/leftovers.ts'
 import type { Machine } from '../index.ts'
 
 type Values = Map<string, unknown>

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict'
 import { lossesOf } from '../../../common/operator/guard.ts'
 import type { Finding, Step } from '../../../common/operator/maintenance.ts'
-import { describeSituation, type Situation } from '../../../test/situations.ts'
+import { describeSituation, type Situation } from '../../../test/support/situations.ts'
 import { quorum } from '../../raft/quorum.ts'
 import { type Assessment, assess } from '../assessment.ts'
 import type { Description } from '../description.ts'

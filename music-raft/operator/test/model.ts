@@ -5,7 +5,7 @@ import {
   musicNodes,
   type Situation,
   type Trouble,
-} from '../../../test/situations.ts'
+} from '../../../test/support/situations.ts'
 import { quorum } from '../../raft/quorum.ts'
 import {
   DISCOVERY,

@@ -8,7 +8,7 @@ import { defaultFormatter, type LogFormatter, type RpcInfo } from '../../../comm
 import { loadService } from '../../../common/rpc/proto.ts'
 import { type BoundService, bindService, type CallContext } from '../../../common/rpc/server.ts'
 import type { AdminServiceDefinition } from '../../../protos/types/admin/AdminService.ts'
-import { eventually } from '../../../test/child.ts'
+import { eventually } from '../../../test/support/child.ts'
 import { queueService } from '../wire/queue-wire.ts'
 import { JsonApi } from './json-api.ts'
 

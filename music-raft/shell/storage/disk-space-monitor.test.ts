@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { createLogger } from '../../../common/process/logger.ts'
-import { eventually } from '../../../test/child.ts'
+import { eventually } from '../../../test/support/child.ts'
 import { DiskSpaceMonitor } from './disk-space-monitor.ts'
 
 test('DiskSpaceMonitor detects a full disk, and detects when space is freed', async () => {

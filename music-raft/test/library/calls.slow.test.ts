@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { eventually } from '../../../test/child.ts'
 import { concurrency } from '../../../test/runner/budget.ts'
+import { eventually } from '../../../test/support/child.ts'
 import { MAX_BATCH_BYTES, MAX_WAITING_CALLS } from '../../library/calls/call-queue.ts'
 import { defineMachine, RaftError } from '../../library/index.ts'
 import { Cluster } from './cluster.ts'

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { Child } from '../../../test/child.ts'
-import { temporaryFolder } from '../../../test/leftovers.ts'
-import { freePorts } from '../../../test/ports.ts'
 import { concurrency } from '../../../test/runner/budget.ts'
+import { Child } from '../../../test/support/child.ts'
+import { temporaryFolder } from '../../../test/support/leftovers.ts'
+import { freePorts } from '../../../test/support/ports.ts'
 
 async function run(env: Record<string, string>): Promise<readonly string[]> {
   const addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
@@ -23,7 +23,7 @@ describe('the library has no side effects on its host process', {
   })
 
   test('library: a disk failure stops the node, but not the host process', async () => {
-    const preload = new URL('../../../test/failing-disk.js', import.meta.url)
+    const preload = new URL('../../../test/support/failing-disk.js', import.meta.url)
     const lines = await run({ DISK: 'fails', NODE_OPTIONS: `--import=${preload}` })
     assert.deepEqual(lines, ['the disk is dead'])
   })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { eventually } from '../../../test/child.ts'
 import { RelayMesh } from '../../../test/proof/relay-mesh.ts'
+import { eventually } from '../../../test/support/child.ts'
 import { exampleMachine } from '../../library/test/example.ts'
 import { Cluster } from './cluster.ts'
 

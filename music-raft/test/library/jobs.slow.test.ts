@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { test } from 'node:test'
-import { eventually } from '../../../test/child.ts'
-import { watchProcess } from '../../../test/leftovers.ts'
-import { freePorts } from '../../../test/ports.ts'
+import { eventually } from '../../../test/support/child.ts'
+import { watchProcess } from '../../../test/support/leftovers.ts'
+import { freePorts } from '../../../test/support/ports.ts'
 import { exampleProject } from '../../library/test/example.ts'
 
 test('examples/jobs finishes each job once, although its workers are paused and killed', {

@@ -4,8 +4,8 @@ import { connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
-import { temporaryFolder } from '../../../test/leftovers.ts'
-import { freePorts } from '../../../test/ports.ts'
+import { temporaryFolder } from '../../../test/support/leftovers.ts'
+import { freePorts } from '../../../test/support/ports.ts'
 import * as current from '../../library/index.ts'
 
 // With CHECKOUT=DIR, the test also prints the time of that build.

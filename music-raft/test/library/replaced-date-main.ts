@@ -1,6 +1,6 @@
 // Three nodes in a process whose Date is replaced. Arguments: how, a folder, and three addresses.
 import { join } from 'node:path'
-import { REPLACED_DATES } from '../../../test/replaced-date.ts'
+import { REPLACED_DATES } from '../../../test/support/replaced-date.ts'
 import { defineMachine, openRaft } from '../../library/index.ts'
 
 const [how = '', folder = '', ...addresses] = process.argv.slice(2)

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { Child } from '../../../test/child.ts'
-import { temporaryFolder } from '../../../test/leftovers.ts'
-import { freePorts } from '../../../test/ports.ts'
-import { REPLACED_DATES } from '../../../test/replaced-date.ts'
 import { concurrency } from '../../../test/runner/budget.ts'
+import { Child } from '../../../test/support/child.ts'
+import { temporaryFolder } from '../../../test/support/leftovers.ts'
+import { freePorts } from '../../../test/support/ports.ts'
+import { REPLACED_DATES } from '../../../test/support/replaced-date.ts'
 
 // The nodes have a process of their own, because one that spins would never see the timeout of its test.
 describe('library: three nodes write, read and let their process exit', { concurrency }, () => {

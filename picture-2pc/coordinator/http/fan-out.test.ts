@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { Writable } from 'node:stream'
 import { test } from 'node:test'
 import type { ClientWritableStream } from '@grpc/grpc-js'
-import { eventually } from '../../../test/child.ts'
+import { eventually } from '../../../test/support/child.ts'
 import { LARGE_CHUNK_BYTES } from '../../shell/limits.ts'
 import { FanOut, type Sink } from './fan-out.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { PICTURE_NODES } from '../../../test/situations.ts'
+import { PICTURE_NODES } from '../../../test/support/situations.ts'
 import type { Coordinator } from '../../protocol/coordinator.ts'
 import type { CoordinatorInput, CoordinatorState } from '../../protocol/coordinator-io.ts'
 import type { HelloReply, Operation } from '../../protocol/messages.ts'

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { describeSituation, type Situation } from '../../../test/situations.ts'
+import { describeSituation, type Situation } from '../../../test/support/situations.ts'
 import { assess } from '../assessment.ts'
 import type { ClusterDescription } from '../description.ts'
 import { worldOf } from './model.ts'

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict'
 import { messageOf } from '../../../common/errors.ts'
 import { lossesOf } from '../../../common/operator/guard.ts'
 import type { Finding, Step } from '../../../common/operator/maintenance.ts'
-import { describeSituation, PICTURE_NODES, type Situation } from '../../../test/situations.ts'
+import {
+  describeSituation,
+  PICTURE_NODES,
+  type Situation,
+} from '../../../test/support/situations.ts'
 import { type Assessment, assess, nodesWithData } from '../assessment.ts'
 import type { ClusterDescription } from '../description.ts'
 import { diagnose } from '../diagnosis.ts'

@@ -1,4 +1,4 @@
-import { PICTURE_NODES, type Situation, type Trouble } from '../../../test/situations.ts'
+import { PICTURE_NODES, type Situation, type Trouble } from '../../../test/support/situations.ts'
 import type { CoordinatorSnapshot } from '../../coordinator/driver.ts'
 import type { HelloReply } from '../../protocol/messages.ts'
 import type { ParticipantSnapshot } from '../../protocol/participant-state.ts'

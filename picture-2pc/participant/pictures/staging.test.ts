@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, test } from 'node:test'
-import { eventually } from '../../../test/child.ts'
+import { eventually } from '../../../test/support/child.ts'
 import { BlobStore } from './blob-store.ts'
 import { Staging } from './staging.ts'
 

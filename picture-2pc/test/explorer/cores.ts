@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { mutations } from '../../../lab/bugs/all.ts'
 import { type Edit, patched } from '../../../lab/bugs/mutation.ts'
-import { removeFolder, temporaryFolder } from '../../../test/leftovers.ts'
+import { removeFolder, temporaryFolder } from '../../../test/support/leftovers.ts'
 import { Coordinator } from '../../protocol/coordinator.ts'
 import { Participant } from '../../protocol/participant.ts'
 

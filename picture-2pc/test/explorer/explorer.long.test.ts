@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { sampleOf } from '../../../test/thorough.ts'
+import { sampleOf } from '../../../test/support/thorough.ts'
 import { LARGE } from './bounds.ts'
 import { loadCores } from './cores.ts'
 import { explore } from './explore.ts'

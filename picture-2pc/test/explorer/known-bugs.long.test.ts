@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { mutations } from '../../../lab/bugs/all.ts'
-import { sampleOf } from '../../../test/thorough.ts'
+import { sampleOf } from '../../../test/support/thorough.ts'
 import { LARGE, SMALL } from './bounds.ts'
 import { loadCores, PROTOCOL } from './cores.ts'
 import { explore } from './explore.ts'

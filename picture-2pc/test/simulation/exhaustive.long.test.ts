@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { describe, test } from 'node:test'
-import { needsThorough, sampleOf } from '../../../test/thorough.ts'
+import { needsThorough, sampleOf } from '../../../test/support/thorough.ts'
 import type { InjectedFault } from './scripted-adversary.ts'
 import { type Conditions, duplicating, plain, runSingle, type Scenario } from './single.ts'
 

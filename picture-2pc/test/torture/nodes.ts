@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type Child, eventually, type See } from '../../../test/child.ts'
-import { mountDisk, type SmallDisk, whyNoDisks } from '../../../test/disk-mount.ts'
 import type { RelayMesh } from '../../../test/proof/relay-mesh.ts'
 import type { Tortured } from '../../../test/proof/torture/faults.ts'
+import { type Child, eventually, type See } from '../../../test/support/child.ts'
+import { mountDisk, type SmallDisk, whyNoDisks } from '../../../test/support/disk-mount.ts'
 import { PictureCluster } from '../cluster.ts'
 import { MAINS, pictureClient } from '../crash-cluster.ts'
 

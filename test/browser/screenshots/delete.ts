@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { eventually } from '../../child.ts'
 import { Installation } from '../../drill/installation.ts'
+import { eventually } from '../../support/child.ts'
 import type { Studio } from './scenario.ts'
 
 /** The README's delete, as `votelab diagram` draws it. */

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
 import { type Node, RaftCluster } from '../../../music-raft/test/cluster.ts'
-import { freePort } from '../../ports.ts'
+import { freePort } from '../../support/ports.ts'
 import type { Studio } from './scenario.ts'
 
 const TIMERS = {

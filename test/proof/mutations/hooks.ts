@@ -2,7 +2,7 @@ import { appendFileSync } from 'node:fs'
 import type { InitializeHook, LoadHook } from 'node:module'
 import { mutations } from '../../../lab/bugs/all.ts'
 import { type Edit, patched } from '../../../lab/bugs/mutation.ts'
-import { unbundled } from '../../unbundled.ts'
+import { unbundled } from '../../support/unbundled.ts'
 import { narrators } from './narrators.ts'
 
 export interface HooksData {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Random } from '../../../lab/world/random.ts'
-import type { Child } from '../../child.ts'
-import type { SmallDisk } from '../../disk-mount.ts'
+import type { Child } from '../../support/child.ts'
+import type { SmallDisk } from '../../support/disk-mount.ts'
 import type { RelayMesh } from '../relay-mesh.ts'
 
 const OF_PROCESSES = ['kill', 'pause', 'restart', 'killAll'] as const

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { sampleOf } from '../../../../test/thorough.ts'
+import { sampleOf } from '../../../../test/support/thorough.ts'
 import { holdAgainstTruth } from './truth.ts'
 
 for (const seed of sampleOf([11, 12, 13, 14], 4)) {

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Agent, setGlobalDispatcher } from 'undici'
-import { makeCertificates } from '../cli/tls/certificate-authority.ts'
-import { readTlsSetup, type TlsSetup } from '../cli/tls/tls-setup.ts'
-import { configureTls } from '../common/tls/own.ts'
+import { makeCertificates } from '../../cli/tls/certificate-authority.ts'
+import { readTlsSetup, type TlsSetup } from '../../cli/tls/tls-setup.ts'
+import { configureTls } from '../../common/tls/own.ts'
 
 /**
  * Makes certificates as `npm run certificates` does. From then on the test process is a client that has one, and trusts

@@ -3,12 +3,12 @@ import { closeSync, copyFileSync, existsSync, openSync, readFileSync } from 'nod
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { inspect } from 'node:util'
-import { nodeFlagsFor } from '../cli/processes/node-flags.ts'
+import { nodeFlagsFor } from '../../cli/processes/node-flags.ts'
 import { newEvidence } from './evidence.ts'
 import { watchProcess } from './leftovers.ts'
 
 /** The folder of the test build, to which this file belongs. */
-const BUILD = join(import.meta.dirname, '..')
+const BUILD = join(import.meta.dirname, '../..')
 /**
  * Options of Node.js for all processes: `NODE_ARGUMENTS="--cpu-prof --cpu-prof-dir=profiles" npm run bench -- raft`.
  */

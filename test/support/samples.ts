@@ -4,10 +4,10 @@ import { openAsBlob } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { RaftCluster } from '../music-raft/test/cluster.ts'
-import { PictureCluster } from '../picture-2pc/test/cluster.ts'
+import { RaftCluster } from '../../music-raft/test/cluster.ts'
+import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 
-const ROOT = join(import.meta.dirname, '../..')
+const ROOT = join(import.meta.dirname, '../../..')
 const env = { RECORD: 'sample' }
 const SHIPPED_TIMERS = {
   HEARTBEAT_INTERVAL_MS: '1000',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { chmod, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as grpc from '@grpc/grpc-js'
-import { readRecording } from '../common/recording/format.ts'
+import { readRecording } from '../../common/recording/format.ts'
 import { eventually } from './child.ts'
 import { type OrdinaryUser, startClusters } from './ordinary-user.ts'
 

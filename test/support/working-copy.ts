@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { eventually, type See } from './child.ts'
 import { temporaryFolder, watchProcess } from './leftovers.ts'
 
-const ROOT = join(import.meta.dirname, '../..')
+const ROOT = join(import.meta.dirname, '../../..')
 export const ENVIRONMENT = { PATH: process.env['PATH'] }
 
 /** A copy of the sources, which a test may edit. */

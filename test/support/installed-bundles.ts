@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readdir, readFile } from 'node:fs/promises'
 import { isBuiltin } from 'node:module'
 import { join } from 'node:path'
-import { MUSIC_TRICKS, PICTURE_TRICKS } from '../bench/trick-list.ts'
+import { MUSIC_TRICKS, PICTURE_TRICKS } from '../../bench/trick-list.ts'
 import type { OrdinaryUser } from './ordinary-user.ts'
 
 const NODES = ['music-raft/server', 'picture-2pc/coordinator', 'picture-2pc/participant']

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { usualPorts } from '../cli/clusters/clusters.ts'
+import { usualPorts } from '../../cli/clusters/clusters.ts'
 import { freePort } from './ports.ts'
 
 /** Writes a `ports.json` into this data folder, with a free port in place of each one that `npm start` may use. */
