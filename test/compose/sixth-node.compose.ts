@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { MAIN } from '../drill/installation.ts'
@@ -130,6 +130,10 @@ test('if only nodes 3 to 6 have a song and the disks of 3 to 5 are lost, doctorâ
 })
 
 test('while node 6 leads, transfer, member and backup work in a container and on the host', async () => {
+  // An empty folder does not stand for the containers. A folder with only their ports does.
+  await assert.rejects(onHost('client', 'remove --id rare-song'), /nothing was sent/)
+  await assert.rejects(onHost('backup', `'${join(folder, 'wrong.gz')}'`), /No backup was made/)
+  writeFileSync(join(folder, 'ports.json'), '{}')
   for (const run of [client, (words: string) => onHost('client', words)]) {
     assert.equal(await run('transfer --to 6'), 'Leader: 6')
     assert.match(await run('member add 7 raft-node7:50050'), /raft-node7/)

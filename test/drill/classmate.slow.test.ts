@@ -64,15 +64,24 @@ test('the suggested ports.json keeps the ports of a cluster that runs with the s
   await using theirs = await Installation.create()
   await copyFile(join(mine.data, 'ports.json'), join(theirs.data, 'ports.json'))
   await Promise.all([mine.start('2pc'), theirs.start('raft')])
-  const refused = await mine.run(['backup', 'b.gz'])
-  assert.match(refused.text, /No backup was made.*to save only the pictures.*--cluster 2pc/s)
-  await eventually(
-    'it saves',
-    async (see) => see(await mine.run(['backup', 'b.gz', '--cluster', '2pc'])).code === 0,
-  )
   await followRefusal(mine, 'raft')
   assert.match(await mine.succeed('nodes'), /raft does not run.*http-node1 +running/s)
   await write(mine, '2pc', 'picture')
+})
+
+test('backup saves the half that the folder has, although a classmate runs the other half', async () => {
+  await using music = await Installation.create()
+  await using pictures = await Installation.create()
+  await copyFile(join(music.data, 'ports.json'), join(pictures.data, 'ports.json'))
+  await Promise.all([music.start('raft'), pictures.start('2pc')])
+  await Promise.all([write(music, 'raft', 'song'), write(pictures, '2pc', 'picture')])
+  assert.match(await music.succeed('backup'), /holds 1 queued.*Not in the backup: the pictures/s)
+  assert.match(await pictures.succeed('backup'), /holds 1 picture.*Not in the backup: the music/s)
+  // With data of the other half, a backup that lacks them would be incomplete.
+  await mkdir(join(pictures.data, 'raft-node1'))
+  const refused = await pictures.run(['backup', 'b.gz'])
+  assert.match(refused.text, /No backup was made.*to save only the pictures.*--cluster 2pc/s)
+  await pictures.succeed('backup', 'b.gz', '--cluster', '2pc')
 })
 
 test('a user who cannot read the secret of start can still name its folder to the client and backup', async () => {
