@@ -133,6 +133,23 @@ test('at a terminal, reset names the nodes and asks, unless it has --yes', {
   }
 })
 
+test('if reset cannot open the terminal for its question, it says so and names --yes', {
+  skip: needsLinux,
+}, async () => {
+  await using at = await Installation.create()
+  const [folder, said] = [join(at.data, 'raft-node1'), join(at.folder, 'said')]
+  mkdirSync(folder)
+  writeFileSync(join(folder, 'identity.json'), '{}')
+  // After setsid, the input is still a terminal, but the process has no terminal of its own.
+  const reset = (more: string) => {
+    const command = `setsid --wait '${process.execPath}' '${MAIN}' reset --data '${at.data}' ${more} >'${said}' 2>&1`
+    return spawnSync('script', ['-qec', command, '/dev/null']).status
+  }
+  assert.deepEqual([reset(''), existsSync(folder)], [1, true])
+  assert.match(readFileSync(said, 'utf8'), /^Nothing was changed.*cannot be opened.*--yes/)
+  assert.deepEqual([reset('--yes'), existsSync(folder)], [0, false])
+})
+
 describe('with running clusters, in a shell that exports HOST', () => {
   let at: Installation
   before(async () => {
