@@ -1,5 +1,5 @@
 import type { NewTrack } from '../queue/validate.ts'
-import { isSameSong, namesOneSong, songKey } from './clash.ts'
+import { isSameSong, songKey } from './clash.ts'
 
 export interface QueueReader {
   all(): Promise<readonly NewTrack[]>
@@ -26,7 +26,6 @@ export class QueuedSongs {
     const byId = await this.#read()
     const otherThan = async (track: NewTrack, at: number) => {
       if (codes[at] === 'APPLIED') byId.set(track.id, track)
-      if (namesOneSong(track.id)) return null
       // Somebody else may have added it since the queue was read.
       const queued = byId.get(track.id) ?? (await this.#reader.track(track.id))
       return isSameSong(queued, track) ? null : queued

@@ -146,21 +146,25 @@ test('music-queue load: a row is skipped with a message if its id already belong
   assert.deepEqual(names, ['row 2 (line 3) left out: its id a1 is already queued as Blue / Me'])
 })
 
-test('music-queue load: a song that two exports spell differently under one Spotify id is already queued', async () => {
+test('music-queue load: under any id, other separators of the artists are the same song, and another title is named', async () => {
   const id = '0bbbbbbbbbbbbbbbbbbbb2'
-  for (const each of [
-    `spotify:track:${id}`,
-    'spotify:local:Me:Sky:Blue:200',
-    `https://open.spotify.com/track/${id}`,
-    `https://open.spotify.com/intl-de/track/${id}?si=1`,
-    id,
-  ]) {
-    await writeFile(file, `Track URI,Track Name,Artist Name(s)\n${each},Blue,Me;You\n`)
-    assert.equal((await load()).code, 0)
-    await writeFile(file, `Track URI,Track Name,Artist Name(s)\n${each},Blue - Live,"Me, You"\n`)
-    const { code, stdout, stderr } = await load()
-    assert.deepEqual([code, stdout], [0, '1 rows: 0 added, 1 already queued, 0 refused\n'])
-    assert.doesNotMatch(stderr, /--id-column/)
+  for (const each of [`spotify:track:${id}`, `https://open.spotify.com/track/${id}`, id, 'a1']) {
+    const loadRow = async (row: string) => {
+      await writeFile(file, `Track URI,Track Name,Artist Name(s)\n${each},${row}\n`)
+      return load()
+    }
+    assert.equal((await loadRow('Blue,Me;You')).code, 0)
+    const same = await loadRow('Blue,"Me, You"')
+    assert.deepEqual(
+      [same.code, same.stdout],
+      [0, '1 rows: 0 added, 1 already queued, 0 refused\n'],
+    )
+    assert.doesNotMatch(same.stderr, /--id-column/)
+    for (const other of ['Blue - Live,"Me, You"', 'Red,Them']) {
+      const { code, stderr } = await loadRow(other)
+      assert.equal(code, 1)
+      assert.match(stderr, /row 1 .* is already queued as Blue \/ Me;You/)
+    }
   }
 })
 

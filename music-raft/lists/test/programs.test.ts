@@ -228,6 +228,43 @@ test('the Time of rekordbox is the length, whichever columns it shows, however l
   }
 })
 
+test('the plan of an evening is refused under any heading, and the advice then loads it', async () => {
+  const plan = ['18:00', '19:15', '21:30', '23:00']
+  for (const heading of [
+    '#\tTrack Title\tArtist\tTime',
+    '#,Title,Artist,Duration',
+    '#,Title,Artist,Length (min)',
+    'id,title,artist,duration',
+  ]) {
+    const separator = heading.includes(',') ? ',' : '\t'
+    const list = (times: readonly string[]) =>
+      [
+        heading,
+        ...times.map((time, at) => [at + 1, `Song ${at}`, 'Me', time].join(separator)),
+      ].join('\n')
+    for (const times of [
+      plan,
+      plan.toReversed(),
+      plan.map((time) => `${time}:00`),
+      [...plan, 'open', ''],
+      ['12:00', '12:00', '15:00', '23:59'],
+    ]) {
+      const refusal = await refusalOf(list(times))
+      assert.match(refusal?.reason ?? '', /look like times of day/, list(times))
+      for (const fix of refusal?.fixes ?? []) assert.equal(await refusalOf(list(times), fix), null)
+    }
+    if (separator === ',') continue
+    for (const lengths of [
+      plan.slice(1),
+      ['11:59', ...plan],
+      [...plan, '24:00'],
+      ['19:15', '18:00', '21:30', '23:00'],
+    ]) {
+      assert.equal(await refusalOf(list(lengths)), null, list(lengths))
+    }
+  }
+})
+
 test('the Time of iTunes is seconds, also for jingles and audiobooks', async () => {
   for (const time of [7, 20_000]) {
     const list = `Name\tArtist\tComposer\tAlbum\tSize\tTime\nBlue\tMe\t\t\t1\t${time}`

@@ -205,3 +205,12 @@ test('playlist import: duplicate detection compares title and artist, ignoring c
   assert(same('e\u0301té', 'ME') && same('Été', '') && same('', '') && same('Me - Été', ''))
   assert(!same('Red', 'Me') && !same('Été', 'You'))
 })
+
+test('playlist import: commas and semicolons between artists do not tell two songs apart, but nothing else is ignored', () => {
+  const same = (artist: string, title = 'A, B') =>
+    isSameSong({ title: 'A, B', artist: 'Me;You Two' }, { title, artist })
+  for (const artist of ['Me, You Two', 'Me,You Two', 'me ; you two']) assert(same(artist), artist)
+  for (const artist of ['Me', 'You Two;Me', 'Me You Two', 'Me;YouTwo'])
+    assert(!same(artist), artist)
+  assert(!same('Me;You Two', 'A; B'))
+})
