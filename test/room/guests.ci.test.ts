@@ -78,6 +78,21 @@ describe('classroom mode, where guests use a teacher’s clusters without a pass
     assert.deepEqual(body.details, ['ACK', 'ACK', 'ACK'])
   })
 
+  test('a guest’s upload with If-Match: "absent" commits under a new name, and replaces nothing', async () => {
+    const { etag } = (await guest.ask('/pictures/search/a.png')).body
+    for (const [name, tags, expected] of [
+      ['absent.png', '*', 412],
+      ['absent.png', '"absent"', 200],
+      ['absent.png', '"absent"', 412],
+      ['a.png', `"absent", ${etag}`, 412],
+      ['a.png', '*', 412],
+    ] as const) {
+      const { status } = await guest.upload(name, Buffer.from(tags), '', { 'if-match': tags })
+      assert.equal(status, expected, `${name} ${tags}`)
+    }
+    assert.equal((await room.teacher.ask('/pictures/download/a.png')).body, 'first')
+  })
+
   test('a guest’s like heeds conditions as the teacher’s does', async () => {
     await room.teacher.upload('liked', Buffer.from('liked'))
     const { etag } = (await guest.ask('/pictures/search/liked')).body
