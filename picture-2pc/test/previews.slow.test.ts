@@ -63,12 +63,21 @@ describe('previews', NEEDS_SHARP, () => {
     assert.deepEqual(await previewOf(await screencast(100)), [1920, 1080, 1])
   })
 
-  test('a file that ends early gives what is there', async () => {
-    for (const format of ['jpeg', 'png', 'gif'] as const) {
+  test('a JPEG or GIF that ends early gives what is there', async () => {
+    for (const format of ['jpeg', 'gif'] as const) {
       const whole = await photo({ width: 200, height: 150, format })
       for (const missing of [2, 30, whole.length >> 1]) {
         assert.deepEqual(await previewOf(whole.subarray(0, -missing)), [200, 150, 1], format)
       }
+    }
+  })
+
+  test('a PNG that lacks rows has none, because the decoder would repeat earlier rows', async () => {
+    const whole = await photo({ width: 600, height: 900, format: 'png' })
+    assert.deepEqual(await previewOf(whole), [600, 900, 1])
+    for (const missing of [1000, whole.length >> 1]) {
+      await cluster.upload('p', whole.subarray(0, -missing))
+      assert.equal((await cluster.request('GET', '/preview/p')).status, 422)
     }
   })
 

@@ -4,7 +4,6 @@
 import { writeFile } from 'node:fs/promises'
 import { residentBytes } from '../../../common/process/resident-bytes.ts'
 import { inspect } from './inspect.ts'
-import { LIMITS } from './limits.ts'
 import type { DecoderReply, DecoderRequest } from './messages.ts'
 import { type Dimensions, type Image, type InputOptions, loadSharp, type Sharp } from './sharp.ts'
 
@@ -22,8 +21,6 @@ const PREVIEW_SIDE = 2048
 /** That of a 16:9 preview. A longer picture, such as a screenshot of a whole page, keeps it and stays readable. */
 const PREVIEW_SHORT_SIDE = 1152
 const MAX_WEBP_SIDE = 16_383
-/** The rest of the decoder's time is for a still. */
-const ANIMATION_SECONDS = (LIMITS.decodeMs * 0.75) / 1000
 const MEMORY_CHECK_MS = 20
 
 const [maxPixels = 0, maxBytes = 0, maxOriginalPixels = 0, makesPreviews = 0] = process.argv
@@ -65,9 +62,7 @@ async function answer(sharp: Sharp, picture: Buffer): Promise<void> {
     die()
   }, MEMORY_CHECK_MS)
   try {
-    // Many cameras write small faults that every browser overlooks. A guest cannot fall back on the original.
-    const failOn = makesPreviews ? 'none' : 'truncated'
-    const options = { autoOrient: true, failOn, limitInputPixels: maxPixels } as const
+    const options = { autoOrient: true, failOn: 'truncated', limitInputPixels: maxPixels } as const
     const image = sharp(picture, options)
     const { pixels, unsupported } = inspect(picture, await image.metadata().catch(() => null))
     reply({ kind: 'measured', pixels })
@@ -104,29 +99,31 @@ async function thumbnailOf(sharp: Sharp, image: Image): Promise<Buffer> {
   return webp
 }
 
-/** The encoder writes only pixels: none of the picture's metadata. */
-async function previewOf(sharp: Sharp, picture: Buffer, options: InputOptions): Promise<Buffer> {
-  const { delay, orientation = 1, autoOrient } = await sharp(picture, options).metadata()
+/**
+ * The encoder writes only pixels: none of the picture's metadata. Before a step that may need too much time or memory,
+ * the coordinator gets a fallback.
+ */
+async function previewOf(sharp: Sharp, picture: Buffer, strict: InputOptions): Promise<Buffer> {
+  // Browsers overlook the small faults of many cameras. But libvips would fill a truncated PNG with its earlier rows.
+  const lenient = { ...strict, failOn: 'none' } as const
+  const { format, delay, orientation = 1, autoOrient } = await sharp(picture, lenient).metadata()
+  const options = format === 'png' ? strict : lenient
   const size = scaled(autoOrient, (short, long) =>
     Math.min(MAX_WEBP_SIDE / long, Math.max(PREVIEW_SIDE / long, PREVIEW_SHORT_SIDE / short)),
   )
-  const encoded = (image: Image, to = size) =>
-    image
+  const encoded = (to: Dimensions, animated = false) =>
+    sharp(picture, { ...options, animated })
       .resize({ ...to, fit: 'fill' })
       .webp({ quality: 80, effort: 0 })
       .toBuffer()
-  const half = scaled(size, () => 0.5)
-  // A long picture can have more detail than the encoder takes.
-  const still = () =>
-    encoded(sharp(picture, options)).catch((error: unknown) => {
-      if (Math.max(size.width, size.height) <= PREVIEW_SIDE) throw error
-      return encoded(sharp(picture, options), half)
-    })
+  // A long picture can also have more detail than the encoder takes.
+  if (size.width * size.height > PREVIEW_SIDE ** 2)
+    await sendFallback(await encoded(scaled(size, () => 0.5)))
+  const still = await encoded(size)
   // libvips cannot turn an animation.
-  if (delay === undefined || orientation !== 1) return still()
-  // All frames together may have too many pixels, or take too long.
-  const frames = sharp(picture, { ...options, animated: true })
-  return encoded(frames.timeout({ seconds: ANIMATION_SECONDS })).catch(still)
+  if (delay === undefined || orientation !== 1) return still
+  await sendFallback(still)
+  return encoded(size, true)
 }
 
 /** Never enlarges. */
@@ -142,6 +139,13 @@ function scaled(
 function fail(error: unknown): void {
   const [firstLine = ''] = (error instanceof Error ? error.message : String(error)).split('\n')
   reply({ kind: 'failed', reason: firstLine.slice(0, 200) })
+}
+
+/** Resolves when the message has left this process, which may be killed from then on. */
+function sendFallback(webp: Buffer): Promise<unknown> {
+  return new Promise((sent) =>
+    process.send?.({ kind: 'fallback', webp } satisfies DecoderReply, sent),
+  )
 }
 
 function reply(message: DecoderReply): void {

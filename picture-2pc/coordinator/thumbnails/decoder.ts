@@ -26,6 +26,7 @@ export class Decoder {
   #onReply: (reply: DecoderReply) => void = () => undefined
   /** The size of the picture that it works on. 0: it is not known. */
   #pixels = 0
+  #fallback: Uint8Array | null = null
   #idle: NodeJS.Timeout | undefined
 
   private constructor(limits: ThumbnailLimits, main: string) {
@@ -68,12 +69,14 @@ export class Decoder {
    */
   async decode(size: number, chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array | 'original'> {
     this.#pixels = 0
+    this.#fallback = null
     try {
       const reply = await this.#ask(size, chunks)
       if (reply.kind === 'declined') throw new CodedError('NO_THUMBNAIL', reply.reason)
       // A copy, because a view would keep the whole buffer of the channel in the cache.
       return new Uint8Array(reply.webp)
     } catch (error) {
+      if (this.#fallback !== null) return new Uint8Array(this.#fallback)
       if (this.#pixels > 0 && this.#pixels <= this.#limits.maxOriginalPixels) return 'original'
       throw error
     }
@@ -108,6 +111,7 @@ export class Decoder {
 
   #receive(reply: DecoderReply): void {
     if (reply.kind === 'measured') this.#pixels = reply.pixels
+    else if (reply.kind === 'fallback') this.#fallback = reply.webp
     else if (reply.kind === 'failed') this.end(reply.reason)
     else this.#onReply(reply)
   }

@@ -10,5 +10,7 @@ export type DecoderReply =
   | { readonly kind: 'measured'; readonly pixels: number }
   /** Its thumbnail would not look as the picture does in a browser. */
   | { readonly kind: 'declined'; readonly reason: string; readonly residentBytes: number }
+  /** A smaller preview or a still. It is used if the decoder ends before it has made a better one. */
+  | { readonly kind: 'fallback'; readonly webp: Uint8Array }
   | { readonly kind: 'made'; readonly webp: Uint8Array; readonly residentBytes: number }
   | { readonly kind: 'failed'; readonly reason: string }

@@ -4,7 +4,6 @@
 export interface Image {
   metadata(): Promise<Metadata>
   resize(options: Dimensions & { readonly fit: 'fill' }): Image
-  timeout(options: { readonly seconds: number }): Image
   raw(): Image
   webp(options: { readonly quality: number; readonly effort?: number }): Image
   toBuffer(options: { readonly resolveWithObject: true }): Promise<{ data: Buffer; info: Raw }>
@@ -17,6 +16,7 @@ export interface Dimensions {
 }
 
 export interface Metadata {
+  readonly format?: string
   /** Such as `srgb`, `b-w`, `grey16` or `cmyk`. */
   readonly space: string
   /** The size after the picture is turned upright. */

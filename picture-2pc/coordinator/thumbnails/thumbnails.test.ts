@@ -67,6 +67,17 @@ test('thumbnails: a decoder process is reused, and replaced when its memory has 
   pidIn(await make(gif('c')))
 })
 
+test('previews: the fallback is used only if the decoder runs out of time or memory, and that decoder is ended', async (t) => {
+  const { make } = setUp(t, { decodeMs: 3000 })
+  assert(pidIn(await make(gif('fallback'))) > 0)
+  assert.match(String(await make(gif('greedy'))), /too much memory/, 'no earlier fallback counts')
+  for (const fault of ['hang', 'greedy']) {
+    const negated = pidIn(await make(gif(`fallback ${fault}`)))
+    assert(negated < 0)
+    await ended(-negated)
+  }
+})
+
 test('thumbnails: if a picture cannot be decoded, the original is served instead if it is small, and otherwise the request fails', async (t) => {
   const { thumbnails, make } = setUp(t)
   const first = pidIn(await make(gif('a')))

@@ -7,6 +7,7 @@ process.on('message', (request: DecoderRequest) => {
   if (request.kind === 'begin') return
   const text = Buffer.from(request.data).toString()
   if (text.includes('small')) reply({ kind: 'measured', pixels: 1 })
+  if (text.includes('fallback')) reply({ kind: 'fallback', webp: Buffer.from(`-${process.pid}`) })
   if (text.includes('crash')) process.kill(process.pid, 'SIGKILL')
   if (text.includes('hang')) return
   if (text.includes('greedy')) return void reply({ kind: 'failed', reason: 'too much memory' })
