@@ -57,3 +57,12 @@ test('a truncated or invalid snapshot is reported as damaged', () => {
   assert.throws(() => read(bytes.subarray(0, -1), [7]), CorruptLog)
   assert.throws(() => read(Buffer.from([0, 0, 0, 2, 0xff, 0xff]), [7]), CorruptLog)
 })
+
+test('after a wrong length, the reader does not copy the pending bytes again for each chunk', (t) => {
+  const bytes = Buffer.alloc(4_000_000)
+  bytes.writeUInt32BE(bytes.length)
+  const { mock } = t.mock.method(Buffer, 'concat')
+  assert.throws(() => read(bytes, [16_384]), /ends too early/)
+  const copied = mock.calls.reduce((sum, { result }) => sum + (result?.length ?? 0), 0)
+  assert(copied <= bytes.length, `${copied} bytes were copied`)
+})

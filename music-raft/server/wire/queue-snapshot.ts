@@ -45,25 +45,31 @@ function encodePart(part: DeepReadonly<SnapshotPart>): Buffer {
 
 /** Splits chunks of any length into the parts of a snapshot. It keeps only the part that is not complete. */
 export class PartReader {
-  #pending: Buffer = Buffer.alloc(0)
+  #pending: Uint8Array[] = []
+  #pendingBytes = 0
+  /** With fewer pending bytes, no part can end. The chunks are joined only then, so a long part is copied once. */
+  #neededBytes = 0
 
   /** The bytes of the part that is not complete. */
   get pendingBytes(): number {
-    return this.#pending.length
+    return this.#pendingBytes
   }
 
-  /** Takes the next chunk, and returns the parts that end in it. Throws CorruptLog. */
+  /** Takes the next chunk, and returns the parts that end in it. The chunk must not change later. Throws CorruptLog. */
   push(chunk: Uint8Array): SnapshotPart__Output[] {
-    const bytes = Buffer.concat([this.#pending, chunk])
+    this.#pending.push(chunk)
+    this.#pendingBytes += chunk.length
+    if (this.#pendingBytes < this.#neededBytes) return []
+    let bytes = Buffer.concat(this.#pending)
     const parts: SnapshotPart__Output[] = []
-    let at = 0
-    while (bytes.length >= at + PREFIX_BYTES) {
-      const end = at + PREFIX_BYTES + bytes.readUInt32BE(at)
-      if (bytes.length < end) break
-      parts.push(decodePart(bytes.subarray(at + PREFIX_BYTES, end)))
-      at = end
+    for (;;) {
+      this.#neededBytes = PREFIX_BYTES + (bytes.length < PREFIX_BYTES ? 0 : bytes.readUInt32BE())
+      if (bytes.length < this.#neededBytes) break
+      parts.push(decodePart(bytes.subarray(PREFIX_BYTES, this.#neededBytes)))
+      bytes = bytes.subarray(this.#neededBytes)
     }
-    this.#pending = bytes.subarray(at)
+    this.#pending = [bytes]
+    this.#pendingBytes = bytes.length
     return parts
   }
 }
