@@ -143,7 +143,7 @@ test('the details of a line follow its text, but in JSON they are fields and lea
   assert.equal(timeout.msg, 'Node 5 Election Timeout. Becoming CANDIDATE.')
 })
 
-test('a failed pre-vote is logged as no election, and JSON keeps its released msg', () => {
+test('a failed pre-vote is logged as no election, in plain text and in JSON', () => {
   const write = (log: Logger) => {
     const logger = new EventLogger(log, 5)
     const change = { kind: 'roleChanged', term: 2, leaderId: null } as const
@@ -154,10 +154,12 @@ test('a failed pre-vote is logged as no election, and JSON keeps its released ms
   }
   const lines = (format: 'pretty' | 'json') =>
     written(format, write).filter((line) => line.includes('FOLLOWER'))
-  const msg = 'Node 5 Transition to FOLLOWER term=2 · the election was lost'
-  const details = 'its pre-vote failed, so it began no election'
-  assert.deepEqual(lines('pretty'), [`Node 5 Transition to FOLLOWER term=2 · ${details}`, msg])
-  const [preVote, election] = lines('json').map((line) => JSON.parse(line))
-  assert.deepEqual([preVote.msg, preVote.details], [msg, details])
-  assert.deepEqual([election.msg, election.details], [msg, undefined])
+  const expected = ['its pre-vote failed, so it began no election', 'the election was lost'].map(
+    (why) => `Node 5 Transition to FOLLOWER term=2 · ${why}`,
+  )
+  assert.deepEqual(lines('pretty'), expected)
+  assert.deepEqual(
+    lines('json').map((line) => JSON.parse(line).msg),
+    expected,
+  )
 })

@@ -176,13 +176,11 @@ export class EventLogger implements Observer {
     this.#isPreCandidate = role === 'preCandidate'
     if (role === 'follower') {
       const whom = leaderId === null ? '' : `, follows Node ${leaderId}`
-      const text = `${node} Transition to FOLLOWER term=${term}`
-      const msg = `${text} · ${WHY_FOLLOWER[reason]}${whom}`
-      if (hasPreVoteFailed) {
-        // Programs compare the `msg` of JSON, so it keeps its released words. Plain text uses no serializer.
-        const log = this.#log.child({}, { serializers: { msg: () => msg } })
-        log.info({ term, reason, details: PRE_VOTE_FAILED + whom }, text)
-      } else this.#log.info({ term, reason }, msg)
+      const why = hasPreVoteFailed ? PRE_VOTE_FAILED : WHY_FOLLOWER[reason]
+      this.#log.info(
+        { term, reason },
+        `${node} Transition to FOLLOWER term=${term} · ${why}${whom}`,
+      )
     } else if (role === 'preCandidate') {
       this.#log.info({ term }, `${node} asks whether it would win term ${term + 1} · §9.6`)
     } else if (role === 'candidate') {

@@ -12,8 +12,8 @@ const omissions = z.object({
   pictures: z.array(z.string()),
   pictureCount: z.int().min(0),
   /** The first of the pictures that are saved as most nodes have them, while others have other bytes. */
-  disputed: z.array(z.string()).default([]),
-  disputedCount: z.int().min(0).default(0),
+  disputed: z.array(z.string()),
+  disputedCount: z.int().min(0),
 })
 
 export type Omissions = z.infer<typeof omissions>
