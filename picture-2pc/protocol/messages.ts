@@ -53,7 +53,7 @@ export type Action =
       readonly onlyNew?: true
       /**
        * The picture gets this many likes, or keeps its own if it has these bytes and more likes. Missing only in
-       * a record of format 4 or older: it begins at 0.
+       * a record of a release before 2.0.0: it begins at 0.
        */
       readonly likes?: number
     }
