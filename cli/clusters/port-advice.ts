@@ -18,7 +18,7 @@ interface Refusal {
 const RESERVED =
   'Windows reserves ports for WSL 2 and Hyper-V ("netsh interface ipv4 show excludedportrange protocol=tcp" lists them), and Linux those below 1024.'
 const IN_USE =
-  'Stop what uses them. If it is the containers of these clusters: docker compose --profile sixth stop.'
+  'Stop the program that uses these ports. If the containers of these clusters use them: docker compose --profile sixth stop.'
 /** A suggested port is a base plus the last four digits of the usual one. All are below the ports of outgoing connections. */
 const BASES = Array.from({ length: 47 }, (_, at) => 20_000 + 100 * at)
 

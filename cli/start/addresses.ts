@@ -34,7 +34,7 @@ export function pagesOf(
 
 /** The sentences that say who can do what in a room. */
 export function invitationTo(room: string): string {
-  return `Everybody in this network can now look, search, add, vote, upload and like at ${room} without a password; all else works only on this machine.`
+  return `Everybody in this network can now look, search, add, vote, upload and like at ${room} without a password. Everything else works only on this machine.`
 }
 
 /** Scanners need a light margin around a code. */

@@ -68,7 +68,7 @@ export async function start(
   }
   if (tlsSetup?.isFor(host) === false) {
     console.log(
-      `HOST makes the nodes listen at ${host}, and their certificates lack this address, so the client will refuse them. Leave HOST empty, or add the address to your names: ${called(`certificates ${host}`)}`,
+      `HOST makes the nodes listen at ${host}, but their certificates lack this address. So the client will refuse the nodes. Leave HOST empty, or add the address to your names: ${called(`certificates ${host}`)}`,
     )
   }
   const chosen = chosenOf(names, clusters(data, tlsSetup, host))
@@ -150,7 +150,7 @@ async function chooseRoom(environment: NodeJS.ProcessEnv, certificates: string):
   }
   await loadSharp().catch(() =>
     console.log(
-      'Guests see no pictures: they get only copies, and the package sharp, which makes them, does not run here.',
+      'Guests see no pictures: they get only previews. The package sharp makes previews, and it does not run here.',
     ),
   )
   const given = environment['HOST'] || '127.0.0.1'

@@ -109,7 +109,7 @@ async function readBack(name: string, directory: string, folder: string): Promis
     )
   if (String(await readCurrent(directory)).trim() !== folder) {
     throw refusal(
-      'it went to another place. If this folder was moved under its nodes, it still has their data, and they only need a restart',
+      'it went to another place. Perhaps this folder was moved while its nodes ran. Then the folder still has their data, and the nodes only need a restart',
     )
   }
   const { disk, facts } = await examineDisk(directory)

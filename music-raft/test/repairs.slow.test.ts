@@ -36,7 +36,7 @@ describe('the doctor command (diagnosis and repair advice) against real processe
     const operator = new Operator(cluster)
     const [first] = await faults(operator.inventory())
     assert.deepEqual(first?.next, [{ do: 'repair', node: 'raft-node3', keepRunning: true }])
-    await assert.rejects(operator.plan('raft-node1'), /Only the memory of raft-node3/)
+    await assert.rejects(operator.plan('raft-node1'), /raft-node3 has its data only in its memory/)
     await operator.heal()
     assert.deepEqual(await (await cluster.leader()).ids(), ['kept'])
   })

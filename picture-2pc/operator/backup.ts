@@ -48,7 +48,7 @@ function* omissionsOf({ trailers }: IncomingMessage): Generator<Omission> {
     yield { cause: 'node-not-read', what }
   }
   if (pictureCount > 0) {
-    const what = `${listed(pictures, pictureCount)}, of which no sound copy was found, or different pictures on as many nodes each (doctor --verify says which)`
+    const what = `${listed(pictures, pictureCount)}: no sound copy was found, or the nodes hold different pictures, and none is the most common (doctor --verify says which)`
     yield { cause: 'damaged', what }
   }
   if (disputedCount > 0) {

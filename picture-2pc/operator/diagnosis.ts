@@ -120,7 +120,7 @@ function* faultsOf(cluster: Assessment, node: Assessed): Generator<Ordered> {
   } else if (process !== 'answers') {
     yield silenceOf(cluster, node)
   } else if (node === cluster.coordinator && cluster.coordinator.handshake?.isFenced) {
-    const text = `${name} has the right disk, but was fenced by a wrong one of a participant.`
+    const text = `${name} has the right disk, but a participant with a wrong disk has fenced it.`
     const restart = fault('coordinator-stale', [node], text, [{ do: 'restart', nodes: [name] }])
     const isStillThere = cluster.participants.some(({ incomplete }) => incomplete === 'foreign')
     yield [isStillThere ? 'waiting-repair' : 'start', restart]
@@ -189,7 +189,7 @@ function otherDisk(
 ): readonly Alternative[] {
   const replacement = replacementAfter(cluster, work)
   if (!replacedBy || !replacement || lossesOf(name, replacedBy, replacement).length === 0) return []
-  const when = `If the disk that is there now (${replacedBy.text}) is the right one, and the memory of ${name} may be lost`
+  const when = `If the present disk (${replacedBy.text}) is right, and the memory of ${name} may be lost`
   return [{ when, steps: [{ do: 'restart', nodes: [name] }] }]
 }
 
@@ -240,7 +240,7 @@ function* transactions(cluster: Assessment): Generator<Finding> {
   const { name } = coordinator
   const orphans = coordinator.isLogRight ? orphansIn(cluster) : new Map<string, string>()
   if (orphans.size > 0) {
-    const text = `The decisions about ${count(orphans.size, 'transaction')} were lost with the disk of ${name}, which keeps ${some([...orphans.values()])} locked.`
+    const text = `The decisions about ${count(orphans.size, 'transaction')} were lost with the disk of ${name}. That keeps ${some([...orphans.values()])} locked.`
     yield fault('decisions-lost', [coordinator], text, [{ do: 'repair', node: name }])
   }
   for (const each of sources) {
@@ -274,7 +274,7 @@ function* pictures(cluster: Assessment): Generator<Finding> {
         : fault('bad-checksum', [each], text, [{ do: 'repair', node: name }])
     }
     if (lost.length === 0) continue
-    const text = `${name} has ${count(lost.length, 'picture')} with a bad checksum, of which no participant that answers has a sound copy.`
+    const text = `${name} has ${count(lost.length, 'picture')} with a bad checksum. No participant that answers has a sound copy.`
     const hidden = cluster.participants.filter(({ isHidden }) => isHidden)
     const giveUp = replaceByHand(lost)
     lastOfAll.push(
@@ -292,6 +292,6 @@ function* pictures(cluster: Assessment): Generator<Finding> {
   const names = new Set(lists.flatMap((list) => [...list.keys()]))
   const differing = [...names].filter((name) => versionsOf(name).size > 1).sort()
   if (differing.length === 0) return
-  const text = `The participants differ in ${count(differing.length, 'picture')} (${some(differing)}), as they do after a change on a single node or while clients work.`
+  const text = `The participants differ in ${count(differing.length, 'picture')} (${some(differing)}). That is normal after a change on a single node, or while clients work.`
   yield { ...fault('participants-differ', sound, text, []), severity: 'note' }
 }

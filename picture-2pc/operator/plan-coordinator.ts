@@ -49,7 +49,7 @@ export function planCoordinator(cluster: Assessment, from: string | null): Plan 
   const losses = [
     ...misplacedDiskLoss(cluster, own),
     'The remembered idempotency keys are lost, so a request that is retried now takes effect again.',
-    'A participant on an older copy of its disk is noticed only if another one has more. What was acknowledged and is on no participant is lost.',
+    'The repair detects a participant with a stale disk only if another participant has newer data. An acknowledged change that is on no participant is lost.',
     ...(locked.size === 0
       ? []
       : [
@@ -68,7 +68,7 @@ function planSettling(cluster: Assessment): Plan {
   const refuse = refusal.bind(null, 'decisions-lost')
   const silent = participants.filter(({ process }) => process !== 'answers')
   if (silent.length > 0) {
-    const text = `${listed(silent)} may know the decisions about what is in doubt.`
+    const text = `${listed(silent)} may know the decisions about the transactions in doubt.`
     return refuse(text, stepsToHearFrom(cluster, silent))
   }
   const states = sources.map(({ content }) => content.state)
@@ -87,7 +87,7 @@ function planSettling(cluster: Assessment): Plan {
     work: { do: 'settle', transactions: orphans.size },
     actions: [
       `The decisions about ${count(orphans.size, 'transaction')} in doubt (${some([...orphans.values()])}) were on the lost disk of ${name}.`,
-      'Each is decided as the record of a participant proves, and aborted if there is none.',
+      'If a participant has recorded the decision of a transaction, that decision holds. Every other transaction is aborted.',
     ],
     losses: unproven.length === 0 ? [] : [aborted],
   }

@@ -115,7 +115,7 @@ export function planCopy(
   const actions = [
     ...(defect === null ? [] : [`The disk of ${name} ${defect.why}.`]),
     isOwn
-      ? `${name} goes on with what it has (${size}), as a new disk from which the others can copy.`
+      ? `${name} goes on with what it has (${size}). Its disk counts as new, and the other participants can copy from it.`
       : `${name} gets everything that ${source.name} holds (${size}).`,
     ...(isOwn || keepsOwnPictures
       ? []
@@ -138,7 +138,7 @@ export function planCopy(
   const losses = [...lossesOf(cluster, own, source)]
   for (const each of losses.length === 0 ? [] : cluster.participants.filter(mayHideDisk)) {
     losses.push(
-      `Another disk may have been mounted under ${each.name}, and may hold more. Only doctor beside that node can read it.`,
+      `Another disk may have been mounted under ${each.name}, and may hold more. To read that disk, run doctor where ${each.name} runs.`,
     )
   }
   // What only a stale disk has may also have been deleted since. That counts only where the operator has chosen the copy.
@@ -186,7 +186,7 @@ function* lossesOf(
   for (const each of isVouchedFor || changesNothing ? [] : participants) {
     if (!each.isHidden) continue
     yield each === own
-      ? `${own.name} does not answer, and what only its memory holds is lost when it is stopped.`
+      ? `${own.name} does not answer. When it is stopped, data that exist only in its memory are lost.`
       : `${each.name} does not answer, and may have more than ${source?.name ?? own.name}.`
   }
   const wasUsed = own.content === null && own.disk?.condition !== 'empty'
@@ -211,7 +211,7 @@ function* lossesOf(
     if (counts && hasMore(other, source)) {
       yield `${source.name} has less than ${other.name}: ${sizeOf(source)}, against ${sizeOf(other)}.`
     } else if (source.isComplete && !isVouchedFor && mayBeCopyOfRefused(source, other)) {
-      yield `${source.name} has no more than ${other.name}, whose disk the coordinator refuses. Uploads, deletes and likes that both lack are lost, although they were acknowledged.`
+      yield `The coordinator refuses the disk of ${other.name}, and ${source.name} has no newer data. Uploads, deletes and likes that both lack are lost, although they were acknowledged.`
     }
   }
 }
@@ -297,7 +297,7 @@ function planMending(cluster: Assessment, own: AssessedParticipant): Plan {
   }
   if (lost.length === 0) return NO_REPAIR
   const hidden = cluster.participants.filter(({ isHidden }) => isHidden)
-  const text = `${name} has ${count(lost.length, 'picture')} with a bad checksum, of which no participant that answers has a sound copy.`
+  const text = `${name} has ${count(lost.length, 'picture')} with a bad checksum. No participant that answers has a sound copy.`
   const next = hidden.length === 0 ? [replaceByHand(lost)] : stepsToHearFrom(cluster, hidden)
   return refusal('no-sound-copy', text, next)
 }

@@ -167,7 +167,7 @@ async function decide(
   if (!understood) {
     const risk =
       proven === null
-        ? ' The coordinator may have decided the opposite. Then its client was told the opposite, and the picture may differ between the participants.'
+        ? ' The coordinator may have decided the opposite. Then the client was told that other decision, and the picture may differ between the participants.'
         : ''
     out(
       `Nothing was changed. Add --i-understand to ${decision} it on ${told.join(', ')}. That cannot be undone.${risk} If the coordinator comes back and says the opposite, the participants log an error.\n`,

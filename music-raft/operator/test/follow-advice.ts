@@ -165,7 +165,7 @@ export class Enumeration {
         if (step.do === 'manual') actAsPerson(visit, step.text, at === 0)
         if (step.do === 'manual' && step.text.startsWith('Decide')) this.#decide(visit, fault)
         // A person who has compared all disks knows as much as one who sees them all.
-        if (step.do === 'manual' && step.text.includes('compare what doctor')) visit.place = null
+        if (step.do === 'manual' && step.text.includes('compare the reports')) visit.place = null
         this.#take(visit, step, true)
       }
     }
@@ -408,7 +408,7 @@ function restore({ world, place }: Visit): void {
 function actAsPerson({ world, place }: Visit, text: string, mustHelp: boolean): void {
   const named = world.filter(({ name }) => text.includes(name))
   const before = keyOf(world)
-  if (/^(Decide|Even with)/.test(text)) return
+  if (/^(Decide|There is no majority, even with)/.test(text)) return
   if (/^(Free|Make the data directory)/.test(text)) {
     const cause = text.startsWith('Free') ? 'full' : 'read-only'
     for (const node of named) if (node.space === cause) node.space = 'free'
