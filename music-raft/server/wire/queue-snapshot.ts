@@ -46,20 +46,16 @@ function encodePart(part: DeepReadonly<SnapshotPart>): Buffer {
 /** Splits chunks of any length into the parts of a snapshot. It keeps only the part that is not complete. */
 export class PartReader {
   #pending: Uint8Array[] = []
-  #pendingBytes = 0
+  /** The bytes of the part that is not complete. */
+  pendingBytes = 0
   /** With fewer pending bytes, no part can end. The chunks are joined only then, so a long part is copied once. */
   #neededBytes = 0
-
-  /** The bytes of the part that is not complete. */
-  get pendingBytes(): number {
-    return this.#pendingBytes
-  }
 
   /** Takes the next chunk, and returns the parts that end in it. The chunk must not change later. Throws CorruptLog. */
   push(chunk: Uint8Array): SnapshotPart__Output[] {
     this.#pending.push(chunk)
-    this.#pendingBytes += chunk.length
-    if (this.#pendingBytes < this.#neededBytes) return []
+    this.pendingBytes += chunk.length
+    if (this.pendingBytes < this.#neededBytes) return []
     let bytes = Buffer.concat(this.#pending)
     const parts: SnapshotPart__Output[] = []
     for (;;) {
@@ -69,7 +65,7 @@ export class PartReader {
       bytes = bytes.subarray(this.#neededBytes)
     }
     this.#pending = [bytes]
-    this.#pendingBytes = bytes.length
+    this.pendingBytes = bytes.length
     return parts
   }
 }

@@ -99,10 +99,7 @@ async function thumbnailOf(sharp: Sharp, image: Image): Promise<Buffer> {
   return webp
 }
 
-/**
- * The encoder writes only pixels: none of the picture's metadata. Before a step that may need too much time or memory,
- * the coordinator gets a fallback.
- */
+/** The encoder writes only pixels: none of the picture's metadata. */
 async function previewOf(sharp: Sharp, picture: Buffer, strict: InputOptions): Promise<Buffer> {
   // Browsers overlook the small faults of many cameras. But libvips would fill a truncated PNG with its earlier rows.
   const lenient = { ...strict, failOn: 'none' } as const
@@ -116,7 +113,9 @@ async function previewOf(sharp: Sharp, picture: Buffer, strict: InputOptions): P
       .resize({ ...to, fit: 'fill' })
       .webp({ quality: 80, effort: 0 })
       .toBuffer()
-  // A long picture can also have more detail than the encoder takes.
+  const sendFallback = (webp: Buffer) =>
+    new Promise((sent) => reply({ kind: 'fallback', webp }, sent))
+  // A long picture can need too much memory or time, or have more detail than the encoder takes.
   if (size.width * size.height > PREVIEW_SIDE ** 2)
     await sendFallback(await encoded(scaled(size, () => 0.5)))
   const still = await encoded(size)
@@ -141,13 +140,7 @@ function fail(error: unknown): void {
   reply({ kind: 'failed', reason: firstLine.slice(0, 200) })
 }
 
-/** Resolves when the message has left this process, which may be killed from then on. */
-function sendFallback(webp: Buffer): Promise<unknown> {
-  return new Promise((sent) =>
-    process.send?.({ kind: 'fallback', webp } satisfies DecoderReply, sent),
-  )
-}
-
-function reply(message: DecoderReply): void {
-  process.send?.(message)
+/** `onSent`: the message has left this process, which may be killed from then on. */
+function reply(message: DecoderReply, onSent: (error: unknown) => void = () => undefined): void {
+  process.send?.(message, onSent)
 }
