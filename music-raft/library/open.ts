@@ -6,6 +6,7 @@ import { openNode } from '../shell/assembly.ts'
 import { grpcNetwork } from '../shell/peers/grpc-network.ts'
 import { systemPlatform } from '../shell/platform.ts'
 import { withoutContext } from './calls/context.ts'
+import { extension } from './checks/extension.ts'
 import { RaftError } from './error.ts'
 import { explain } from './explain.ts'
 import { loggerFor } from './logger.ts'
@@ -53,7 +54,7 @@ async function open<State, C extends Commands<State>, Row>(
     const platform = systemPlatform(data, grpcNetwork({ ...address, certificates }))
     const settings = settingsOf(id, members, join === true)
     const replica = new Replica(machine, warnings, process.version)
-    const node = await openNode({ machine: replica, platform, settings, log })
+    const node = await openNode({ machine: replica, platform, settings, log, extension })
     data.guard.onForeignDisk(node.fail)
     data.guard.watch(log)
     const stopWatching = certificates?.watch(log)

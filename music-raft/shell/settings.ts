@@ -31,8 +31,6 @@ export interface NodeSettings extends Timing {
   readonly logGrowsWithState?: boolean
   /** A node that starts applies the entries that it has seen committed, without waiting for a leader. */
   readonly appliesAtStart?: boolean
-  /** See second-cluster-guard.ts. */
-  readonly guardsBootstrap?: boolean
   /** Options of the Raft core that have no setting. */
   readonly core?: Partial<Options>
 }

@@ -1,9 +1,9 @@
 import { createHash, type Hash } from 'node:crypto'
 import { type DiskOptions, writeNewCluster } from '../../operator/new-cluster.ts'
 import type { Member, NodeId } from '../../raft/messages.ts'
-import { restoredDiskId } from '../../shell/bootstrap/second-cluster-guard.ts'
 import { dataFolder, switchDataFolder, unusedDataFolder } from '../../shell/storage/data-folder.ts'
 import { readIdentity } from '../../shell/storage/identity.ts'
+import { restoredDiskId } from '../checks/second-cluster-guard.ts'
 import type { AnyMachine } from '../machine/machine.ts'
 import { Replica } from '../replica/replica.ts'
 

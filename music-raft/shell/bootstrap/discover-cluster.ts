@@ -42,7 +42,7 @@ export const NEW_CLUSTER: Discovery = { clusterId: '', term: 0, hadEntries: fals
  * while node 2 is unreachable: to nodes 1 and 3 the cluster looks new. So a disk may be lost only when a
  * majority of the other nodes knows the cluster's id.
  *
- * `isObsolete`: the caller has learned the answer in another way (second-cluster-guard.ts).
+ * `isObsolete`: the caller has learned the answer in another way (library/checks/second-cluster-guard.ts).
  */
 export async function discoverCluster(
   self: NodeId,

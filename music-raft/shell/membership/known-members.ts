@@ -31,7 +31,7 @@ export class KnownMembers implements ClusterMembership {
    */
   isReportedRemoved = false
   isJustFounded: () => boolean = () => false
-  /** See second-cluster-guard.ts. */
+  /** See library/checks/second-cluster-guard.ts. */
   noteCaller: (caller: Caller) => void = () => undefined
   /** The newest version of the log that each member knows, as its last message said. */
   readonly #logVersions = new Map<NodeId, number>()

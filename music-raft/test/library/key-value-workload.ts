@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { extension } from '../../library/checks/extension.ts'
 import { RaftError } from '../../library/index.ts'
 import type { AnyMachine } from '../../library/machine/machine.ts'
 import { Replica } from '../../library/replica/replica.ts'
@@ -94,6 +95,7 @@ export function keyValueWorkload(
   const { heartbeatTicks, requestTimeoutMs } = settingsOf(1, [], false)
   return {
     settings: FEATURES,
+    extension,
     timing: { heartbeatTicks, requestTimeoutMs },
     machine: () => new CheckedReplica(machine, refused),
     start(node, replica, platform) {

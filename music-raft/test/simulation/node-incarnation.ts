@@ -60,7 +60,8 @@ export class NodeIncarnation {
     this.#watchMachine()
     const log = world.logger(node.id)
     const tracer = world.workload.tracer?.(node.id, life)
-    const replicated = await openNode({ machine, platform, settings: node.settings, log, tracer })
+    const [{ settings }, { extension }] = [node, world.workload]
+    const replicated = await openNode({ machine, platform, settings, log, tracer, extension })
     if (life.isOver) return
     const { nodeId } = replicated.disk.identity
     if (nodeId !== node.id) world.fail(`n${node.id} runs on the disk of another node`)

@@ -2,7 +2,7 @@ import type { Clock } from '../../../common/clock.ts'
 import type { Random } from '../../../lab/world/random.ts'
 import type { RequestIdentity } from '../../queue/validate.ts'
 import type { Entry } from '../../raft/messages.ts'
-import type { ReplicatedNode } from '../../shell/assembly.ts'
+import type { Extension, ReplicatedNode } from '../../shell/assembly.ts'
 import type { Platform } from '../../shell/platform.ts'
 import type { WriteTracer } from '../../shell/requests/write-tracer.ts'
 import type { NodeSettings } from '../../shell/settings.ts'
@@ -40,6 +40,7 @@ export interface Workload<
 > {
   /** Those that the plan does not choose. */
   readonly settings?: Partial<NodeSettings>
+  readonly extension?: Extension
   /** Its shipped times, if they are not those of the music. The rules for half failures depend on them. */
   readonly timing?: Pick<NodeSettings, 'heartbeatTicks' | 'requestTimeoutMs'>
   /** A new one for each start of a process. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Random } from '../../../../lab/world/random.ts'
+import { extension } from '../../../library/checks/extension.ts'
 import type { RaftError } from '../../../library/error.ts'
 import type { Replica } from '../../../library/replica/replica.ts'
 import { settingsOf } from '../../../library/settings.ts'
@@ -56,7 +57,8 @@ export class Site {
     const { plan } = quietWorld({ voters: 0 })
     const of = (clock: unknown): Program =>
       world.nodes.find(({ incarnation }) => incarnation === clock) as Program
-    const workload: Pick<Workload<Replica>, 'machine' | 'start'> = {
+    const workload: Pick<Workload<Replica>, 'machine' | 'start' | 'extension'> = {
+      extension,
       machine: (clock) => of(clock).newReplica(),
       start: (node, replica, platform) => of(platform.clock).open(node, replica, platform),
     }

@@ -7,12 +7,12 @@ import { ConfigError } from '../../../common/process/config-error.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import { voterIds } from '../../raft/configuration.ts'
 import type { Configuration, NodeId } from '../../raft/messages.ts'
-import type { LocalMember } from '../local-member.ts'
-import type { Observer } from '../observer.ts'
-import type { Caller } from '../peers/membership-check.ts'
-import type { Platform } from '../platform.ts'
-import { electionTimeoutMs, type NodeSettings } from '../settings.ts'
-import type { Identity } from '../storage/identity.ts'
+import type { LocalMember } from '../../shell/local-member.ts'
+import type { Observer } from '../../shell/observer.ts'
+import type { Caller } from '../../shell/peers/membership-check.ts'
+import type { Platform } from '../../shell/platform.ts'
+import { electionTimeoutMs, type NodeSettings } from '../../shell/settings.ts'
+import type { Identity } from '../../shell/storage/identity.ts'
 
 /** The longest time between two attempts to connect to a peer (common/rpc/client.ts), with its jitter. */
 const RECONNECT_MS = 1200

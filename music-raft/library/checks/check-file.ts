@@ -4,8 +4,8 @@ import { readIfExists, replaceFile } from '../../../common/disk/durable-file.ts'
 import { type FileSystem, nodeFileSystem } from '../../../common/disk/file-system.ts'
 import { writeIdentity } from '../../../common/disk/identity.ts'
 import { DiskFull, toStorageError } from '../../../common/disk/storage-errors.ts'
-import type { Disk } from '../storage/disk.ts'
-import type { LastResults } from '../storage/identity.ts'
+import type { Disk } from '../../shell/storage/disk.ts'
+import type { LastResults } from '../../shell/storage/identity.ts'
 
 const EXPLANATION =
   'A node stops if its log gives other results than in its last run. Delete this file to accept them at the next start.\n'
