@@ -177,3 +177,29 @@ test('the check of a user’s state machine warns once if a command mutates the 
   assert.equal(mock.callCount(), 1)
   assert.match(String(mock.calls[0]?.arguments[0]), /then throws at command 251.*state\.count is 1/)
 })
+
+test('a last command that looks at a private field shows that save loses it', () => {
+  class Account {
+    #balance = 0
+    get balance(): number {
+      return this.#balance
+    }
+    pay(amount: number): void {
+      this.#balance += amount
+    }
+  }
+  const machine = defineMachine({
+    name: 'accounts',
+    initial: () => new Map([['ann', new Account()]]),
+    commands: { pay: (accounts, amount: number) => accounts.get('ann')?.pay(amount) },
+    save: (accounts) => accounts.keys(),
+    load: (names) => new Map(names.map((name) => [name, new Account()])),
+  })
+  checkMachine(machine, [['pay', 5]])
+  const look = (accounts: Map<string, Account>) => accounts.get('ann')?.balance
+  assert.throws(
+    () =>
+      checkMachine({ ...machine, commands: { ...machine.commands, look } }, [['pay', 5], ['look']]),
+    /save and load do not keep the whole state: the result is \[?0\]? in place of \[?5/,
+  )
+})

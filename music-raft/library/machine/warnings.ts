@@ -19,6 +19,6 @@ export class Warnings {
   once(subject: string, problem: string, level: Level = 'warn', isLoss = level === 'error'): void {
     if (this.#told.has(subject)) return
     this.#told.add(subject)
-    this.#warn(`${subject} ${problem}.`, level, isLoss)
+    this.#warn(`${subject} ${problem}`, level, isLoss)
   }
 }

@@ -8,6 +8,9 @@ import type { Observer } from '../../shell/observer.ts'
 /** A node that is being added is no member for a moment. */
 const JOINING_MS = 1000
 
+const WAITS_FOR_LEADER =
+  'It waits for the leader, because it began with an empty disk. If the node is new to the cluster, call addMember on the leader.'
+
 type Node = Pick<ReplicatedNode, 'member' | 'status'>
 type Nodes = readonly { readonly id: NodeId }[]
 
@@ -48,7 +51,7 @@ export class MemberWarnings implements Observer {
     if (!isOutside) this.#outsideAt = Number.NEGATIVE_INFINITY
     else if (this.#clock.now() >= this.#outsideAt) {
       this.#outsideAt = Number.POSITIVE_INFINITY
-      this.#log.warn(`Node ${id} is not ready · ${NO_MEMBER}`)
+      this.#log.warn(`Node ${id} is not ready · ${whyOutside(this.#node)}`)
     }
   }
 
@@ -65,6 +68,11 @@ export class MemberWarnings implements Observer {
       `Node ${id} has the members ${this.#toldMembers}, but its peers are ${peers.join(', ')}. Correct peers, because a node with an empty disk relies on them to find its cluster.`,
     )
   }
+}
+
+/** A node with an empty disk knows no members yet, so it cannot tell whether it is one. */
+export function whyOutside({ member }: Node): string {
+  return member.raft.recovering ? WAITS_FOR_LEADER : NO_MEMBER
 }
 
 function idsOf(nodes: Nodes): NodeId[] {

@@ -79,7 +79,7 @@ export class OwnResults implements Witness {
     const subject = `The result of "${name}"`
     try {
       const loss = this.#warnings.has(subject) ? null : new JsonCheck('result').check(value).loss
-      if (loss !== null) this.#warnings.once(subject, `loses data: ${loss}`, 'warn', true)
+      if (loss !== null) this.#warnings.once(subject, `loses data: ${loss}.`, 'warn', true)
     } catch {
       // This check runs only on the caller's node, so it must not change the result.
     }
