@@ -1,6 +1,6 @@
 import { defineMachine } from 'votelab/raft'
 
-/** A queue of jobs. A claim lasts `until` a time, and its fencing number is higher than that of every claim before. */
+/** A queue of jobs. A claim ends at the time `until`. Each claim gets a higher fencing number than all earlier claims. */
 export const machine = defineMachine({
   name: 'jobs',
   initial: () => ({ counter: 0, jobs: new Map() }),
@@ -16,7 +16,7 @@ export const machine = defineMachine({
         return Object.assign(job, { fence: ++state.counter, until: now + leaseMs })
       }
     },
-    /** False: another worker has claimed the job since. */
+    /** Returns false if another worker has claimed the job in the meantime. */
     finish: ({ jobs }, { id, fence }) => jobs.get(id)?.fence === fence && jobs.delete(id),
   },
   *save({ counter, jobs }) {

@@ -1,4 +1,4 @@
-// Three workers that share a queue of jobs. Start each in a terminal of its own: node worker.mjs 1 (and 2, and 3).
+// Three workers that share a queue of jobs. Start each worker in a terminal of its own: node worker.mjs 1 (and 2, and 3).
 // Each line that you type is a job. Further arguments set the ports: node worker.mjs ID PORT_OF_1 PORT_OF_2 …
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -21,7 +21,7 @@ const firstFree = ({ jobs }) =>
   [...jobs.values()].reduce((at, job) => Math.min(at, job.until), Infinity)
 
 async function work() {
-  // Before the read, so that no change is missed.
+  // Listen before the read, so that no change is missed.
   const changed = new Promise((resolve) => {
     wake = resolve
   })
@@ -30,7 +30,9 @@ async function work() {
   if (!job)
     return waitMs > 0 && waitMs < Infinity ? Promise.race([changed, sleep(waitMs)]) : changed
   console.log('claimed', job.id, job.fence, job.task)
-  await sleep(1000) // The work. A store that it writes to gets job.fence, and refuses a lower one than it has seen.
+  // This sleep stands for the work. Real work sends job.fence with each write to a store.
+  // The store refuses a write if it has already seen a higher fencing number.
+  await sleep(1000)
   const isDone = await node.write('finish', { id: job.id, fence: job.fence })
   console.log(isDone ? 'finished' : 'too late', job.id, job.fence)
 }

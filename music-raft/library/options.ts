@@ -9,7 +9,7 @@ export interface RaftOptions<M> {
   /** A directory for this node alone. It is made if it is missing. */
   readonly dataDir: string
   readonly machine: M
-  /** This node begins no cluster, but waits for `addMember`. It counts only while `dataDir` is empty. */
+  /** This node begins no cluster, but waits for a leader to call it. It counts only while `dataDir` is empty. */
   readonly join?: boolean | undefined
   /** Mutual TLS. The files hold PEM, and the certificate has the name `raft-node<id>`. New files are used without a restart. */
   readonly tls?:

@@ -68,7 +68,10 @@ export class SecondClusterGuard implements Observer {
     if (disk.identity.hasBegun) {
       if (!this.#hasBootstrappedAlone()) return
       this.#stopping ??= this.#stopForGood(secondClusterText(member.id, id, clusterId))
-      throw new CodedError('WRONG_CLUSTER', `node ${member.id} has founded a cluster of its own`)
+      throw new CodedError(
+        'WRONG_CLUSTER',
+        `node ${member.id} has bootstrapped a cluster of its own`,
+      )
     }
     if (settings.members.some((each) => each.id === id)) return
     if (isLeader) this.#leadersCluster ||= clusterId
@@ -77,7 +80,7 @@ export class SecondClusterGuard implements Observer {
     if (this.#hasWarned) return
     this.#hasWarned = true
     log.warn(
-      `Node ${member.id} has an empty disk, and Node ${id}, which is not in PEERS, calls it as a member of cluster ${clusterId}. It founds no cluster, and joins when the leader calls.`,
+      `Node ${member.id} has an empty disk, and got a call from Node ${id} of cluster ${clusterId}. Node ${id} is not in PEERS. Node ${member.id} bootstraps no cluster, and waits for the leader of that cluster.`,
     )
   }
 
@@ -169,10 +172,18 @@ export async function checkNoSecondCluster(
   const why = await readIfExists(path, fileSystem)
   if (why === null) return
   throw new ConfigError([
-    `${Buffer.from(why).toString()} To start it with these data, delete ${path}, and keep the other cluster from calling it.`,
+    Buffer.from(why).toString(),
+    'To read the writes that only this node has:',
+    `  1. Delete ${path}`,
+    '  2. Start this node at an address that the other cluster does not know.',
   ])
 }
 
 function secondClusterText(self: NodeId, caller: NodeId, clusterId: string): string {
-  return `Node ${self} has founded a cluster of its own, and Node ${caller} calls it as a member of another cluster, ${clusterId}. The writes that this node has acknowledged are only in its DATA_DIR, so keep that. To join the other cluster, start this node with an empty DATA_DIR and all members in PEERS.`
+  return [
+    `Node ${self} has bootstrapped a cluster of its own. But Node ${caller} counts Node ${self} as a member of another cluster, ${clusterId}.`,
+    'To join the other cluster:',
+    '  1. Keep the DATA_DIR of this node. No other node has the writes that this node has acknowledged.',
+    '  2. Start this node with a new, empty DATA_DIR, and with all members in PEERS.',
+  ].join('\n')
 }

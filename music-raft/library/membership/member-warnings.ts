@@ -65,7 +65,7 @@ export class MemberWarnings implements Observer {
     if (!isWrong || this.#toldMembers === members.join(', ')) return
     this.#toldMembers = members.join(', ')
     this.#log.warn(
-      `Node ${id} has the members ${this.#toldMembers}, but its peers are ${peers.join(', ')}. Correct peers, because a node with an empty disk relies on them to find its cluster.`,
+      `Node ${id} has the members ${this.#toldMembers}, but its peers are ${peers.join(', ')}. Correct the option peers. A node with an empty disk needs that option to find its cluster.`,
     )
   }
 }
