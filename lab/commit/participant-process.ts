@@ -335,8 +335,7 @@ export class ParticipantProcess implements Process<CommitTypes> {
   }
 
   #tell(event: ParticipantEvent): void {
-    if (event.kind === 'decided') this.#answers.delete(event.transactionId)
-    if (event.kind !== 'stillInDoubt') return this.#host?.emit(event)
+    if (event.kind !== 'stillInDoubt' && event.kind !== 'decided') return this.#host?.emit(event)
     this.#host?.emit({ ...event, answers: this.#answers.get(event.transactionId) ?? [] })
     this.#answers.delete(event.transactionId)
   }

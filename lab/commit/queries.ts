@@ -3,7 +3,7 @@ import type { Decision } from '../../picture-2pc/protocol/messages.ts'
 import type { Seen } from '../run/lesson.ts'
 import type { Name } from '../world/process.ts'
 import { countUntil, type Recording } from '../world/recording.ts'
-import type { CommitEvent, CommitMessage, CommitTypes, ParticipantView } from './types.ts'
+import type { CommitEvent, CommitTypes, ParticipantView } from './types.ts'
 
 /* Queries of the lessons about two-phase commit. The answers depend only on the recording. */
 
@@ -78,8 +78,7 @@ export function decisionsOn(seen: Seen<Watched>, id: string) {
   return eventsOfKind(seen, 'decided').flatMap(({ at, node, event }) => {
     if (event.transactionId !== id || !('by' in event)) return []
     const { decision, by, asked: isAsked } = event
-    const isGuessed = isAsked && !receivedDecision(seen.recording, id, node, at)
-    return { at, node, decision, by, isAsked, isGuessed }
+    return { at, node, decision, by, isAsked, isGuessed: isGuess(event) }
   })
 }
 
@@ -142,17 +141,7 @@ export function votesIn(events: readonly CommitEvent[]): string {
   return `${count('commit')} yes, ${count('abort')} no${silent}`
 }
 
-/** Whether a decision request of a node was answered with a decision. */
-export function receivedDecision(
-  { flights }: Recording<Watched>,
-  transactionId: string,
-  node: Name,
-  at: number,
-): boolean {
-  return flights.some(({ to, end, message }) => {
-    const reply = message as CommitMessage
-    if (to !== node || end?.arrived !== true || end.at > at) return false
-    if (reply.kind !== 'DecisionReply' || reply.transactionId !== transactionId) return false
-    return reply.answer === 'commit' || reply.answer === 'abort'
-  })
+/** Whether a participant has asked for the decision, and has decided although no answer told the decision. */
+export function isGuess({ asked, answers, decision }: Extract<CommitEvent, { by: Name }>): boolean {
+  return asked && answers.every(({ answer }) => answer !== decision)
 }

@@ -44,11 +44,13 @@ export interface Answer {
   readonly answer: DecisionAnswer | null
 }
 
+type EndOfRound = { readonly kind: 'stillInDoubt' | 'decided' }
+
 export type CommitEvent =
   | CoordinatorEvent
-  | Exclude<ParticipantEvent, { kind: 'stillInDoubt' }>
+  | Exclude<ParticipantEvent, EndOfRound>
   /** With the answers of the round of questions that has just ended. */
-  | (Extract<ParticipantEvent, { kind: 'stillInDoubt' }> & { readonly answers: readonly Answer[] })
+  | (Extract<ParticipantEvent, EndOfRound> & { readonly answers: readonly Answer[] })
   /** A record of a transaction was appended to the log. If it was forced, it is durable now. */
   | {
       readonly kind: 'logged'

@@ -7,14 +7,7 @@ import type { Name } from '../world/process.ts'
 import type { Recording, TimedEvent } from '../world/recording.ts'
 import type { TimedAction } from '../world/world.ts'
 import { COORDINATOR } from './coordinator-driver.ts'
-import {
-  eventsOf,
-  lastVotes,
-  participants,
-  receivedDecision,
-  votesIn,
-  type Watched,
-} from './queries.ts'
+import { eventsOf, isGuess, lastVotes, participants, votesIn, type Watched } from './queries.ts'
 import { labelOf, type Transaction, transactionsOf } from './transactions.ts'
 import type { Answer, CommitEvent, CommitMessage, CommitRequest, ShownRecord } from './types.ts'
 
@@ -229,7 +222,7 @@ function silenceWords(node: string, reason: string): string {
 
 /** How a participant came to know the decision. `text` stands between its name and what it does. */
 function toldWords(
-  { at, node, event }: TimedEvent<Extract<CommitEvent, { by: string }>>,
+  { at, event }: TimedEvent<Extract<CommitEvent, { by: string }>>,
   recording: Recording<Watched>,
 ): Required<Words> {
   const { by, asked, decision, transactionId } = event
@@ -241,7 +234,7 @@ function toldWords(
     const why = `A heuristic decision: ${by} said ${decision}.`
     return { text: '', why, weight: 'main', rule: null }
   }
-  if (!receivedDecision(recording, transactionId, node, at)) {
+  if (isGuess(event)) {
     const why = `Decided on ${decision}, although nobody told me the decision.`
     return { text: 'got no decision, guesses, and ', why, weight: 'main', rule: RULES.doubt }
   }

@@ -153,7 +153,11 @@ export function nodeDetails(node: Name, recording: Recording<RaftTypes>, at: num
   return { groups: stateOf(moment), decision: wordsFor(node, found, recording) }
 }
 
-export function stateOf({ health, view }: Moment<RaftView>): readonly [FactGroup, FactGroup] {
+/** `noun` is what the page calls the members of this Raft cluster. */
+export function stateOf(
+  { health, view }: Moment<RaftView>,
+  noun = 'node',
+): readonly [FactGroup, FactGroup] {
   const { saved, log } = view
   const first = saved.snapshotIndex + 1
   const kept = log.filter(({ index }) => index >= first)
@@ -165,17 +169,17 @@ export function stateOf({ health, view }: Moment<RaftView>): readonly [FactGroup
   ]
   return [
     { title: 'On disk (persistent state)', facts: disk },
-    { title: 'In memory (volatile state)', facts: isOff(health) ? [] : memoryOf(view) },
+    { title: 'In memory (volatile state)', facts: isOff(health) ? [] : memoryOf(view, noun) },
   ]
 }
 
-function memoryOf(view: RaftView): readonly Fact[] {
+function memoryOf(view: RaftView, noun: string): readonly Fact[] {
   const { saved, peers } = view
   const isSaving = view.term !== saved.term || view.votedFor !== saved.votedFor
   const vote = (id: NodeId | null) => (id === null ? 'no vote' : `vote for ${id}`)
   const perPeer = (name: 'nextIndex' | 'matchIndex', means: string): Fact => ({
     ...fact(name, '', means),
-    columns: peers.map((peer) => [`node ${peer.id}`, `${peer[name]}`]),
+    columns: peers.map((peer) => [`${noun} ${peer.id}`, `${peer[name]}`]),
   })
   return [
     fact('role', ROLE_NAMES[view.role].toLowerCase()),

@@ -26,7 +26,7 @@ export function nodeDetails(
   const moment = recording.moment(node, at)
   if (moment?.view.kind !== 'replica') return commit.nodeDetails(node, recording, at)
   const { raft, records, isActive, phase } = moment.view
-  const [disk, memory] = stateOf({ ...moment, view: raft })
+  const [disk, memory] = stateOf({ ...moment, view: raft }, 'coordinator')
   const inLog = fact('records', commit.recordsWords(records, recording), 'in that log')
   const progress = isActive ? commit.progressOf(phase, recording, at) : []
   const groups = [

@@ -21,21 +21,15 @@ interface Pace {
   readonly clickMs?: number
 }
 
-/**
- * Finds out whether a run can still reach the goal of its lesson: replays it up to that time, takes the detour, and
- * then clicks what the steps ask for. It yields every few milliseconds, so that the page stays responsive.
- */
-export function* reaches<T extends Types, L extends Lesson<T>>(
+/** Plays a new run up to that time. Like `follow`, it yields every few milliseconds, so that the page stays responsive. */
+export function* replayed<T extends Types, L extends Lesson<T>>(
   course: Course<T, L>,
   lesson: L,
   { bug, actions }: Pick<RunPlan<T>, 'bug' | 'actions'>,
   until: number,
-  detour: Detour<T['request']> = { actions: [], waitMs: 0 },
-  pace: Pace = {},
-): Generator<void, boolean> {
+): Generator<void, Run<T>> {
   const run = new Run<T>({ lesson, bug, actions: [] }, course.protocol(lesson, bug))
-  const repairs = detour.actions.map((action) => ({ ...action, at: until }))
-  for (const { at, ...action } of [...actions, ...repairs, { at: until + detour.waitMs }]) {
+  for (const { at, ...action } of [...actions, { at: until }]) {
     while (run.now + CHECK_MS < at) {
       run.advanceTo(run.now + CHECK_MS)
       yield
@@ -43,7 +37,7 @@ export function* reaches<T extends Types, L extends Lesson<T>>(
     run.advanceTo(at)
     if ('kind' in action) run.act(action)
   }
-  return yield* follow(course, run, pace)
+  return run
 }
 
 /** Does just what the card says: clicks where it asks for a click, and else lets time pass. Returns whether the goal is reached. */

@@ -28,7 +28,7 @@ export interface Effort {
 
 export const courses = await bundledCourses()
 
-const SEED = Number(process.env['SEED'] ?? 1)
+export const SEED = Number(process.env['SEED'] ?? 1)
 
 /** Clicks that the card offers together, in any order. */
 const CHOICES: Readonly<Record<string, readonly Click[]>> = {

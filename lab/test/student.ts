@@ -26,10 +26,14 @@ export class Student<T extends Types, L extends Lesson<T>> {
     return this.player.run.value.now
   }
 
+  /** The moment that is shown. After a rewind, it is before `now`. */
+  get at(): number {
+    return Math.floor(this.player.at.value)
+  }
+
   /** The notice on the card. Null if there is none. */
   notice(): string | null {
     this.player.frame(0, false)
-    if (this.player.run.value.learned !== null) return null
     return this.player.whyLost.value ?? (this.player.detour.value && 'a detour')
   }
 
@@ -44,9 +48,9 @@ export class Student<T extends Types, L extends Lesson<T>> {
   /** False: it is not possible now. */
   click(click: Click): boolean {
     const { course, run } = this.player
-    const actions = actionsOf(course, run.value.world.recording, this.now, click)
+    const actions = actionsOf(course, run.value.world.recording, this.at, click)
     if (actions === null) return false
-    this.clicks.push(`${this.now} ${click}`)
+    this.clicks.push(`${this.at} ${click}`)
     this.player.act(actions)
     return true
   }

@@ -13,6 +13,8 @@ const MAX_ADDED_MS = 20_000
 const LOST_MS = 1_000
 /** A node waits for a message until its sender is so much ahead. Then the message is one that nobody recorded. */
 const MAX_SKEW_MS = 2_000
+/** A repeated message has the key of one that has arrived already. A node waits this long for the repetition. */
+const REPEAT_MS = 20
 
 const OTHER = 'From here on, this version of the program does not do what the recorded one did:'
 const SIMULATED = 'From now on, the network is simulated.'
@@ -130,12 +132,13 @@ export class Replayer<T extends Types> {
 
   /** Whether the sender of this message has yet to send it. */
   #isToCome({ name, from }: ReplayTurn['received'][number], at: number): boolean {
-    if (this.#sent.has(name)) return false
+    const earlier = this.#sent.get(name)
+    if (earlier !== undefined && earlier.end?.arrived !== true) return false
     const sender = this.#nodes.get(from)
     const next = sender?.process.replay?.next ?? null
     if (sender === undefined || next === null) return false
     if (!sender.isUp) return !this.#late.has(from)
-    return next.at + (this.#late.get(from) ?? 0) <= at + MAX_SKEW_MS
+    return next.at + (this.#late.get(from) ?? 0) <= at + (earlier ? REPEAT_MS : MAX_SKEW_MS)
   }
 
   send(envelope: Envelope<T['message']>): void {

@@ -57,7 +57,7 @@ test('lab: Space plays after a click on the slider, on a lamp or on the speed', 
   }
 })
 
-test('lab: a search says when the run that it has found breaks, and the slider skips there', async () => {
+test('lab: a search says when the run that it has found breaks, and how to go there', async () => {
   await using tab = await openLab(browser)
   const { page } = tab
   await choose(page, 'free-commit')
@@ -65,7 +65,8 @@ test('lab: a search says when the run that it has found breaks, and the slider s
   await page.locator(byId('rule')).selectOption('P6-no-taken-for-yes')
   await does(page, { button: 'search' }, 'mouse')
   const words = await page.getByText(/enough\. Watch\./).innerText()
-  const [, time] = /It breaks at (.+?s)\. /.exec(words) ?? assert.fail(words)
+  const [, time] =
+    /It breaks at (.+?s)\. .*drag the slider to its right end/.exec(words) ?? assert.fail(words)
   await page.getByLabel('Time shown').press('End')
   await page.locator('.lamp.out').first().waitFor()
   await page

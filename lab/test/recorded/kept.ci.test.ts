@@ -110,3 +110,23 @@ test('lab: a node missing from a recording causes no false invariant violation',
   assert.equal(parts.length, recording.parts.length - 1)
   repeated(openCommit({ ...recording, parts, missing: ['grpc-node2'] }))
 })
+
+test('lab: a recorded participant is not said to guess if the part of the coordinator that answered is missing', async () => {
+  const recording = await kept('in-doubt.recording')
+  const parts = recording.parts.filter(({ part }) => part !== 'coordinator')
+  const { events } = repeated(
+    openCommit({ ...recording, parts, missing: ['http-node1'] }),
+  ).recording
+  assert.equal(events.filter(({ event }) => 'asked' in event && event.asked).length, 3)
+})
+
+test('lab: the answer to a repeated question arrives before the recorded participant acts on it', async () => {
+  const { events, flights } = repeated(openCommit(await kept('in-doubt.recording'))).recording
+  const aborts = events.filter(({ event }) => 'asked' in event && event.asked)
+  const answers = flights.filter(({ message }) => 'answer' in message && message.answer === 'abort')
+  assert.equal(aborts.length, 3)
+  assert.deepEqual(
+    answers.map(({ to, end }) => [to, end?.at, end?.arrived]),
+    aborts.map(({ node, at }) => [node, at, true]),
+  )
+})

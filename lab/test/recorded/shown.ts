@@ -9,7 +9,11 @@ import { commitCourse } from '../../commit/course.ts'
 import { recordedCommit } from '../../commit/recorded.ts'
 import { raftCourse } from '../../raft/course.ts'
 import { recordedRaft } from '../../raft/recorded.ts'
+import type { Course } from '../../run/course.ts'
+import type { Lesson } from '../../run/lesson.ts'
+import { Lines } from '../../run/lines.ts'
 import { Run } from '../../run/run.ts'
+import type { Types } from '../../world/process.ts'
 
 export const SAMPLES = join(import.meta.dirname, '../../../../samples')
 
@@ -35,13 +39,29 @@ export function openCommit(recording: Recording) {
   return new Run({ lesson, bug: null, actions: [] }, commit.protocol(lesson, null))
 }
 
-/** Replays the whole recording. Fails if an invariant is violated. `why`: why the replay ends. */
+/** The lines that say that a node broke a rule. Every verdict against the operands has “although”. */
+function accusations<T extends Types>(
+  course: Course<T, Lesson<T>>,
+  run: Run<T>,
+): readonly string[] {
+  return new Lines(course, run)
+    .all()
+    .map(({ weight, text, why }) => `${weight}: ${text} ${why}`)
+    .filter((line) => /^broken|although|guess/i.test(line))
+}
+
+/** Replays the whole recording. Fails if an invariant is violated, or if a line claims a broken rule. `why`: why the replay ends. */
 export function repeated<R extends ReturnType<typeof openRaft> | ReturnType<typeof openCommit>>(
   run: R,
 ) {
   run.replayAll()
   const { recording } = run.world
   assert.deepEqual([...recording.violations, ...recording.assertions], [])
+  const course = run.world.names.includes('c') ? commit : raft
+  assert.deepEqual(
+    accusations(course as unknown as Course<Types, Lesson<Types>>, run as unknown as Run<Types>),
+    [],
+  )
   return { recording: recording as R['world']['recording'], why: recording.real?.why ?? '' }
 }
 

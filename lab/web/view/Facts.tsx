@@ -13,6 +13,11 @@ export function Facts({ details: { groups, decision } }: { readonly details: Det
   }, [why])
   return (
     <>
+      {decision !== null && (
+        <p class="decision" data-testid="decision">
+          {decision.text} <span class="because">{decision.why}</span>
+        </p>
+      )}
       {groups.map(({ title, facts }) => (
         <table key={title} class="facts" data-testid="facts">
           <caption>{title}</caption>
@@ -28,11 +33,6 @@ export function Facts({ details: { groups, decision } }: { readonly details: Det
           </tbody>
         </table>
       ))}
-      {decision !== null && (
-        <p class="decision" data-testid="decision">
-          {decision.text} <span class="because">{decision.why}</span>
-        </p>
-      )}
     </>
   )
 }
