@@ -4,7 +4,7 @@ export const freeCommit: CommitLesson = {
   id: 'free-commit',
   title: 'Free play: two-phase commit',
   situation:
-    'Do what you like: a picture goes from all computers, or from none. Or switch a rule off, and see what it was for.',
+    'Do what you like. A picture is deleted on all computers, or on none. You can also switch a rule off, and see why the rule is needed.',
   pictures: ['sun', 'sea', 'hill'],
   seed: 11,
   begin: 0,

@@ -4,7 +4,7 @@ export const freeRaft: RaftLesson = {
   id: 'free-raft',
   title: 'Free play: Raft',
   situation:
-    'Do what you like. As long as most disks remember, no lamp turns red. Or switch a rule off, and see what it was for.',
+    'Do what you like. No lamp turns red while most disks keep their data. You can also switch a rule off, and see why the rule is needed.',
   cluster: { size: 5 },
   seed: 10,
   begin: 0,
@@ -13,7 +13,7 @@ export const freeRaft: RaftLesson = {
   rules: [
     {
       bug: 'R6-vote-seen-is-vote-given',
-      rule: 'A computer that refuses its vote to one can still give it to another.',
+      rule: 'A computer that refuses one candidate can still vote for another.',
     },
     { bug: 'O4-minority-elects', rule: 'A leader needs more than half of the votes.' },
     {

@@ -5,7 +5,7 @@ export const loseNoSong: RaftLesson = {
   id: 'lose-no-song',
   title: 'Kill the leader, lose no song',
   minutes: 2,
-  situation: 'Node 1 leads. Every song goes through it to all the others.',
+  situation: 'Node 1 leads. The leader sends every song to all the others.',
   cluster: { size: 5 },
   seed: 5,
   script: [{ at: 0, kind: 'ask', node: 'n1', request: { kind: 'timeout' } }],
@@ -39,7 +39,7 @@ export const loseNoSong: RaftLesson = {
     },
   ],
   needs:
-    'A song is safe, and a leader is elected, only with three computers that hear each other and have kept their disks.',
+    'Three computers must hear each other and keep their disks. With fewer, no song is safe and no leader is elected.',
   learned:
-    'The leader called your song safe (committed) as soon as it knew of three disks with it, a majority. The next leader needed three votes, so at least one from those three. Nobody votes for a computer whose playlist is behind its own. So every winner has your song.',
+    'The leader called your song safe (committed) as soon as it knew that three disks had the song. Three of five is a majority. The next leader needed three votes, so at least one voter had your song. Nobody votes for a computer whose playlist is behind its own. So every winner has your song.',
 }

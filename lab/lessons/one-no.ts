@@ -25,7 +25,7 @@ export const oneNo: CommitLesson = {
   title: 'One says no, and nobody deletes',
   minutes: 2,
   situation:
-    'Three computers hold the same pictures. A picture must go from all of them, or from none. The coordinator asks before anybody deletes.',
+    'Three computers hold the same pictures. A picture must be deleted on all of them, or on none. The coordinator asks before anybody deletes.',
   pictures: ['sun', 'sea', 'hill'],
   seed: 1,
   begin: 500,
@@ -45,7 +45,7 @@ export const oneNo: CommitLesson = {
   needs:
     'All three must have the picture. Node 2 must be asked about it while its disk is full, and its no must reach the coordinator.',
   learned:
-    'Node 2 said no: a yes is a promise that must be on its disk, and the disk is full. So the coordinator aborted, and all three keep the picture: one no is enough. It writes no record of that, because no record means abort (presumed abort).',
+    'A yes is a promise that must be written to the disk. The disk of node 2 is full, so node 2 said no. One no is enough: the coordinator aborted, and all three keep the picture. The coordinator writes no record of an abort (presumed abort).',
   without: {
     bug: 'P6-no-taken-for-yes',
     rule: 'The coordinator needs a yes from everybody.',
@@ -63,8 +63,8 @@ export const oneNo: CommitLesson = {
       },
     ],
     needs:
-      'Node 2 must say no, because its disk is full, to a picture that the other two then delete.',
+      'Node 2 must say no because its disk is full. Then the other two must delete the picture.',
     learned:
-      'The coordinator did not listen to the no. The other two deleted the picture, and node 2 still has it: neither all nor none.',
+      'The coordinator did not listen to the no. Two nodes deleted the picture, but node 2 still has it. That breaks “all or none”.',
   },
 }

@@ -49,7 +49,7 @@ export function raftCourse(
         title: 'Most disks remember',
         hasLimit: true,
         means:
-          'Raft survives the loss of two disks of five. With three lost at a time nobody can be elected, and safe songs may be gone.',
+          'Raft survives the loss of two disks of five. If three disks are lost at once, nobody can be elected, and safe songs may be gone.',
       },
     ],
     hasBug: (bug) => bug in buggyCores,

@@ -25,7 +25,7 @@ export function replicatedCourse(
 ): Course<ReplicatedTypes, ReplicatedLesson> {
   const single = commitCourse(cores, { Coordinator: {}, Participant: {} })
   return {
-    hello: 'Three coordinators share one log. The one with the crown is in charge.',
+    hello: 'Three coordinators share one log. The coordinator with the crown is in charge.',
     lamps: [
       ...single.lamps,
       {
@@ -33,7 +33,7 @@ export function replicatedCourse(
         title: 'Most disks remember',
         hasLimit: true,
         means:
-          'The shared log survives the loss of one disk of three. With two lost at a time nobody can take charge, and decisions may be gone.',
+          'The shared log survives the loss of one disk of three. If two disks are lost at once, no coordinator can take charge, and decisions may be gone.',
       },
     ],
     hasBug: (bug) => bug === HASTY,

@@ -12,7 +12,7 @@ export function wordsOf(
   const who = nodeWords(node)
   switch (event.kind) {
     case 'missesLeader': {
-      const text = `${who} hears nothing from the one in charge, and asks to take over.`
+      const text = `${who} hears nothing from the coordinator in charge, and asks to take over.`
       return { text, weight: 'main', rule: null }
     }
     case 'tookOffice': {

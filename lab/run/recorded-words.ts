@@ -23,7 +23,7 @@ export function recordedWords({ parts, savedAt, missing }: Recording) {
     const name = /^\d+$/.test(node) ? `node ${node}` : node
     return parts.some((part) => part.node === node)
       ? ` The end of the part of ${name} is missing.`
-      : ` The part of ${name} is missing: you see only what the others know of it, and the lab does not simulate it.`
+      : ` The part of ${name} is missing. You see only what the others know of that node, and the lab does not simulate it.`
   })
   const builds = [...new Set(parts.map(({ build }) => build))].join(' and ')
   return {

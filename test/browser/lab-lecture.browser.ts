@@ -78,7 +78,7 @@ test('lab: a lesson shows only its current instruction, so that later ones do no
   await does(tab.page, { node: 'n1', hand: 'timeout' }, 'mouse')
   await does(tab.page, { node: 'n2', hand: 'timeout' }, 'mouse')
   await lesson.getByText('Press play. Who wins?').waitFor()
-  assert.doesNotMatch(await lesson.innerText(), /let the time of both run out/)
+  assert.doesNotMatch(await lesson.innerText(), /let its time run out/)
 })
 
 test('lab: when a lesson’s goal can no longer be reached, the page says why and offers to rewind', async () => {
@@ -117,7 +117,7 @@ test('lab: the lecture view shows votes in large type, slows elections down, and
   const { page } = tab
   await page.locator(byId('lecture')).click()
   await openLesson(page, 'split-vote', 'mouse')
-  await assertSeen(page.getByText('two cables are broken'), 'the situation')
+  await assertSeen(page.getByText('two lines are cut'), 'the situation')
   const label = await page.locator('.role').first().boundingBox()
   assert.ok(label !== null && label.height > 24, JSON.stringify(label))
   const icon = (button: Locator) => button.locator('path').getAttribute('d')

@@ -126,7 +126,7 @@ test('lab: a lesson’s cost table shows the numbers of messages and forced writ
   await does(tab.page, { button: 'wish' }, 'mouse')
   await tab.page.locator(byId('bill')).getByText('16').waitFor()
   const rows = await tab.page.locator(`${byId('bill')} tbody tr`).allTextContents()
-  assert.deepEqual(rows, ['Messages1612', 'of them in a row64', 'Forced writes97'])
+  assert.deepEqual(rows, ['Messages1612', 'Messages in a row64', 'Forced writes97'])
 })
 
 test('lab: the page works under the content security policy of the processes that serve it', async (t) => {

@@ -5,7 +5,7 @@ import { Shelves } from './Shelves.tsx'
 
 const ROWS = [
   ['Messages', 'messages'],
-  ['of them in a row', 'messageDelays'],
+  ['Messages in a row', 'messageDelays'],
   ['Forced writes', 'forcedWrites'],
 ] as const
 

@@ -13,13 +13,13 @@ const CLICKS = [
 
 const KEYS = [
   ['Space', 'play or pause'],
-  ['← →', 'to the event before, or the next one'],
-  ['C', 'ask for something, as a client: a new song, a delete'],
+  ['← →', 'go to the previous or the next event'],
+  ['C', 'send the request of a client: a new song, or a delete'],
   ['R', 'turn the leader off and on again'],
   ['A', 'let the time of all computers run out at once'],
-  ['B', 'wake all that sleep'],
+  ['B', 'wake all sleeping computers'],
   ['Tab, then Enter', 'reach and click everything without a mouse'],
-  ['?', 'this help'],
+  ['?', 'open this help'],
 ] as const
 
 export function Help({ close }: { readonly close: () => void }) {
