@@ -198,7 +198,9 @@ function decisionWords(
         return { text, why, weight: 'main', rule: RULES.decide }
       }
       const verdict =
-        yes.length < all ? `Abort: ${count}, but a commit needs a yes from all.` : `Abort, although ${count}.`
+        yes.length < all
+          ? `Abort: ${count}, but a commit needs a yes from all.`
+          : `Abort, although ${count}.`
       const why = `${verdict} I write no record of that (presumed abort).`
       return {
         text: `${counted} So nobody may ${operation.asks}.`,
@@ -339,7 +341,11 @@ export function pillOf(message: CommitMessage): Pill {
       }
     case 'Hello':
       return message.supersedes === null
-        ? { text: 'hello', tone: 'quiet', title: 'Which coordinator have you listened to so far? (Hello)' }
+        ? {
+            text: 'hello',
+            tone: 'quiet',
+            title: 'Which coordinator have you listened to so far? (Hello)',
+          }
         : { text: 'hello', tone: 'quiet', title: 'Listen to me from now on (Hello)' }
     case 'HelloReply':
       return { text: 'hello', tone: 'quiet', title: 'I listen to this coordinator (HelloReply)' }

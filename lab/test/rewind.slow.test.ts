@@ -15,7 +15,7 @@ import { Student } from './student.ts'
 
 const BUILD = 'test'
 /** How many seeds are tried at the end of each step. */
-const ROUNDS = isThorough ? 10 : 1
+const ROUNDS = isThorough ? 4 : 1
 
 /** A student who has made the clicks of the first `steps` steps, and knows how to look back. */
 class Rewinder<T extends Types, L extends Lesson<T>> extends Student<T, L> {

@@ -52,7 +52,7 @@ for (const size of ['small', 'phone'] as const) {
     await aside.locator('summary').click()
     await assertMenu(
       'node-n1',
-      /On disk.*votedFor.*In memory.*matchIndex.*Not committed: on 3 of 5/s,
+      /Not committed: on 3 of 5.*On disk.*votedFor.*In memory.*matchIndex/s,
     )
     assert.equal(
       (await page.locator('main').innerText()).match(/Not committed: on 3 of 5/g)?.length,
