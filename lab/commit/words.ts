@@ -341,14 +341,10 @@ export function pillOf(message: CommitMessage): Pill {
       }
     case 'Hello':
       return message.supersedes === null
-        ? {
-            text: 'hello',
-            tone: 'quiet',
-            title: 'Which coordinator have you listened to so far? (Hello)',
-          }
+        ? { text: 'hello', tone: 'quiet', title: 'Who is your coordinator? (Hello)' }
         : { text: 'hello', tone: 'quiet', title: 'Listen to me from now on (Hello)' }
     case 'HelloReply':
-      return { text: 'hello', tone: 'quiet', title: 'I listen to this coordinator (HelloReply)' }
+      return { text: 'hello', tone: 'quiet', title: 'This is my coordinator (HelloReply)' }
     case 'Started':
       return { text: 'hello', tone: 'quiet', title: 'I am back (Started)' }
   }
