@@ -62,7 +62,7 @@ test('gallery: prepared participants are shown as in doubt until a coordinator r
   )
   await cluster.coordinator.end('SIGKILL')
   await pictures.connected('lost')
-  await voting.getByText(/^This page has heard no decision, and hears nothing now/).waitFor()
+  await voting.getByText(/^This page has heard no decision\. Last heard in doubt: grpc/).waitFor()
   assert.equal(
     await pictures.page.locator('[data-testid=node][data-heard=yes]').count(),
     0,
@@ -131,4 +131,24 @@ test('gallery: a page opened after a participant’s restart crosses out only th
   assert.equal(await upload.locator('.arrow.lost[data-to=grpc-node3]').count(), 0)
   await pictures.page.getByRole('button', { name: 'Legend' }).click()
   await pictures.page.getByRole('list', { name: 'Legend' }).getByText(/lost/).waitFor()
+})
+
+test('the row of a commit says nothing that a late acknowledgement makes false, and a restart does not hide "Nothing in doubt"', async () => {
+  await using cluster = await PictureCluster.start({ env: PATIENT })
+  await cluster.upload('late.png', plain(1))
+  await using pictures = await PicturesPage.open(browser, cluster.url)
+  const [victim, slow] = [cluster.participant('grpc-node1'), cluster.participant('grpc-node3')]
+  await pictures.picture('late.png').waitFor()
+  slow.signal('SIGSTOP')
+  await pictures.delete('late.png')
+  const card = pictures.transaction('[data-operation=delete]')
+  await card.locator('.arrow.yes[data-from=grpc-node1]:not(.unheard)').waitFor()
+  await victim.end('SIGKILL')
+  slow.signal('SIGCONT')
+  const row = pictures.page.locator('[data-testid=request][data-state=committed]')
+  await row.waitFor()
+  victim.start()
+  await pictures.ended('delete', 'late.png', 'committed')
+  assert.equal(await row.getByRole('button').innerText(), 'Committed: all voted yes')
+  await pictures.node('grpc-node1').getByText('Nothing in doubt, restarted once').waitFor()
 })

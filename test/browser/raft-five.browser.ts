@@ -202,7 +202,8 @@ test('the words about the cuts that remain go when these end', async () => {
   await page.getByRole('button', { name: `Cut off node ${other.id}`, pressed: true }).waitFor()
   await page.getByRole('button', { name: `Cut off node ${own.id}`, pressed: true }).click(HAND)
   const words = `The cuts that were made on node ${other.id} still cut off node ${own.id} from it.`
-  await page.getByRole('dialog').getByText(words).waitFor()
+  const advice = `You cannot end these cuts here. Go to the card of node ${other.id}`
+  await page.getByRole('dialog').getByText(`${words} ${advice}`).waitFor()
   // No toast goes by itself.
   await page.evaluate(
     `{ const set = setTimeout; setTimeout = (act, ms) => ms === 6000 ? 0 : set(act, ms) }`,

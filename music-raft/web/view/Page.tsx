@@ -5,12 +5,14 @@ import { TabPanel, Tabs } from '../../../common/web/view/Tabs.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
 import { about, fetchAbout } from '../about.ts'
 import { route } from '../failover.ts'
+import { load } from '../loader.ts'
 import { noMajority } from '../majority.ts'
+import { isOpen } from '../model/outbox.ts'
 import { watchClusterId } from '../new-cluster.ts'
 import { watchNewSong } from '../new-song.ts'
 import { connection, startListening, view } from '../store.ts'
 import { watchVotes } from '../voter.ts'
-import { guardUnload } from '../writer.ts'
+import { writes } from '../writer.ts'
 import { Detour } from './Detour.tsx'
 import { Diagram } from './Diagram.tsx'
 import { LeaderBanner } from './LeaderBanner.tsx'
@@ -57,7 +59,10 @@ export function initPage(): void {
     const isDue = connection.value.kind === 'live' || about.peek() === null
     if (isDue && route.peek().kind !== 'other') void fetchAbout()
   })
-  guardUnload()
+  // The browser asks before it leaves the page, as long as a song could get lost.
+  addEventListener('beforeunload', (event) => {
+    if (writes.peek().some(isOpen) || load.peek()?.running === true) event.preventDefault()
+  })
   watchVotes()
   watchNewSong()
   watchClusterId()

@@ -2,6 +2,7 @@ import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import { Button, UserText } from '../../../common/web/view/parts.tsx'
 import { addTrack } from '../adder.ts'
+import { isOpen } from '../model/outbox.ts'
 import { trackOfForm } from '../model/track-form.ts'
 import { writes } from '../writer.ts'
 
@@ -24,12 +25,13 @@ export function QuickAdd() {
   }
   // The list of changes is on the other tab.
   const troubled = writes.value.slice(-1).find(({ state }) => TROUBLES.includes(state))
+  const waiting = writes.value.findLast((write) => write.rpc === 'AddTrack' && isOpen(write))
   return (
     <form class="quick-add" onSubmit={submit} noValidate>
       <input
         class="input"
         aria-label="Title of a new song"
-        placeholder="Title of a new song"
+        placeholder={waiting ? `Adding “${waiting.subject}”…` : 'Title of a new song'}
         autocomplete="off"
         value={title}
         onInput={({ currentTarget }) => {
