@@ -115,7 +115,7 @@ test('the page of the music cuts no text without an ellipsis, and covers no cont
   for (const { child } of cluster.followers(leader).slice(0, 3)) await child.end('SIGKILL')
   await raft.show('Queue')
   await raft.add({ title: `${LONG}, again` })
-  await page.getByTestId('no-majority').waitFor()
+  await page.getByRole('button', { name: /^Stop asking/ }).waitFor()
   found.push(...(await sweep(page, 'outage')))
   assert.deepEqual(found, [])
 })
