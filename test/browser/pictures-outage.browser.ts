@@ -57,7 +57,7 @@ for (const victim of ['grpc-node2', 'http-node1']) {
     await request(page, 'held').waitFor()
     const why =
       victim === 'http-node1'
-        ? /^The coordinator does not answer.*can change no picture/
+        ? /^The coordinator does not answer.*cannot change pictures now/
         : /^No answer from grpc-node2, so nothing can be stored: every node must vote yes/
     await page.getByText(why).waitFor()
     await page

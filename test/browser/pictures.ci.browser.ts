@@ -81,7 +81,7 @@ test('the page lists the nodes that store an uploaded picture, and draws the 2PC
   })
   for (const node of PARTICIPANTS) {
     const vote = new RegExp(`^arrow: ${node} votes yes`)
-    const ack = new RegExp(`^arrow: ${node} tells http-node1 that it has done it`)
+    const ack = new RegExp(`^arrow: ${node} acknowledges the decision to http-node1`)
     const forced = (record: string) => new RegExp(`^mark: ${node} has the record “${record}”`)
     assertBefore(shown, [forced('prepare'), 1], [vote, 1])
     assertBefore(shown, [forced('commit'), 1], [ack, 1])
@@ -103,7 +103,7 @@ test('the page asks for confirmation before replacing a picture, and says so if 
   const request = pictures.page.getByTestId('request').first()
   await request.getByText('There is a picture of this name already').waitFor()
   await request.getByRole('button', { name: 'Replace it, reset likes' }).click()
-  await request.getByText('It is no picture that can be shown').waitFor()
+  await request.getByText('The file cannot be shown as a picture').waitFor()
   const stored = await fetch(`${cluster.url}/download/image.jpg`)
   assert.equal(await stored.text(), 'This is a text.')
   await cluster.deleteEverywhere('image.jpg')

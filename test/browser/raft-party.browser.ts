@@ -93,7 +93,7 @@ test('queue page: among 50,000 songs, search finds the last one, and one that wa
   await raft.track('49999').waitFor()
   t.diagnostic(`the first search took ${Date.now() - began} ms`)
   await box.fill('Wonderwall')
-  const nothing = page.getByText('No track fits')
+  const nothing = page.getByText('No track matches')
   await nothing.waitFor()
   await box.fill('')
   await raft.add({ id: 'new', title: 'Wonderwall' })

@@ -31,7 +31,7 @@ async function saves(url: string, nodes: number, text: string, stored: string): 
     assert.equal(await page.evaluate(SIDEWAYS), 0, `${look.size} scrolls sideways`)
     await page.getByRole('button', { name: 'Save what happened' }).click()
     const dialog = page.getByRole('dialog', { name: 'Save what happened' })
-    await dialog.getByRole('checkbox', { name: 'Replace them' }).setChecked(isReplaced)
+    await dialog.getByRole('checkbox', { name: 'Replace these names' }).setChecked(isReplaced)
     await dialog.getByText('The file has the part of every node').waitFor()
     await tab.assertAccessible(`the dialog, ${look.colors}`)
     const coming = page.waitForEvent('download')

@@ -89,7 +89,7 @@ describe('what the guests of a room do by mistake, over plain HTTP', {
       return route.continue()
     })
     await pictures.page.getByTestId('file-input').setInputFiles(files)
-    assert.match((await outcomes(pictures, 3)).join('\n'), /Choose it again\.$/)
+    assert.match((await outcomes(pictures, 3)).join('\n'), /Choose the file again\.$/)
     assert.deepEqual([sent, await stored('turn')], [2, ['turn-first.png', 'turn-last.png']])
   })
 

@@ -48,10 +48,7 @@ function SaveDialog({ onClose }: { onClose(): void }) {
       <div role="status" data-testid="completeness">
         <MissingNodes />
       </div>
-      <p>
-        The names of songs and pictures, the ids that clients gave to their requests, and addresses
-        are in the file.
-      </p>
+      <p>The file contains the names of songs and pictures, the ids of requests, and addresses.</p>
       <label class="choice">
         <input
           type="checkbox"
@@ -60,7 +57,7 @@ function SaveDialog({ onClose }: { onClose(): void }) {
             replaced.value = currentTarget.checked
           }}
         />
-        Replace them by other texts
+        Replace these names, ids and addresses in the file
       </label>
     </Dialog>
   )

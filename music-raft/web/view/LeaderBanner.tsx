@@ -57,7 +57,7 @@ function saying(leadership: Leadership, at: number): [IconName, string, string] 
     case 'unheard': {
       const { id, term, by } = leadership
       const whom = by.length === 1 ? `node ${by[0]} follows` : `nodes ${by.join(', ')} follow`
-      const detail = `Term ${term}. It is not heard here, but ${whom} it`
+      const detail = `Term ${term}. This page does not hear node ${id}, but ${whom} it`
       return ['question', `Node ${id} may lead`, detail]
     }
     case 'none': {

@@ -76,7 +76,7 @@ function content() {
           </li>
         ))}
         <li>
-          <span class="swatch match" /> up to here the leader knows that the log is the same as its
+          <span class="swatch match" /> the leader knows that the log up to here is the same as its
           own
         </li>
       </ul>

@@ -34,7 +34,7 @@ export function Members() {
                 <th scope="col">Address</th>
                 <th scope="col">The leader</th>
                 <th scope="col" class="number">
-                  Same up to
+                  Log matches up to
                 </th>
                 <th scope="col">Change</th>
               </tr>
@@ -166,7 +166,7 @@ function MemberRow({ node, may }: MemberRowProps) {
         <code>{member?.address ?? '–'}</code>
       </td>
       <td data-name="The leader">{REPLICATION_MODES[mode] ?? '–'}</td>
-      <td class="number" data-name="Same up to">
+      <td class="number" data-name="Log matches up to">
         {matchIndex === null ? '–' : countText(matchIndex)}
       </td>
       <td>

@@ -77,7 +77,7 @@ function songs(count: number): string {
 function found(playlist: Playlist): string {
   if (playlist.kind === 'refused') return 'not understood'
   const { tracks, isCut } = playlist
-  const cut = ` in the first ${countText(MAX_ROWS)} rows. The page reads no more; the command “load” does`
+  const cut = ` in the first ${countText(MAX_ROWS)} rows. To add the other rows too, use the command “load”`
   return `${songs(tracks.length)}${isCut ? cut : ''}`
 }
 

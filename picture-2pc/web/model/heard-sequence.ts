@@ -12,10 +12,10 @@ export function heardSequence(transaction: Transaction, names: readonly string[]
   const { transactionId: which, lanes, gaps, leftOut } = transaction
   const events = [...lanes.values()].flat().flatMap((moment) => eventsOf(moment, transaction))
   const nodes = names.map((node) => ({ node, absence: null, startedAt: 0, aheadMs: 0 }))
-  const missing = gaps + leftOut === 0 ? '' : ' It has missed some events.'
+  const missing = gaps + leftOut === 0 ? '' : ' The page has missed some events.'
   return {
     ...pictureSequence({ subject: 'transaction', which, nodes, events }),
-    remarks: [`This is only what the page has heard. All else is unknown.${missing}`],
+    remarks: [`This diagram shows only the events that this page has heard.${missing}`],
   }
 }
 

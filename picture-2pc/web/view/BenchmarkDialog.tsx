@@ -76,8 +76,8 @@ export function BenchmarkDialog({ onClose }: { onClose(): void }) {
       <Leftovers />
       <p class="hint">
         Uploads, likes and deletes are transactions: all {nodes} nodes vote, and write the vote and
-        the decision to their disks. A search asks all {nodes} nodes, a download one. The times are
-        those that this browser waits. The list of pictures does not change meanwhile.
+        the decision to their disks. A search asks all {nodes} nodes. A download asks one node. The
+        times are measured in this browser. The list of pictures does not change meanwhile.
       </p>
       <p class="hint" data-testid="benchmark-machine">
         {machineText()}
@@ -123,5 +123,5 @@ function machineText(): string {
   const { processors, processor, nodeJs } = machine
   const model = processor === '' ? '' : ` (${processor})`
   const count = processors === 1 ? '1 processor' : `${countText(processors)} processors`
-  return `${node} runs on a machine with ${count}${model} and Node.js ${nodeJs}. Other programs on that machine slow it down. This browser does so too if it runs there.`
+  return `${node} runs on a machine with ${count}${model} and Node.js ${nodeJs}. Other programs on that machine slow the cluster down. This browser may be one of them.`
 }

@@ -31,7 +31,7 @@ export function DeleteDialog({ picture, node, onClose }: Deletion & { onClose():
       <Copies name={name} copies={seen} areAll={seen.length === copies.length} />
       {node === null ? (
         <p>
-          {distinct(seen).length > 1 && 'The nodes have different bytes under this name. '}
+          {distinct(seen).length > 1 && 'The nodes have different pictures with this name. '}
           Two-phase commit: {participantNames().join(', ')} are asked to vote. If all say yes, the
           picture is deleted from all of them, otherwise from none.
         </p>

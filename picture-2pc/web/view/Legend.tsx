@@ -11,7 +11,7 @@ const SIGNS: readonly (readonly [Sign, string])[] = [
   ['told', 'a participant knows the decision'],
   ['inDoubt', 'asked all nodes, and is still in doubt'],
   ['stub', 'a message whose arrival nobody reported'],
-  ['lost', 'a request that failed, with no reported arrival: it may be lost'],
+  ['lost', 'a request that failed, and may be lost'],
   ['failed', 'the decision was not acknowledged, and is sent again'],
   ['restarted', 'the process was restarted'],
   ['forgotten', 'over'],

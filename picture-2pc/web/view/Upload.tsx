@@ -24,7 +24,7 @@ export function Upload({ nodes }: { readonly nodes: readonly string[] | null }) 
     droppedFiles(dropped).then(take, ({ message }: Error) => refuse(message))
   const most = facts.value.maxPictureBytes
   const where = nodes === null ? 'on all nodes or on none' : `on ${nodes.join(', ')} only`
-  const terms = `Each is stored ${where}${most === null ? '' : `, and may have ${bytesText(most)}`}.`
+  const terms = `Each file is stored ${where}.${most === null ? '' : ` The limit is ${bytesText(most)} a file.`}`
   return (
     <>
       <label class="button primary upload" title={obstacle ?? `Choose pictures. ${terms}`}>
