@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import type { Browser, Locator } from 'playwright-core'
+import { eventually } from '../support/child.ts'
+import { notTaken } from './hand.ts'
 import { plain } from './png.ts'
 import { attribute } from './selector.ts'
 import { Tab, type TabOptions } from './tab.ts'
@@ -97,13 +99,15 @@ export class PicturesPage implements AsyncDisposable {
 
   /** Opens the dialog that asks whether to delete the picture by two-phase commit. */
   async delete(name: string): Promise<void> {
-    await this.picture(name)
-      .getByRole('button', { name: `Delete ${name} from all nodes` })
-      .click()
-    await this.page
-      .getByRole('dialog')
-      .getByRole('button', { name: 'Delete from all nodes' })
-      .click()
+    const bin = this.picture(name).getByRole('button', { name: `Delete ${name} from all nodes` })
+    const confirm = this.page.getByRole('dialog').getByRole('button', { name: 'Delete from all' })
+    // If the tiles move just then, the page says that it has not taken the click. A person clicks again.
+    await eventually('the page takes the click', async () => {
+      await bin.click()
+      await confirm.or(notTaken(this.page)).first().waitFor()
+      return confirm.isVisible()
+    })
+    await confirm.click()
   }
 
   /** Waits for a transaction on this picture to end in this way, and returns its id. */
