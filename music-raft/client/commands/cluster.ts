@@ -98,7 +98,7 @@ function addMemberCommands(program: Command, perform: Perform, { name, local }: 
   member
     .command('add')
     .description('add a node; it receives the log, and votes only when it is promoted')
-    .argument('<id>', 'never used before in this cluster', nodeId)
+    .argument('<id>', 'an id that no member has', nodeId)
     .argument('<address>', 'where the other nodes reach it, host:port', address)
     .option('--voter', 'wait until it has caught up, and promote it', false)
     .addHelpText('after', help)
