@@ -72,7 +72,7 @@ export function readLink<Request>(
     const action = actionOf(kind, more, nodes, words)
     const isInOrder = at !== null && at >= (actions.at(-1)?.at ?? 0) && at <= until
     if (!isInOrder || action === null) return null
-    actions.push({ at, ...action })
+    actions.push({ ...action, at })
   }
   return { lesson, build, bug: bug === '-' ? null : bug, until, actions }
 }
