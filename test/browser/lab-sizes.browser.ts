@@ -155,3 +155,17 @@ for (const view of ['usual', 'lecture']) {
     })
   }
 }
+
+test('lab: a double click on a node chooses no action, also where the menu opens under the pointer', async () => {
+  await using tab = await openLab(browser, { reducedMotion: true })
+  const { page } = tab
+  await page.setViewportSize({ width: 1280, height: 560 })
+  await SCENES['Figure 8 at its first stop']?.open(page)
+  const { x, y, width, height } =
+    (await page.locator(`${byId('node-n3')} .body`).boundingBox()) ?? assert.fail()
+  const [left, top] = [x + width / 2, y + height / 2]
+  await page.mouse.dblclick(left, top, { delay: 50 })
+  const isOnAction = `document.elementFromPoint(${left}, ${top}).closest('.menu button') !== null`
+  assert(await page.evaluate(isOnAction), 'the menu is open, with an action under the pointer')
+  await tab.assertSound()
+})
