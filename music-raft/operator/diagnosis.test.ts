@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { assess } from './assessment.ts'
 import type { NodeDescription } from './description.ts'
 import { findingsOf } from './diagnosis.ts'
+import { planOf } from './plan.ts'
 import { describeWorld } from './test/expected.ts'
 import { worldOf } from './test/model.ts'
 
@@ -68,4 +70,27 @@ test('doctor names a wrong stored address, and advises a removal only for a lear
       assert.equal(JSON.stringify(found).includes('"remove"'), isLearner && answered === 'never')
     }
   }
+})
+
+const EMPTY = { disk: 'empty', process: 'runs' } as const
+
+test('after a lost majority, doctor names the newest log, which need not have the most data', () => {
+  const lost = { 'raft-node3': EMPTY, 'raft-node4': EMPTY, 'raft-node5': EMPTY }
+  const found = findingsOf(describeWorld(worldOf(lost, 'level'), null, false))
+  assert.match(JSON.stringify(found), /raft-node1 has the newest log/)
+})
+
+test('with two members that cannot be asked, doctor advises a recovery from one disk', () => {
+  const lost = Object.fromEntries([2, 3, 4, 5].map((id) => [`raft-node${id}`, EMPTY]))
+  const world = worldOf(lost, 'level', { members: 7, listed: 5 })
+  const found = JSON.stringify(findingsOf(describeWorld(world, null, false)))
+  assert.match(found, /even with raft-node6 and raft-node7.*the disk with the newest log/)
+})
+
+test('the plan that saves a memory does not tell the operator to halt the node', () => {
+  const deleted = { disk: 'deleted', process: 'runs' } as const
+  const all = Object.fromEntries([1, 2, 3, 4, 5].map((id) => [`raft-node${id}`, deleted]))
+  const state = assess(describeWorld(worldOf(all, 'level'), null, false))
+  const plan = planOf(state, state.nodes[0] ?? assert.fail(), null)
+  assert.match(JSON.stringify(plan), /the repair halts raft-node1/)
 })
