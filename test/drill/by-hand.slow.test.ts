@@ -55,3 +55,9 @@ test('client and backup serve the folder’s own nodes, and a folder that has on
     assert.match(await at.succeed('backup', `${index}.gz`, ...data), /holds 1 queued track/)
   }
 })
+
+test('the advice of a refused backup names all that a folder needs to reach nodes with TLS', async () => {
+  const data = await otherFolder('advised', 'raft-node1')
+  const { text } = await at.run(['backup', 'wrong.gz', ...data])
+  assert.match(text, /holds only its ports\.json and any certificates/)
+})
