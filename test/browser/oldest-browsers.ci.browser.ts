@@ -7,6 +7,8 @@ import { tooNewInScript, tooNewInStyle } from './too-new.ts'
 const HARMLESS: ReadonlySet<string> = new Set([
   // Methods of the pages and of csv-parse, which only share their names with new ones of browsers.
   ...['changed', 'connection', 'equals', 'node', 'records', 'resize', 'run', 'segments', 'take'],
+  // A method of an effect of Preact's signals.
+  'dispose',
   // Preact and csv-parse do without these.
   ...['moveBefore', 'Symbol.dispose', 'Error.captureStackTrace', 'captureStackTrace'],
   // @noble/hashes looks for the first three before it uses them. The last is a method of its own.
