@@ -30,10 +30,11 @@ export function participants(
 /** The transaction on which every participant has voted yes during this step, and for which each still holds its lock. */
 export function preparedByAll(seen: Seen<Watched>): string | undefined {
   const prepared = eventsOfKind(seen, 'prepared').filter(({ at }) => at >= seen.since)
+  const all = participants(seen.recording, seen.now)
   return prepared
     .map(({ event }) => event.transactionId)
     .find((id) =>
-      participants(seen.recording, seen.now).every(
+      all.every(
         ({ name, view }) =>
           view.locks.some(([, holder]) => holder === id) &&
           prepared.some(({ node, event }) => node === name && event.transactionId === id),

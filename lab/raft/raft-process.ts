@@ -104,7 +104,6 @@ const TICK_MS = 100
 const DISK_MS = 20
 /** So many entries of a log are shown at most, the last ones. */
 const MAX_CELLS = 30
-const NO_PEERS: RaftView['peers'] = []
 
 export type RaftPart = Part<RaftStart, RecordedEntry, RecordedInput>
 export type RaftTrace = Trace<RaftStart, RecordedEntry, RecordedInput>
@@ -298,7 +297,7 @@ export class RaftProcess implements Process<RaftTypes> {
 
   view(): RaftView {
     const now = this.#node === null ? this.#notRunning() : this.#running(this.#node)
-    if (!isSame(this.#view, now)) this.#view = now
+    this.#view = unchanged(this.#view, now)
     return this.#view
   }
 
@@ -313,10 +312,11 @@ export class RaftProcess implements Process<RaftTypes> {
     this.#committed = Math.max(this.#committed, status.commitIndex)
     const timer = this.#timerOf(status.electionTicksLeft)
     const votes = role === 'candidate' ? this.#votes : 0
-    const peers = unchanged(
-      this.#view.peers,
-      status.peers.map(({ id, nextIndex, matchIndex }) => ({ id, nextIndex, matchIndex })),
-    )
+    const peers = status.peers.map(({ id, nextIndex, matchIndex }) => ({
+      id,
+      nextIndex,
+      matchIndex,
+    }))
     const memory = { role, term, votedFor, votes, commitIndex, lastApplied, peers }
     return { ...this.#fromDisk(), ...memory, timer, recovering }
   }
@@ -331,7 +331,7 @@ export class RaftProcess implements Process<RaftTypes> {
       saved: { term, votedFor, snapshotIndex: snapshot?.lastIncludedIndex ?? 0 },
       commitIndex: 0,
       lastApplied: 0,
-      peers: NO_PEERS,
+      peers: [],
       votes: 0,
       quorum: Math.floor(this.#setup.nodes.length / 2) + 1,
       size: this.#setup.nodes.length,
@@ -476,23 +476,4 @@ export class RaftProcess implements Process<RaftTypes> {
 
 export function nameOf(id: NodeId): Name {
   return `n${id}`
-}
-
-function isSame(a: RaftView, b: RaftView): boolean {
-  return (
-    a.role === b.role &&
-    a.term === b.term &&
-    a.votedFor === b.votedFor &&
-    a.votes === b.votes &&
-    a.log === b.log &&
-    a.committed === b.committed &&
-    a.saved.term === b.saved.term &&
-    a.saved.votedFor === b.saved.votedFor &&
-    a.saved.snapshotIndex === b.saved.snapshotIndex &&
-    a.commitIndex === b.commitIndex &&
-    a.lastApplied === b.lastApplied &&
-    a.peers === b.peers &&
-    a.timer === b.timer &&
-    a.recovering === b.recovering
-  )
 }

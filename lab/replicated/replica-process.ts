@@ -112,7 +112,10 @@ export class ReplicaProcess implements Process<ReplicatedTypes> {
     const phase = this.#driver?.phase ?? 'idle'
     // A record that is durable survives a crash.
     const entries = this.#setup.disks[this.#setup.id - 1]?.entries ?? []
-    const records = shownRecords(entries.flatMap((entry) => taggedOf(entry)?.record ?? []))
+    const records =
+      raft.log === this.#view?.raft.log
+        ? this.#view.records
+        : shownRecords(entries.flatMap((entry) => taggedOf(entry)?.record ?? []))
     this.#view = unchanged(this.#view, { kind: 'replica', raft, isActive, phase, records })
     return this.#view
   }

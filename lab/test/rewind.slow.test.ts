@@ -186,3 +186,25 @@ for (const lesson of commitLessons) testLesson(courses.commit, lesson)
 for (const lesson of replicatedLessons) testLesson(courses.replicated, lesson)
 test('the strays of these tests were blamed often enough to judge the blame', () =>
   assert(blamed >= 10, `${blamed} times`))
+
+test('while time stands still, the cause of a loss comes in fewer frames than while time passes', (t) => {
+  const lesson = replicatedLessons[0] ?? assert.fail()
+  const author = new Student(courses.replicated, lesson, null)
+  author.follow(() => 300, 1)
+  author.click('n1 fill')
+  let clock = 0
+  t.mock.method(performance, 'now', () => (clock += 0.1))
+  const [playing = 0, paused = 0] = [true, false].map((isPlaying) => {
+    const { player } = new Student(courses.replicated, lesson, null)
+    assert(player.follow(author.player.link(BUILD), BUILD))
+    player.goTo(author.now)
+    player.playing.value = isPlaying
+    let frames = 0
+    for (; !player.whyLost.value?.startsWith('You filled the disk'); frames += 1) {
+      assert(frames < 10_000, 'no cause')
+      player.frame(0, false)
+    }
+    return frames
+  })
+  assert(3 * paused < playing, `${paused} and ${playing} frames`)
+})

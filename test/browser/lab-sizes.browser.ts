@@ -169,3 +169,19 @@ test('lab: a double click on a node chooses no action, also where the menu opens
   assert(await page.evaluate(isOnAction), 'the menu is open, with an action under the pointer')
   await tab.assertSound()
 })
+
+test('lab: on the smallest phone, the button for a request is above the time bar without scrolling', async () => {
+  await using tab = await openLab(browser, { reducedMotion: true })
+  const { page } = tab
+  await page.setViewportSize({ width: 360, height: 560 })
+  const boxOf = async (selector: string) => {
+    await page.evaluate('scrollTo(0, 0)')
+    return (await page.locator(selector).boundingBox()) ?? assert.fail(selector)
+  }
+  await SCENES['Figure 8 at its first stop']?.open(page)
+  const [button, bar] = [await boxOf(byId('wish')), await boxOf('.time')]
+  assert(button.y + button.height <= bar.y, `the bar covers ${button.y + button.height - bar.y} px`)
+  await SCENES['three coordinators with the bill']?.open(page)
+  assert((await boxOf(byId('wish'))).y < (await boxOf('.bill')).y, 'the button is above the bill')
+  await tab.assertSound()
+})
