@@ -185,3 +185,17 @@ test('lab: on the smallest phone, the button for a request is above the time bar
   assert((await boxOf(byId('wish'))).y < (await boxOf('.bill')).y, 'the button is above the bill')
   await tab.assertSound()
 })
+
+test('lab: at every size, the end of the list of lessons can be reached', async () => {
+  await using tab = await openLab(browser, { reducedMotion: true })
+  const { page } = tab
+  await does(page, { button: 'lessons' }, 'mouse')
+  for (const size of [...SIZES, SIDEWAYS_PHONE]) {
+    await page.setViewportSize(size)
+    await page.locator(byId('recording')).click({ trial: true })
+  }
+  assert((await page.evaluate<number>('scrollY')) > 0, 'the page has scrolled to the end')
+  await does(page, { button: 'lesson-three-coordinators' }, 'mouse')
+  assert.equal(await page.evaluate('scrollY'), 0, 'the new card is in sight')
+  await tab.assertSound()
+})
