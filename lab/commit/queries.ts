@@ -31,15 +31,13 @@ export function participants(
 export function preparedByAll(seen: Seen<Watched>): string | undefined {
   const prepared = eventsOfKind(seen, 'prepared').filter(({ at }) => at >= seen.since)
   const all = participants(seen.recording, seen.now)
-  return prepared
-    .map(({ event }) => event.transactionId)
-    .find((id) =>
-      all.every(
-        ({ name, view }) =>
-          view.locks.some(([, holder]) => holder === id) &&
-          prepared.some(({ node, event }) => node === name && event.transactionId === id),
-      ),
+  const isPreparedByAll = (id: string) =>
+    all.every(
+      ({ name, view }) =>
+        view.locks.some(([, holder]) => holder === id) &&
+        prepared.some(({ node, event }) => node === name && event.transactionId === id),
     )
+  return prepared.map(({ event }) => event.transactionId).find(isPreparedByAll)
 }
 
 /** Whether every participant has voted yes during this step, and the coordinator has not decided. */

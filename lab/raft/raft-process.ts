@@ -350,15 +350,12 @@ export class RaftProcess implements Process<RaftTypes> {
     return this.#log.cells
   }
 
-  /** Returns the same object until the timer is set again. */
   #timerOf(ticksLeft: number | null): RaftView['timer'] {
     if (ticksLeft === null) return null
     const from = this.#timerSetAt
     const until = Math.round(this.#tickedAt + ticksLeft * this.#tickMs)
     // During a replay, time is stretched. The timer stays as it was set.
-    const isOther =
-      this.#timer.from !== from || (this.#trace === null && this.#timer.until !== until)
-    if (isOther) this.#timer = { from, until }
+    if (this.#timer.from !== from || this.#trace === null) this.#timer = { from, until }
     return this.#timer
   }
 

@@ -187,7 +187,7 @@ for (const lesson of replicatedLessons) testLesson(courses.replicated, lesson)
 test('the strays of these tests were blamed often enough to judge the blame', () =>
   assert(blamed >= 10, `${blamed} times`))
 
-test('while time stands still, the cause of a loss comes in fewer frames than while time passes', (t) => {
+test('the search for a cause gets more of each frame while time stands still, but not while the slider moves', (t) => {
   const lesson = replicatedLessons[0] ?? assert.fail()
   const author = new Student(courses.replicated, lesson, null)
   author.follow(() => 300, 1)
@@ -207,4 +207,10 @@ test('while time stands still, the cause of a loss comes in fewer frames than wh
     return frames
   })
   assert(3 * paused < playing, `${paused} and ${playing} frames`)
+  const began = clock
+  for (let frames = 0; frames < 50; frames += 1) {
+    author.player.goTo(author.at - 1)
+    author.player.frame(0, false)
+  }
+  assert(clock - began < 50 * 3, `${clock - began} ms in 50 frames`)
 })

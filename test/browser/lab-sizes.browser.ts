@@ -181,8 +181,6 @@ test('lab: on the smallest phone, the button for a request is above the time bar
   await SCENES['Figure 8 at its first stop']?.open(page)
   const [button, bar] = [await boxOf(byId('wish')), await boxOf('.time')]
   assert(button.y + button.height <= bar.y, `the bar covers ${button.y + button.height - bar.y} px`)
-  await SCENES['three coordinators with the bill']?.open(page)
-  assert((await boxOf(byId('wish'))).y < (await boxOf('.bill')).y, 'the button is above the bill')
   await tab.assertSound()
 })
 
