@@ -61,3 +61,9 @@ test('under lasting partial failures, Raft library nodes serve requests if their
 test('Raft library: under partial failures, nodes that report ready do serve requests, and a healthy majority reports ready', async () => {
   await run(60, () => keyValueWorkload(machine))
 })
+
+test('Raft library: a paused leader transfers to a node that reaches no majority, and another leader serves in the stated time', async () => {
+  const { world, failure } = await runHalfFailures(663771928, false, keyValueWorkload(machine))
+  assert.equal(failure, null)
+  assert.equal(world.counts.get('majorities ready'), 1)
+})

@@ -1,3 +1,4 @@
+import type { NodeId } from '../../raft/messages.ts'
 import type { World } from './world.ts'
 
 /** With sound disks and links, the new leader is elected and its followers are ready within this time. */
@@ -10,7 +11,13 @@ export const ELECTION_MS = 250
 export class PlannedTransfers {
   readonly #world: World
   /** When each began, and when its leader stepped down (`ended`) or gave it up (`failed`). */
-  readonly #all: { term: number; began: number; ended?: number; failed?: number }[] = []
+  readonly #all: {
+    term: number
+    target: NodeId
+    began: number
+    ended?: number
+    failed?: number
+  }[] = []
 
   /** The nodes must be running. */
   constructor(world: World) {
@@ -20,7 +27,7 @@ export class PlannedTransfers {
         event: (event) => {
           const { now } = world.scheduler
           if (event.kind === 'transferStarted' && server?.loop?.isPaused) {
-            this.#all.push({ term: server.leadership.term, began: now })
+            this.#all.push({ term: server.leadership.term, target: event.target, began: now })
           }
           const last = this.#all.at(-1)
           if (last && event.kind === 'transferEnded')
@@ -33,6 +40,12 @@ export class PlannedTransfers {
   get isElecting(): boolean {
     const { now } = this.#world.scheduler
     return this.#all.some(({ began, ended = began }) => now < ended + ELECTION_MS)
+  }
+
+  /** When a leader last stepped down for one of these nodes. */
+  lastTo(nodes: readonly NodeId[]): number {
+    const ends = this.#all.flatMap(({ target, ended }) => (nodes.includes(target) && ended) || [])
+    return Math.max(...ends)
   }
 
   /** Whether the leader of this term offered its leadership at this time or later. */
