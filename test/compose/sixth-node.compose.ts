@@ -24,16 +24,21 @@ const onHost = (command: string, words: string) =>
 /** All that a line prints, whether it fails or not. */
 const printed = (line: string) => compose.shell(`(${line}) < /dev/null 2>&1 || true`)
 const adviceIn = (report: string) => /^ {4}\$ (.+)$/m.exec(report)?.[1]
+const firstChoiceIn = (report: string) =>
+  /Decide which of the clusters.*\n.*\n +\$ (.+)/.exec(report)?.[1]
 
-/** Runs the first command that doctor prints, and those that it leads to, until there is no fault. Returns them. */
-async function followDoctor(): Promise<string> {
+/**
+ * Runs the first command that doctor prints, and those that it leads to, until there is no fault. Returns them.
+ * With `decides`, it takes the first choice when doctor asks which cluster is the right one.
+ */
+async function followDoctor({ decides = false } = {}): Promise<string> {
   const followed: string[] = []
   // Five lost disks take eleven repairs, of about four commands each.
   for (let line = DOCTOR; followed.length < 70; ) {
     const report = await printed(line)
     log(`$ ${line}\n${report}\n`)
     if (/^music: healthy/m.test(report)) return followed.join('\n')
-    line = adviceIn(report) ?? DOCTOR
+    line = adviceIn(report) ?? (decides ? firstChoiceIn(report) : undefined) ?? DOCTOR
     followed.push(line)
   }
   assert.fail(`the advice does not end:\n${followed.join('\n')}`)
@@ -200,8 +205,17 @@ test('after a recovery from another node, doctor’s advice repairs node 6 and a
 
 test('if the disks of all five other nodes are lost, doctor’s first commands keep the song', async () => {
   await replaceFive()
+  await client('transfer --to 5')
   assert.match(await printed(DOCTOR), /note: .*may hold songs/)
   await followDoctor()
+  await assertAllSixHave(/rare-song/)
+})
+
+test('if doctor can no longer see that the new cluster is empty, its first choice keeps the song', async () => {
+  await replaceFive()
+  // Node 3 is the last of a majority. When it stops, its successor appends an entry that nobody can commit.
+  await client('transfer --to 3')
+  await followDoctor({ decides: true })
   await assertAllSixHave(/rare-song/)
 })
 
