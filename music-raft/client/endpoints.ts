@@ -14,6 +14,8 @@ const inContainer = (id: number): string => `raft-node${id}:50051`
 
 /** The ports that the compose file and `npm start` publish. */
 export const DEFAULT_ENDPOINTS = FIRST_IDS.map(onHost).join(',')
+/** The default list after it has got the sixth node. */
+export const DEFAULTS_WITH_SIXTH = `${DEFAULT_ENDPOINTS},${onHost(SIXTH.id)}`
 
 /** The endpoint of the sixth node that goes with the default list, or with that of the containers. null: any other list. */
 export function sixthEndpoint(list: readonly Endpoint[]): Endpoint | null {
