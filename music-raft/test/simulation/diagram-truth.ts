@@ -25,7 +25,8 @@ export class Truth {
     return {
       appended: (entries) => {
         for (const { index, term, command, data } of entries) {
-          note(`appends log[${index}]: ${command}, term ${term}`)
+          const name = command === 'REPEAT' ? 'retried request' : command
+          note(`appends log[${index}]: ${name}, term ${term}`)
           this.#entries.set(`${index} ${term}`, hex(data))
         }
       },
