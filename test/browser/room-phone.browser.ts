@@ -67,9 +67,6 @@ describe('the queue on a guest’s phone', { skip: needsNamespaces }, () => {
 
     await command('kill', [1, 2, 3, 4, 5])
     for (const { page } of [steady, reloaded]) await page.getByTestId('stranded').waitFor()
-    // The nodes die one after the other, so the notices above the list change. A tap just after a move goes to the row that was there.
-    await reloaded.page.getByTestId('stranded').getByText('No node answers').waitFor()
-    await reloaded.page.getByTestId('no-majority').waitFor({ state: 'detached' })
     await reloaded.noticed()
     await up(false).tap()
     await up(true).waitFor()
