@@ -60,11 +60,12 @@ function badgeOf(freshness: Freshness | Aged, at: number) {
         </Badge>
       )
     default:
+      // "less than 1 s" would need a second line on a phone, and so move the list.
       return (
         <Badge tone="bad" icon="cross">
           {freshness.before === null
             ? 'Not known yet'
-            : `Last known ${ageText(at - freshness.before)} ago`}
+            : `Last known ${ageText(Math.max(1000, at - freshness.before))} ago`}
         </Badge>
       )
   }
