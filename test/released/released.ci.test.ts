@@ -38,6 +38,7 @@ const RELEASED = [
   '444d87cb',
   'fc8cc086',
   'ac85c376',
+  '7b953681',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
