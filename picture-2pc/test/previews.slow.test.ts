@@ -1,5 +1,6 @@
 // Guests get only previews, so each picture that a browser shows needs one.
 import assert from 'node:assert/strict'
+import { createHash } from 'node:crypto'
 import { after, before, describe, test } from 'node:test'
 import { NO_VOTE_TIMEOUT, PictureCluster } from './cluster.ts'
 import { NEEDS_SHARP, photo, sharp } from './photos.ts'
@@ -61,6 +62,30 @@ describe('previews', NEEDS_SHARP, () => {
     assert.deepEqual(await previewOf(await animation(2560, 100)), [2560, 100, 3])
     assert.deepEqual(await previewOf(await animation(2304, 1728)), [2048, 1536, 3])
     assert.deepEqual(await previewOf(await screencast(100)), [1920, 1080, 1])
+  })
+
+  test('a fallback has no ETag and is not stored, and the tag of an older release is not confirmed', async () => {
+    const headersOf = async (bytes: Buffer) => {
+      await cluster.upload('p', bytes)
+      const hash = createHash('sha256').update(bytes).digest('base64url')
+      const headers = { 'if-none-match': `W/"preview-3-${hash}"` }
+      const answers = []
+      // The second answer comes from the coordinator's cache.
+      for (const init of [{}, { headers }]) {
+        const answer = await fetch(`${cluster.url}/preview/p`, init)
+        await answer.arrayBuffer()
+        answers.push([
+          answer.status,
+          answer.headers.has('etag'),
+          answer.headers.get('cache-control'),
+        ])
+      }
+      return answers
+    }
+    const fallback = [200, false, 'no-store']
+    assert.deepEqual(await headersOf(await screencast(100)), [fallback, fallback])
+    const real = [200, true, 'private, no-cache']
+    assert.deepEqual(await headersOf(await animation(40, 30)), [real, real])
   })
 
   test('a JPEG or GIF that ends early gives what is there', async () => {

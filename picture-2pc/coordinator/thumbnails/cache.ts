@@ -3,10 +3,13 @@ import type { CodedError } from '../../../common/errors.ts'
 /** A thumbnail, or why a picture has none. `original`: it has none, and is shown itself. */
 export type Result = Uint8Array | 'original' | CodedError
 
+/** A smaller preview or a still, from a decoder that has ended early. Another attempt may give the real preview. */
+export class Fallback extends Uint8Array {}
+
 /** An estimate of what an entry takes besides its thumbnail. */
 export const ENTRY_BYTES = 1024
 
-/** Results by the hash of their picture. The least recently used ones are evicted first, and failures expire. */
+/** Results by the hash of their picture. The least recently used ones are evicted first, and failures and fallbacks expire. */
 export class ThumbnailCache {
   /** The least recently used first. */
   readonly #entries = new Map<string, { readonly result: Result; readonly expiresAt: number }>()
@@ -29,8 +32,8 @@ export class ThumbnailCache {
 
   set(hash: string, result: Result, now: number): void {
     this.#delete(hash)
-    const expiresAt = result instanceof Uint8Array ? Infinity : now + this.#failureMs
-    this.#entries.set(hash, { result, expiresAt })
+    const isFinal = result instanceof Uint8Array && !(result instanceof Fallback)
+    this.#entries.set(hash, { result, expiresAt: isFinal ? Infinity : now + this.#failureMs })
     this.#bytes += bytesOf(result)
     for (const oldest of this.#entries.keys()) {
       if (this.#bytes <= this.#maxBytes) break

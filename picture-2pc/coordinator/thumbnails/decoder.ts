@@ -2,6 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { setPriority } from 'node:os'
 import { join } from 'node:path'
 import { CodedError, messageOf } from '../../../common/errors.ts'
+import { Fallback } from './cache.ts'
 import type { ThumbnailLimits } from './limits.ts'
 import type { DecoderReply, DecoderRequest } from './messages.ts'
 
@@ -76,7 +77,7 @@ export class Decoder {
       // A copy, because a view would keep the whole buffer of the channel in the cache.
       return new Uint8Array(reply.webp)
     } catch (error) {
-      if (this.#fallback !== null) return new Uint8Array(this.#fallback)
+      if (this.#fallback !== null) return new Fallback(this.#fallback)
       if (this.#pixels > 0 && this.#pixels <= this.#limits.maxOriginalPixels) return 'original'
       throw error
     }

@@ -78,6 +78,17 @@ test('previews: the fallback is used only if the decoder runs out of time or mem
   }
 })
 
+test('previews: a fallback leaves the cache as a failure does, so the real preview is tried again', async (t) => {
+  const { thumbnails, make } = setUp(t, { retryMs: 0 })
+  for (const [text, isKept] of [
+    ['fallback', true],
+    ['fallback greedy', false],
+  ] as const) {
+    pidIn(await make(gif(text)))
+    assert.equal(thumbnails.cached(hashOf(gif(text))) !== undefined, isKept, text)
+  }
+})
+
 test('thumbnails: if a picture cannot be decoded, the original is served instead if it is small, and otherwise the request fails', async (t) => {
   const { thumbnails, make } = setUp(t)
   const first = pidIn(await make(gif('a')))
