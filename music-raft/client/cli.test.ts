@@ -279,7 +279,6 @@ test('music-queue: if npm run swallows a flag because "--" was left out, nothing
   for (const [words, taken, advice] of [
     ['add 5', { npm_config_id: 'true' }, 'add --id 5'],
     ['add play', { npm_config_id: '5', npm_config_title: 'true' }, 'add --id 5 --title play'],
-    ['add a b', { npm_config_id: 'true' }, 'add a b --id …'],
     ['load 7 a.csv', { npm_config_from: 'true' }, 'load a.csv --from 7'],
     ['transfer', { npm_config_token_description: '3' }, 'transfer --to 3'],
     ['member add 6 a:1', { npm_config_voter: 'true' }, 'member add 6 a:1 --voter'],
@@ -291,6 +290,17 @@ test('music-queue: if npm run swallows a flag because "--" was left out, nothing
     assert.match(terminal.stderr, /npm has taken (--\w+ )+for itself, and nothing was done/)
     assert.ok(terminal.stderr.endsWith(`${name} ${advice}\n`), terminal.stderr)
   }
+  assert.equal(cluster.seen.length, 0)
+})
+
+test('music-queue: if it is unclear which word was the value of a swallowed flag, the error shows no command', async () => {
+  const terminal = new FakeTerminal(cluster)
+  const environment = { ...terminal.environment, npm_config_id: 'true' }
+  assert.equal(await run(['add', 'a', 'b'], environment, terminal, 'npm run client --'), 2)
+  assert.equal(
+    terminal.stderr,
+    'music-queue: npm has taken --id for itself, and nothing was done. Repeat your command, and write -- once, before these options.\n',
+  )
   assert.equal(cluster.seen.length, 0)
 })
 

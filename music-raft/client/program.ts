@@ -37,7 +37,7 @@ Standard output is for scripts; calls, progress and reasons go to standard error
 
 /**
  * Runs a command line. `name` is how people call the program, and `ofCaller` are options that the caller has taken out of
- * the words; both are for the help. A `refusal` is printed in place of any call of a node. Resolves with the exit code.
+ * the words; both are for messages. A `refusal` is printed in place of any call of a node. Resolves with the exit code.
  */
 export async function run(
   words: readonly string[],
@@ -66,8 +66,8 @@ export async function run(
   refuseTwoTargets(program)
   heedDryRun(program, environment, (command) => READS.includes(command.name()))
   try {
-    refuseOptionsTakenByNpm(program, words, environment, (rest) => `${name} ${rest}`)
     for (const option of ofCaller) program.addOption(option)
+    refuseOptionsTakenByNpm(program, words, environment, (rest) => `${name} ${rest}`)
     try {
       await program.parseAsync(withWholeValues(program, words), { from: 'user' })
       return exit
