@@ -129,23 +129,23 @@ async function planOf(
   const { node: name, from } = request
   const { maintenance, inventory } = await enter(cluster, terminal, name)
   const node = inventory.nodes.filter(isLocal).find((each) => each.name === name)
-  if (node !== undefined) return maintenance.planRepair(inventory, node, { from })
-  // Only a repair that sees the disk can tell whether the node may be stopped.
-  const step: Step = {
-    do: 'repair',
-    node: name,
-    keepRunning: true,
-    ...(from === null ? {} : { from }),
-  }
+  const onWait = (text: string): void => terminal.warn(text)
+  if (node !== undefined) return maintenance.planRepair(inventory, node, { from, onWait })
+  // Unless doctor advises this repair, only a repair that sees the disk can tell whether the node may be stopped.
+  const findings = from === null ? await maintenance.diagnose(inventory, { verify: true }) : []
+  const steps = findings.flatMap(({ next }) => next)
+  const usual = steps.find((it) => it.do === 'repair' && it.node === name)
+  const step = usual ?? { do: 'repair', node: name, keepRunning: true, ...(from && { from }) }
   throw new AdvisedError(`The disk of ${name} is in another container.`, adviceFor(cluster, [step]))
 }
 
 function show(
-  { actions, comparisons = [], losses, stop }: RepairPlan,
+  { actions, comparisons = [], losses, stop, saveState }: RepairPlan,
   terminal: Terminal,
   { node }: RepairRequest,
 ): void {
   const stopping = stop.length === 0 ? [] : [`Stop ${stop.join(', ')}.`]
+  if (saveState) stopping.unshift(`Save the memory of ${stop.join(', ')} on disk.`)
   terminal.say(
     `The repair of ${node}:`,
     ...[...stopping, ...actions, ...comparisons].map((text) => `  - ${text}`),

@@ -147,6 +147,8 @@ export interface Finding {
 export interface RepairOptions {
   /** The node to copy from. Null: the best one. */
   readonly from: string | null
+  /** Gets a sentence that says why the plan takes some seconds. */
+  onWait?(text: string): void
 }
 
 export interface RepairPlan {

@@ -67,7 +67,7 @@ function noLeader(state: Assessment): Refusal {
   if (unsaved === undefined) return refusal(state, why)
   const first =
     'Nodes without their files do not vote. Do not stop them. Save their memory, and then make the backup:'
-  return new Refusal(why, [{ do: 'manual', text: first }, repairStep(unsaved)])
+  return new Refusal(why, [{ do: 'manual', text: first }, repairStep(state, unsaved)])
 }
 
 function refusal({ cluster, nodes }: Assessment, why: string): Refusal {

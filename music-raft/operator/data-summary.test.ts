@@ -76,7 +76,7 @@ for (const [what, state, count] of [
     const { repair } = await nodesWith(t, (id) => (id === 1 ? state : { clusterId: '' }))
     const position = `cluster ${OLD_CLUSTER}, entry 13 of term 3`
     assert.deepEqual((await repair()).comparisons, [
-      `On the disk of raft-node1 now: ${position}, 6 tracks. Afterwards: ${position}${count ? `, ${count}` : ''}.`,
+      `On the disk of raft-node1 now: ${position}, 6 tracks. Afterwards: a new cluster, entry 13 of term 3${count ? `, ${count}` : ''}.`,
     ])
   })
 

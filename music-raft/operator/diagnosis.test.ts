@@ -87,10 +87,20 @@ test('with two members that cannot be asked, doctor advises a recovery from one 
   assert.match(found, /even with raft-node6 and raft-node7.*the disk with the newest log/)
 })
 
-test('the plan that saves a memory does not tell the operator to halt the node', () => {
+test('doctor warns against a stop only if the repair saves a memory first', () => {
   const deleted = { disk: 'deleted', process: 'runs' } as const
-  const all = Object.fromEntries([1, 2, 3, 4, 5].map((id) => [`raft-node${id}`, deleted]))
-  const state = assess(describeWorld(worldOf(all, 'level'), null, false))
-  const plan = planOf(state, state.nodes[0] ?? assert.fail(), null)
-  assert.match(JSON.stringify(plan), /the repair halts raft-node1/)
+  for (const [ids, saves] of [
+    [[1], false],
+    [[1, 2, 3, 4, 5], true],
+  ] as const) {
+    const situation = Object.fromEntries(ids.map((id) => [`raft-node${id}`, deleted]))
+    const found = describeWorld(worldOf(situation, 'level'), 1, true)
+    const [{ text, next } = assert.fail()] = findingsOf(found)
+    assert.equal(/do not stop/i.test(text), saves, text)
+    assert.deepEqual(next, [
+      { do: 'repair', node: 'raft-node1', ...(saves && { keepRunning: true }) },
+    ])
+    const plan = planOf(assess(found), found.nodes[0] ?? assert.fail(), null)
+    assert.equal(plan.kind === 'repair' && plan.change.kind, saves ? 'save' : 'refill')
+  }
 })

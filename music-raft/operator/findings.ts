@@ -38,3 +38,8 @@ export function ifItLasts(text: string): readonly Step[] {
 export function mayPass({ next }: Finding): boolean {
   return next[0]?.do === 'manual' && next[1] === WAIT
 }
+
+/** Such a finding may stop a running node. That is safe only after the disks were verified. */
+export function advisesRepair({ next, alternatives = [] }: Finding): boolean {
+  return next.concat(...alternatives.map(({ steps }) => steps)).some((it) => it.do === 'repair')
+}

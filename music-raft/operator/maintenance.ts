@@ -10,14 +10,14 @@ import {
   type RepairPlan,
 } from '../../common/operator/maintenance.ts'
 import { readRaftConfig } from '../server/config.ts'
-import { assess } from './assessment.ts'
+import { assess, MAX_SILENCE_MS, takesPart } from './assessment.ts'
 import { backup } from './backup.ts'
 import { BackupCheck } from './backup-check.ts'
 import type { Description } from './description.ts'
 import { findingsOf } from './diagnosis.ts'
 import { diagram } from './diagram.ts'
 import { replaceDisk, saveStates } from './execute.ts'
-import { mayPass } from './findings.ts'
+import { advisesRepair, mayPass } from './findings.ts'
 import { planOf, replacedIn } from './plan.ts'
 import { examineDirectory, readDataSummary } from './read-disk.ts'
 import { checkRestore, restore } from './restore.ts'
@@ -46,8 +46,15 @@ export const maintenance: Maintenance = {
   restore,
   async planRepair(listed, node, options) {
     const inventory = withJoiner(listed)
+    let found = await survey(inventory)
+    const own = found.nodes.find(({ name }) => name === node.name)
+    if (own?.status === null && takesPart(assess(found), own)) {
+      options.onWait?.(`Waiting some seconds, to see whether ${node.name} has left its cluster.`)
+      await sleep(MAX_SILENCE_MS + 2000) // on a busy machine, the leader's ticks come late
+      found = await survey(inventory)
+    }
     // A copy is given up only for disks that have just been read.
-    return guardedPlan(inventory, await verified(inventory, await survey(inventory)), node, options)
+    return guardedPlan(inventory, await verified(inventory, found), node, options)
   },
 }
 
@@ -59,7 +66,8 @@ async function diagnose(inventory: Inventory, { verify }: { verify: boolean }): 
     await sleep(POLL_MS)
     description = await survey(inventory)
   }
-  return findingsOf(verify ? await verified(inventory, description) : description)
+  const verifies = verify || findingsOf(description).some(advisesRepair)
+  return findingsOf(verifies ? await verified(inventory, description) : description)
 }
 
 /** The plan that follows from this description, with a guard for each local disk that it replaces. */

@@ -83,12 +83,18 @@ export class Operator {
       return assert.equal(code, 0, stderr)
     }
     assert(step.do === 'repair', `unexpected step ${JSON.stringify(step)}`)
+    // The line for a container is `stop && repair && up`, with no pause.
+    const { child } = this.#node(step.node)
+    const stopsFirst = this.#inContainers && !step.keepRunning
+    if (stopsFirst && child.running) await child.end('SIGTERM')
     const { stop, saveState, endsWithRestart } = await this.plan(step.node)
+    if (this.#inContainers && saveState === undefined)
+      assert.deepEqual(stop, [], 'the printed repair lacks its stop')
     await saveState?.()
     for (const name of stop) await this.#node(name).child.end('SIGTERM')
     if (endsWithRestart) return this.#take({ do: 'start', nodes: stop })
     const plan = await this.plan(step.node)
-    if (plan.actions.length === 0) return this.#take({ do: 'start', nodes: stop })
+    if (plan.actions.length === 0) return this.#take({ do: 'start', nodes: [step.node] })
     this.losses.push(...plan.losses)
     for (const next of (await plan.execute()).next) await this.#take(next)
   }

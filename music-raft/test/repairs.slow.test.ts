@@ -5,6 +5,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { describe, test } from 'node:test'
 import { type Inventory, isLocal } from '../../common/operator/maintenance.ts'
 import { eventually } from '../../test/support/child.ts'
+import { freePort } from '../../test/support/ports.ts'
 import { maintenance } from '../operator/maintenance.ts'
 import { Client } from './client.ts'
 import { NO_ELECTIONS, RaftCluster } from './cluster.ts'
@@ -37,6 +38,51 @@ describe('the doctor command (diagnosis and repair advice) against real processe
     const [first] = await faults(operator.inventory())
     assert.deepEqual(first?.next, [{ do: 'repair', node: 'raft-node3', keepRunning: true }])
     await assert.rejects(operator.plan('raft-node1'), /raft-node3 has its data only in its memory/)
+    await operator.heal()
+    assert.deepEqual(await (await cluster.leader()).ids(), ['kept'])
+  })
+
+  test('repair waits for the cluster to miss a node that was stopped a moment ago', async () => {
+    await using cluster = await filled()
+    const [lost = assert.fail()] = cluster.followers(await cluster.leader())
+    await loseDisks(lost)
+    const inventory = new Operator(cluster, { inContainers: true }).inventory(lost.child.name)
+    const own = inventory.nodes.find(isLocal) ?? assert.fail()
+    const { actions } = await maintenance.planRepair(inventory, own, { from: null })
+    assert.match(actions.join(), /gets an empty disk of cluster/)
+  })
+
+  test('repair waits, and then refuses a node that takes part in its cluster and does not answer', async () => {
+    await using cluster = await filled()
+    const [{ child } = assert.fail()] = cluster.followers(await cluster.leader())
+    const listed = new Operator(cluster, { inContainers: true }).inventory(child.name)
+    const grpc = `127.0.0.1:${await freePort()}`
+    const nodes = listed.nodes.map((node) => (isLocal(node) ? { ...node, grpc } : node))
+    const said: string[] = []
+    const options = { from: null, onWait: (text: string) => said.push(text) }
+    await assert.rejects(
+      maintenance.planRepair({ ...listed, nodes }, nodes.find(isLocal) ?? assert.fail(), options),
+      /takes part in its cluster, but does not answer/,
+    )
+    assert.match(said.join(), /^Waiting some seconds, to see whether raft-node\d has left/)
+  })
+
+  test('after a lost majority, the repair for a container begins with its stop, and its plan names a new cluster', async () => {
+    await using cluster = await filled()
+    const survivor = await cluster.leader()
+    const lost = cluster.followers(survivor)
+    await loseDisks(...lost)
+    for (const node of lost) await start(node)
+    const operator = new Operator(cluster, { inContainers: true })
+    const { name } = survivor.child
+    await eventually(
+      'doctor sees that the majority is lost',
+      async (see) =>
+        see(await faults(operator.inventory()))[0]?.text.includes('has lost its majority') === true,
+    )
+    const { comparisons } = await operator.plan(name)
+    assert.match(`${comparisons}`, /now: cluster .* Afterwards: a new cluster, entry \d+ /)
+    assert.deepEqual((await faults(operator.inventory()))[0]?.next, [{ do: 'repair', node: name }])
     await operator.heal()
     assert.deepEqual(await (await cluster.leader()).ids(), ['kept'])
   })

@@ -79,7 +79,8 @@ function wholeClusterFault(cluster: Assessment): Finding | null {
     const plan = planRepair(cluster, coordinator.name, null)
     if (plan.kind === 'refusal') return fault('no-data', all, text, plan.next)
     // Only a repair that sees its disk can tell whether its memory must be saved.
-    const keep = runs(coordinator) ? ({ keepRunning: true } as const) : {}
+    const mustRun = coordinator.directory === null ? runs(coordinator) : plan.savesState
+    const keep = mustRun ? ({ keepRunning: true } as const) : {}
     return fault('no-data', all, text, [{ do: 'repair', node: coordinator.name, ...keep }])
   }
   const beginEmpty: Step = isUsed ? { do: 'repair', node: participants[0]?.name ?? '' } : start
@@ -292,6 +293,10 @@ function* pictures(cluster: Assessment): Generator<Finding> {
   const names = new Set(lists.flatMap((list) => [...list.keys()]))
   const differing = [...names].filter((name) => versionsOf(name).size > 1).sort()
   if (differing.length === 0) return
-  const text = `The participants differ in ${count(differing.length, 'picture')} (${some(differing)}). That is normal after a change on a single node, or while clients work.`
-  yield { ...fault('participants-differ', sound, text, []), severity: 'note' }
+  const text = `The participants differ in ${count(differing.length, 'picture')} (${some(differing)}). That happens after a change on a single node, or while clients work.`
+  const hashesOf = (name: string) => new Set(lists.flatMap((list) => list.get(name)?.sha256 ?? []))
+  const disputed = differing.filter((name) => hashesOf(name).size > 1)
+  const cure = `The command backup will refuse while the copies of ${some(disputed)} have different bytes. To make the copies equal, upload the right picture to all nodes, without ?node=.`
+  const next: Step[] = disputed.length === 0 ? [] : [{ do: 'manual', text: cure }]
+  yield { ...fault('participants-differ', sound, text, next), severity: 'note' }
 }

@@ -1,4 +1,5 @@
-import { execFile } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -123,6 +124,24 @@ export class Compose {
   /** Runs a line of a shell on this project. Resolves with its output, trimmed. */
   shell(line: string): Promise<string> {
     return whenPortsAreFree(() => command('sh', '-c', this.own(line)))
+  }
+
+  /**
+   * Pastes a printed line into a terminal, whole and unchanged, and agrees to each question. Resolves with all that the
+   * terminal shows. Rejects if the line fails. It needs `script` of util-linux.
+   */
+  async paste(line: string): Promise<string> {
+    const words = ['--quiet', '--return', '--command', this.own(line), '/dev/null']
+    const child = spawn('script', words, { cwd: ROOT, timeout: OPTIONS.timeout })
+    let text = ''
+    child.stdout.on('data', (chunk: Buffer) => {
+      text += chunk
+      if (String(chunk).includes('[y/N] ')) child.stdin.write('y\n')
+      if (String(chunk).includes('to accept this loss: ')) child.stdin.write('I understand\n')
+    })
+    const [code] = await once(child, 'close')
+    if (code !== 0) throw new Error(`${line}\nhas ended with ${code}:\n${text}`)
+    return text
   }
 
   async down(): Promise<void> {

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { eventually } from '../support/child.ts'
+import { openLog } from '../support/evidence.ts'
 import { temporaryFolder } from '../support/leftovers.ts'
-import { Compose, command } from './engine.ts'
+import { Compose, command, docker } from './engine.ts'
 
 const PICTURES = ['http-node1', 'grpc-node1', 'grpc-node2', 'grpc-node3']
 const MUSIC = [1, 2, 3, 4, 5].map((id) => `raft-node${id}`)
@@ -27,6 +28,25 @@ async function healthy(): Promise<void> {
     const doctor = `docker compose exec -T ${node} votelab doctor --verify`
     await eventually(`doctor in ${node} reports health`, () => succeeds(doctor), 120_000)
   }
+}
+
+const log = openLog('advice')
+
+/** Pastes the first line that doctor prints, until the music is healthy. Every line must succeed. Returns their output. */
+async function pasteAdvice(): Promise<string> {
+  let shown = ''
+  for (let round = 0; round < 20; round += 1) {
+    const report = await shell('docker compose run --rm -T raft-node1 votelab doctor || true')
+    log(`${report}\n`)
+    if (/^music: healthy/m.test(report)) return shown
+    const line = /^ {4}\$ (.+)$/m.exec(report)?.[1] ?? assert.fail(report)
+    // This advice is only to wait, and doctor fails while there is a fault.
+    if (/^[^&]* votelab doctor$/.test(line)) continue
+    const output = await compose.paste(line)
+    log(`${output}\n`)
+    shown += `${report}\n${output}`
+  }
+  assert.fail(`the advice does not end:\n${shown}`)
 }
 
 before(async () => {
@@ -68,9 +88,38 @@ test('a participant whose Docker volume was wiped gets its pictures back by the 
     return report.includes('votelab repair grpc-node2')
   })
   const block = /^ +\$ (.+)$/m.exec(report)?.[1] ?? assert.fail(report)
-  await shell(block.replace('votelab repair grpc-node2', '$& --yes < /dev/null'))
+  await compose.paste(block)
   await healthy()
   assert.equal(await shell(`${curl} 'localhost:5001/download/kept.txt?node=grpc-node2'`), 'kept')
+})
+
+test('the line that doctor prints for a running music node without its files works when it is pasted', async () => {
+  await shell("docker exec raft-node2 sh -c 'rm -r /data/*'")
+  await eventually('doctor names raft-node2', async (see) =>
+    see(await shell('docker exec raft-node1 votelab doctor || true')).includes('raft-node2'),
+  )
+  const shown = await pasteAdvice()
+  assert.match(shown, /\$ docker compose stop raft-node2 && .* repair raft-node2 && .* up /)
+  assert.doesNotMatch(shown, /do not stop/i)
+})
+
+test('stop, repair and up work in one line for a music node that ran a moment before', async () => {
+  await shell("docker exec raft-node3 sh -c 'rm -r /data/*'")
+  await compose.paste(
+    'docker compose stop raft-node3 && docker compose run --rm raft-node3 votelab repair raft-node3 && docker compose up -d raft-node3',
+  )
+  await healthy()
+})
+
+test('after a lost majority, every line that doctor prints works when it is pasted', async () => {
+  const lost = MUSIC.slice(2)
+  await docker('rm', '--force', ...lost)
+  await docker('volume', 'rm', ...lost.map((name) => `${compose.project}_${name}`))
+  await compose.run(['up', '-d', ...lost])
+  const shown = await pasteAdvice()
+  assert.match(shown, /has lost its majority.*\n +\$ docker compose stop (\S+) && .* repair \1 && /)
+  assert.match(shown, /Afterwards: a new cluster, entry/)
+  assert.match(await shell('docker compose exec -T raft-node5 music-queue queue'), /kept/)
 })
 
 test('if all files of the running music nodes are deleted, doctor’s advice recovers the queue without loss', async () => {

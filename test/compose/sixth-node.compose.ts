@@ -37,6 +37,8 @@ async function followDoctor({ decides = false } = {}): Promise<string> {
   for (let line = DOCTOR; followed.length < 70; ) {
     const report = await printed(line)
     log(`$ ${line}\n${report}\n`)
+    // Without a terminal, a repair refuses for lack of an answer. No line may lack its stop, or come too early.
+    assert.doesNotMatch(report, /must not run|takes part in its cluster/)
     if (/^music: healthy/m.test(report)) return followed.join('\n')
     line = adviceIn(report) ?? (decides ? firstChoiceIn(report) : undefined) ?? DOCTOR
     followed.push(line)
@@ -188,7 +190,7 @@ test('doctor --verify finds damage in the log of node 6, and its advice repairs 
   assert.match(await printed(DOCTOR), /The disk of raft-node6 is damaged/)
   assert.equal(
     adviceIn(await printed('docker exec raft-node1 votelab repair 6')),
-    'docker compose run --rm raft-node6 votelab repair raft-node6',
+    'docker compose stop raft-node6 && docker compose run --rm raft-node6 votelab repair raft-node6 && docker compose up -d raft-node6',
   )
   await followDoctor()
   await assertAllSixHave(/last-song/)

@@ -157,7 +157,10 @@ describe('operator commands and the data folder that they act on', { skip: needs
     await untilIdle(at)
     const lose = (node: string): Promise<void> => rm(join(at.data, node), { recursive: true })
     for (const node of MUSIC_NODES) await lose(node)
-    assert.match(await at.succeed('repair', 'raft-node1', '--yes'), /now holds 3 tracks/)
+    assert.match(
+      await at.succeed('repair', 'raft-node1', '--yes'),
+      /raft-node1:\n {2}- Save the memory of .*\n {2}- Stop [\s\S]*now holds 3 tracks/,
+    )
     await assertWhole()
     for (const node of ['grpc-node1', 'grpc-node2']) await lose(node)
     assert.match(

@@ -1,9 +1,10 @@
-// An operator who follows the advice on the model to its end. On the way, three properties are checked:
+// An operator who follows the advice on the model to its end. On the way, these properties are checked:
 // 1. No harm: no step ends the last copy of an acknowledged write, unless its plan has named a loss. And `doctor` advises
 //    no loss that a node or a disk could avoid.
 // 2. An end: the advice reaches health. Where it needs a person, it says what is really wrong.
 // 3. "Healthy" is true.
 // 4. The guard asks for consent only where its rule says so.
+// 5. An advised repair has the stop that it needs. Only one that saves a memory comes without it.
 import assert from 'node:assert/strict'
 import { lossesOf } from '../../../common/operator/guard.ts'
 import type { Finding, Step } from '../../../common/operator/maintenance.ts'
@@ -12,6 +13,7 @@ import { quorum } from '../../raft/quorum.ts'
 import { type Assessment, assess } from '../assessment.ts'
 import type { Description } from '../description.ts'
 import { findingsOf } from '../diagnosis.ts'
+import { advisesRepair } from '../findings.ts'
 import { type Plan, planOf, type Repair, replacedIn, restoreRefusal } from '../plan.ts'
 import { describeWorld, type Place, summarizeModelDisk } from './expected.ts'
 import {
@@ -154,7 +156,10 @@ export class Enumeration {
       const exact = keyOf(world, visit.place) + mode
       assert(!way.has(exact), 'the advice goes in a circle')
       way.set(exact, key)
-      const findings = this.#advisor.findings(describeWorld(world, visit.place, verify))
+      let findings = this.#advisor.findings(describeWorld(world, visit.place, verify))
+      // As maintenance.ts does it.
+      if (!verify && findings.some(advisesRepair))
+        findings = this.#advisor.findings(describeWorld(world, visit.place, true))
       const fault = findings.find(({ severity }) => severity === 'fault')
       if (fault === undefined) {
         assertHealthy(visit)
@@ -217,6 +222,8 @@ export class Enumeration {
     const saves = plan.kind === 'repair' && plan.change.kind === 'save'
     if (plan.kind === 'repair' && plan.stop.length > 0) {
       const nodes = plan.stop.map((name) => nodeOf(world, name))
+      // In a container, `repair` cannot stop a node, and refuses.
+      assert(visit.place === null || !isAdvised || saves, 'the printed repair lacks its stop')
       if (isAdvised) assertUnavoidable(visit, node, plan)
       if (saves && !this.#save(visit, node, plan)) return
       stop(nodes, plan.losses.length > 0)
