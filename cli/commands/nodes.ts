@@ -1,7 +1,7 @@
 import { type Cluster, clusters, possibleMembers } from '../clusters/clusters.ts'
 import { listens } from '../clusters/ports.ts'
 import type { CommandFormatter } from '../command-formatter.ts'
-import { askControl, findStart, whereItRuns } from '../processes/control.ts'
+import { askControl, findStart, titleOf, whereItRuns } from '../processes/control.ts'
 import { COMMANDS } from '../processes/node-process.ts'
 
 /**
@@ -65,9 +65,9 @@ async function show(cluster: Cluster, called: CommandFormatter): Promise<void> {
     if (state !== undefined) console.log(`${name}  ${state}`)
   }
   if (states !== null) return
+  const title = titleOf(control.cluster)
   if (await listens([...members, { name: 'start', ports: { control: control.port } }])) {
-    console.log(
-      `${control.cluster} runs, but not with these data. ${whereItRuns(control, found) || 'If it runs in containers, docker ps shows them.'}`,
-    )
-  } else console.log(`${control.cluster} does not run: ${called(`start ${control.cluster}`)}`)
+    const where = whereItRuns(control, found) || 'If it runs in containers, docker ps shows them.'
+    console.log(`The ${title} runs, but not with these data. ${where}`)
+  } else console.log(`The ${title} does not run: ${called(`start ${control.cluster}`)}`)
 }

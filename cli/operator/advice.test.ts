@@ -20,3 +20,10 @@ test('operator advice: an alternative fix is printed under its own "Or, …" hea
     '      $ start',
   ])
 })
+
+test('operator advice: a line with a placeholder says what to put there', () => {
+  assert.deepEqual(linesOf(asAdvice(['restore < FILE', 'start'])), [
+    '    Replace FILE with the name of your backup.',
+    '    $ restore < FILE && start',
+  ])
+})

@@ -1,6 +1,7 @@
 import { messageOf } from '../../common/errors.ts'
 import { containerCommands } from '../../common/operator/container-commands.ts'
 import { type Alternative, Refusal, type Step } from '../../common/operator/maintenance.ts'
+import { titleOf } from '../processes/control.ts'
 import { CLUSTER_NAMES, type DeployedCluster } from './deployment.ts'
 
 /** A next step as people read it: a command, or a sentence. */
@@ -45,7 +46,8 @@ export function linesOf(
   advice: readonly Advice[],
   alternatives: readonly AlternativeAdvice[] = [],
 ): readonly string[] {
-  const lines: string[] = []
+  const hasFile = advice.some((each) => 'command' in each && / FILE\b/.test(each.command))
+  const lines = hasFile ? ['    Replace FILE with the name of your backup.'] : []
   for (const [index, each] of advice.entries()) {
     const followsCommand = 'command' in (advice[index - 1] ?? {})
     if ('text' in each) lines.push(`    ${each.text}`)
@@ -103,11 +105,11 @@ export function restartOfAll(cluster: DeployedCluster): readonly Advice[] {
 export function runsElsewhere(cluster: DeployedCluster, words: string): AdvisedError | null {
   const { kind, usage, whereItRuns } = cluster
   if (usage === 'moved') {
-    const text = `${CLUSTER_NAMES[kind]} needs a restart, and no repair. ${whereItRuns}`
+    const text = `The ${titleOf(CLUSTER_NAMES[kind])} needs a restart, and no repair. ${whereItRuns}`
     return new AdvisedError(text, restartOfAll(cluster))
   }
   if (usage !== 'elsewhere') return null
-  const text = `${CLUSTER_NAMES[kind]} runs on this machine, but not with these data.`
+  const text = `The ${titleOf(CLUSTER_NAMES[kind])} runs on this machine, but not with these data.`
   if (whereItRuns !== '') {
     return new AdvisedError(
       `${text} ${whereItRuns}`,
@@ -117,9 +119,8 @@ export function runsElsewhere(cluster: DeployedCluster, words: string): AdvisedE
   }
   const compose = containerCommands({ STARTED_BY: 'compose' })
   const first = kind === 'music' ? 'raft-node1' : 'http-node1'
-  const commands = compose?.run(first, words)
   return new AdvisedError(text, [
     { text: 'If it was started with --data, give the same folder here. If it runs in containers:' },
-    ...asAdvice(commands ?? []),
+    ...asAdvice(compose?.run(first, words) ?? []),
   ])
 }

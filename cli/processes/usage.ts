@@ -28,3 +28,15 @@ export function meansOnlyOwn(
   // A folder with only ports or certificates describes nodes that run in another way, as in containers.
   return Object.values(clusters(data)).some(({ members }) => hasData(data, members))
 }
+
+/** What the client does if its command names no nodes, and so goes to the ports of this folder. */
+export async function clientVerdict(
+  directories: Directories,
+  members: readonly Member[],
+  found: FoundStart | null,
+): Promise<'send' | 'warn' | 'refuse'> {
+  if (found?.nodes || found?.isBarred) return 'send'
+  const isOther = async () => found?.folder || othersAnswer(directories.data, members)
+  if (meansOnlyOwn(directories, found) && (await isOther())) return 'refuse'
+  return found === null ? 'send' : 'warn'
+}

@@ -114,7 +114,10 @@ for (const kind of KINDS) {
     const mixed = HALVES[kind].save.replace(/backup > \S+/, '$& 2>&1')
     for (const shell of SHELLS) {
       await assert.rejects(paste(mixed, shell), /damaged or cut off|is no backup/)
-      assert.match(readFileSync(join(folder, `new-${kind}.gz`), 'latin1'), /Only restore --check/)
+      assert.match(
+        readFileSync(join(folder, `new-${kind}.gz`), 'latin1'),
+        /Now verify the saved file/,
+      )
       assert.deepEqual(savedOf(kind), saved)
     }
   })

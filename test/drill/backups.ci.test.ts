@@ -69,7 +69,7 @@ after(() => at[Symbol.asyncDispose]())
 
 test('a backup file with npm’s console output in front of it can be restored into another folder while the clusters run', async () => {
   await writeFile(file('bannered'), '\n> votelab@1.0.0 backup\n> node cli/program.mjs backup -\n\n')
-  assert.match((await redirected(file('bannered'))).text, /is verified/)
+  assert.match((await redirected(file('bannered'))).text, /was sent\. It holds/)
   const practice = file('practice')
   await mkdir(practice)
   await cp(join(at.data, 'ports.json'), join(practice, 'ports.json'))
@@ -93,7 +93,7 @@ for (const [index, [words, restored]] of (
     for (const [way, redirection] of ['> mixed 2>&1', '2>&1 | cat > mixed'].entries()) {
       assert.equal(await inShell(`${words} ${redirection}`), 0)
       // A tar file can be restored with text after its end.
-      assert.doesNotMatch(await readFile(file('mixed'), 'latin1'), /verified|restore --check/)
+      assert.doesNotMatch(await readFile(file('mixed'), 'latin1'), /was sent|restore --check/)
       const practice = file(`mixed-${index}-${way}`)
       await mkdir(practice)
       await cp(join(at.data, 'ports.json'), join(practice, 'ports.json'))
@@ -108,7 +108,7 @@ for (const [index, [words, restored]] of (
       assert.equal(await inShell(`${words} ${redirection}`), 0)
       assert.match(
         await readFile(file('said'), 'utf8'),
-        /It holds .*\nOnly restore --check can verify/,
+        /was sent\. It holds .*\nNow verify the saved file with restore --check/,
       )
     }
   })

@@ -65,7 +65,7 @@ test('the suggested ports.json keeps the ports of a cluster that runs with the s
   await copyFile(join(mine.data, 'ports.json'), join(theirs.data, 'ports.json'))
   await Promise.all([mine.start('2pc'), theirs.start('raft')])
   await followRefusal(mine, 'raft')
-  assert.match(await mine.succeed('nodes'), /raft does not run.*http-node1 +running/s)
+  assert.match(await mine.succeed('nodes'), /The music cluster does not run.*http-node1 +running/s)
   await write(mine, '2pc', 'picture')
 })
 

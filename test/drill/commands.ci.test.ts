@@ -22,7 +22,10 @@ async function refused(words: readonly string[], message: RegExp, code = 1): Pro
 
 before(async () => {
   at = await Installation.create()
-  await refused(['doctor'], /FAULT No node runs.*\n +\$ npm run restore -- --data \S+ FILE/)
+  await refused(
+    ['doctor'],
+    /FAULT No node runs.*\n +Replace FILE .*\n +\$ npm run restore -- --data \S+ FILE/,
+  )
   const [{ findings = [] } = {}] = (await at.doctor()).clusters
   assert.match(
     JSON.stringify(findings[0]?.alternatives),
