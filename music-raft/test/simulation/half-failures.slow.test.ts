@@ -65,5 +65,6 @@ test('Raft library: under partial failures, nodes that report ready do serve req
 test('Raft library: a paused leader transfers to a node that reaches no majority, and another leader serves in the stated time', async () => {
   const { world, failure } = await runHalfFailures(663771928, false, keyValueWorkload(machine))
   assert.equal(failure, null)
+  assert.equal(world.counts.get('transfers to a node without a majority'), 1)
   assert.equal(world.counts.get('majorities ready'), 1)
 })

@@ -72,7 +72,10 @@ export class HalfFailures {
     // A leader cannot see whom its successor reaches. With a successor that reaches no majority, the fault begins anew.
     const unfit = nodes.filter((node) => !this.#hasSoundMajority(node)).map(({ id }) => id)
     const leftMs = planned.lastTo(unfit) + LASTING_MS - this.#world.scheduler.now
-    if (leftMs > 0 && !holds()) await this.#until(leftMs, holds)
+    if (leftMs > 0 && !holds()) {
+      this.#world.count('transfers to a node without a majority')
+      await this.#until(leftMs, holds)
+    }
     if ((this.#isGradual || this.#model.faults.length > 1) && !holds()) {
       const serving = this.#serving()
       await this.#until(IN_THE_END_MS, () => holds() || serving())
