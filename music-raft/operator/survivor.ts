@@ -1,15 +1,11 @@
 import { type FileSystem, nodeFileSystem } from '../../common/disk/file-system.ts'
 import type { QueueMachine } from '../queue/queue.ts'
 import type { Configuration, LogIndex, LogPosition, NodeId, Term } from '../raft/messages.ts'
-import { checkedOptions } from '../raft/options.ts'
-import { restartedState } from '../raft/state.ts'
 import type { RaftConfig } from '../server/config.ts'
 import { Replica } from '../server/replica.ts'
-import { encodeEntry } from '../shell/entry-codec.ts'
 import { type Comparison, StateCheck } from '../shell/integrity/state-check.ts'
-import { openDisk } from '../shell/storage/disk.ts'
+import { readDisk } from '../shell/storage/disk.ts'
 import type { Identity } from '../shell/storage/identity.ts'
-import { readOnlyFileSystem } from '../shell/storage/read-only.ts'
 
 /** What the disk of a node holds. All entries of its log are applied, also those that may not be committed. */
 export interface Survivor {
@@ -42,17 +38,9 @@ export async function readSurvivor(
   fileSystem: FileSystem = nodeFileSystem,
 ): Promise<Survivor | null> {
   const replica = new Replica()
-  const untouched = { directory, fileSystem: readOnlyFileSystem(fileSystem) }
-  const { identity, storage, found } = await openDisk(config.id, replica, untouched)
-  await storage.close()
+  const options = { directory, fileSystem }
+  const { identity, storage, state } = await readDisk(config.id, replica, options)
   if (!identity.hasBegun) return null
-  const state = restartedState(checkedOptions({ id: config.id, random: () => 0, encodeEntry }), {
-    hardState: found.hardState,
-    snapshot: storage.snapshot.current,
-    entries: found.entries,
-    initialConfiguration: identity.initialConfiguration,
-    lostDisk: true, // matters only if the disk has no term and vote
-  })
   const all = Number.MAX_SAFE_INTEGER
   const check = new StateCheck(state.id, replica)
   for (const entry of state.log.slice(state.lastApplied + 1, all, all)) {

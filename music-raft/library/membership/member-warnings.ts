@@ -8,8 +8,9 @@ import type { Observer } from '../../shell/observer.ts'
 /** A node that is being added is no member for a moment. */
 const JOINING_MS = 1000
 
-const WAITS_FOR_LEADER =
-  'It waits for the leader, because it began with an empty disk. If the node is new to the cluster, call addMember on the leader.'
+const WAITS_FOR_LEADER = 'It waits for the leader, because it began with an empty disk.'
+const NEEDS_MAJORITY =
+  'A majority of the members must run with their data. If most disks are lost, use recoverBackup. A node that is new to the cluster must also be added. See "Lost disks" and "Add or remove a member" in LIBRARY.md.'
 
 type Node = Pick<ReplicatedNode, 'member' | 'status'>
 type Nodes = readonly { readonly id: NodeId }[]
@@ -51,7 +52,7 @@ export class MemberWarnings implements Observer {
     if (!isOutside) this.#outsideAt = Number.NEGATIVE_INFINITY
     else if (this.#clock.now() >= this.#outsideAt) {
       this.#outsideAt = Number.POSITIVE_INFINITY
-      this.#log.warn(`Node ${id} is not ready · ${whyOutside(this.#node)}`)
+      this.#log.warn(`Node ${id} is not ready · ${whyNotReady(this.#node, NO_MEMBER)}`)
     }
   }
 
@@ -71,8 +72,10 @@ export class MemberWarnings implements Observer {
 }
 
 /** A node with an empty disk knows no members yet, so it cannot tell whether it is one. */
-export function whyOutside({ member }: Node): string {
-  return member.raft.recovering ? WAITS_FOR_LEADER : NO_MEMBER
+export function whyNotReady({ member }: Node, reason: string): string {
+  if (!member.raft.recovering || reason === '') return reason
+  const why = reason === NO_MEMBER ? WAITS_FOR_LEADER : reason
+  return member.leadership.leaderId === null ? `${why} ${NEEDS_MAJORITY}` : why
 }
 
 function idsOf(nodes: Nodes): NodeId[] {

@@ -1,13 +1,17 @@
+import { nodeFileSystem } from '../../../common/disk/file-system.ts'
 import { writeIdentity } from '../../../common/disk/identity.ts'
 import { CorruptLog, foreignDataError } from '../../../common/disk/storage-errors.ts'
 import { ConfigError } from '../../../common/process/config-error.ts'
 import type { Logger } from '../../../common/process/logger.ts'
 import type { NodeId } from '../../raft/messages.ts'
-import type { RestartState } from '../../raft/options.ts'
+import { checkedOptions, type RestartState } from '../../raft/options.ts'
+import { restartedState, type State } from '../../raft/state.ts'
+import { encodeEntry } from '../entry-codec.ts'
 import { entryKinds } from '../entry-kinds.ts'
 import type { StateMachine } from '../state-machine.ts'
 import { emptyDisk, type Identity, readIdentity } from './identity.ts'
 import { RaftStorage, type RecoveredState, type StorageOptions } from './raft-storage.ts'
+import { readOnlyFileSystem } from './read-only.ts'
 
 /** The data of a node, opened and checked. */
 export interface Disk {
@@ -57,6 +61,19 @@ export async function openDisk(
   return disk
 }
 
+/** Reads the data like a node that starts, but changes nothing in them. Rejects like `openDisk`. */
+export async function readDisk(
+  id: NodeId,
+  machine: Pick<StateMachine<unknown>, 'name' | 'kinds' | 'restore'>,
+  { directory, fileSystem = nodeFileSystem }: StorageOptions,
+): Promise<Disk & { readonly state: State }> {
+  const untouched = { directory, fileSystem: readOnlyFileSystem(fileSystem) }
+  const disk = await openDisk(id, machine, untouched)
+  await disk.storage.close()
+  const options = checkedOptions({ id, random: () => 0, encodeEntry })
+  return { ...disk, state: restartedState(options, restartStateOf(disk)) }
+}
+
 /** Throws if a part of the data is missing or does not fit the others. */
 function checkConsistency({ directory, identity, storage, found }: Disk): void {
   const fail = (what: string): never => {
@@ -73,10 +90,10 @@ function checkConsistency({ directory, identity, storage, found }: Disk): void {
 }
 
 /** What the core needs to restart from this disk. */
-export function restartStateOf({ identity, storage, found }: Disk, log: Logger): RestartState {
+export function restartStateOf({ identity, storage, found }: Disk, log?: Logger): RestartState {
   const lostLog = found.hardState === null && !identity.lostDisk
   if (lostLog)
-    log.warn('the log of this node is missing: the node does not vote until it has caught up')
+    log?.warn('the log of this node is missing: the node does not vote until it has caught up')
   return {
     hardState: found.hardState,
     snapshot: storage.snapshot.current,

@@ -72,6 +72,30 @@ describe('listeners, status, errors and backups in the library’s API', { concu
     await eventually('it has stopped', (see) => see(last(leader)?.role) === 'stopped')
   })
 
+  test('library: status() shows the positions in the log and the lag of a follower, and they call no listener', async (context) => {
+    const cluster = await Cluster.start(context, machine, 3)
+    const [leader, { id }] = [await cluster.leader(), (await cluster.follower()).status()]
+    assert.equal(cluster.node(id).status().matchIndex, undefined)
+    await cluster.node(id).close({ snapshot: true })
+    const closed = cluster.node(id).status()
+    let calls = 0
+    leader.onStatus(() => (calls += 1))
+    for (const _ of [1, 2, 3]) await leader.write('add', ONE)
+    const { appliedIndex, commitIndex, lastIndex, snapshotIndex, matchIndex } = leader.status()
+    assert(lastIndex >= commitIndex && commitIndex >= appliedIndex)
+    assert(appliedIndex >= closed.lastIndex + 3)
+    assert.deepEqual([snapshotIndex, Object.keys(matchIndex ?? {})], [0, ['1', '2', '3']])
+    assert(lastIndex - (matchIndex?.[id] ?? lastIndex) >= 3)
+
+    await (await cluster.open(id)).ready()
+    assert.equal(cluster.node(id).status().snapshotIndex, closed.appliedIndex)
+    await eventually('it has no lag', (see) => {
+      const now = see(leader.status())
+      return now.matchIndex?.[id] === now.lastIndex
+    })
+    assert.equal(calls, 0)
+  })
+
   test('library: status() reports the new addresses of nodes that have moved', async (context) => {
     const cluster = await Cluster.start(context, machine, 2)
     await cluster.close()

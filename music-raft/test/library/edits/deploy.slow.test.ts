@@ -57,6 +57,16 @@ describe('the deploy of an edit', { concurrency }, () => {
     assert.deepEqual(service.complaints, [])
   })
 
+  test('library: all nodes can be closed with a snapshot at once, just after a write', async (context) => {
+    const service = await Service.start(context, 3, 'short')
+    for (let left = 12; left > 0; left -= 1) {
+      await service.add(1)
+      await Promise.all(service.cluster.nodes.map((node) => node.close({ snapshot: true })))
+      await service.openAll()
+    }
+    await service.check()
+  })
+
   test('library: a node that holds a write which it cannot apply takes no snapshot, and says so before it has stopped', async (context) => {
     const service = await Service.start(context, 3, 'short')
     const { cluster } = service

@@ -5,6 +5,7 @@ import { Replica } from '../../../library/replica/replica.ts'
 import { addressOf } from '../../simulation/plan.ts'
 import { type Bank, bankOf, serialsOf, type Version } from './bank.ts'
 import type { Program } from './program.ts'
+import { stopAndRecover } from './recovery.ts'
 import type { Site } from './site.ts'
 
 const IDS = [1, 2, 3, 4, 5]
@@ -112,6 +113,13 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
       await site.until('the survivor is open', () => leader.isOpen)
     }
     await restore(site, await backUp(site, leader, true))
+    return true
+  },
+
+  async recover(site) {
+    const file = await stopAndRecover(site)
+    site.checkHolds('a recovered backup', await serialsIn(file), site.acknowledged)
+    await restore(site, file)
     return true
   },
 

@@ -8,7 +8,7 @@ import { Site } from './site.ts'
 const STEPS = 10
 const TRACE_LINES = 60
 /** After these, the cluster has a snapshot. */
-const COMPACTING = ['snapshot', 'closeWithSnapshot', 'restore', 'loseMajority']
+const COMPACTING = ['snapshot', 'closeWithSnapshot', 'restore', 'loseMajority', 'recover']
 
 /** One cluster of the library, whose operator follows the manual in an order that the seed chooses. Resolves with counts. */
 export async function operate(seed: number, tracing = false): Promise<ReadonlyMap<string, number>> {
@@ -46,7 +46,7 @@ export async function operate(seed: number, tracing = false): Promise<ReadonlyMa
 export async function simulateOperator(command: LongRun): Promise<void> {
   for (let { seed } = command; !command.over(); seed += 1) {
     const counts = [...(await operate(seed))].filter(([what]) =>
-      /a snapshot$|^old version|backup/.test(what),
+      /a snapshot$|^old version|backup|^recovery/.test(what),
     )
     const figures = counts.map(([what, times]) => [`operator.${what}`, times])
     command.count({ 'operator.clusters': 1, ...Object.fromEntries(figures) })

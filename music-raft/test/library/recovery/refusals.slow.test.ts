@@ -1,0 +1,196 @@
+import assert from 'node:assert/strict'
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { concurrency } from '../../../../test/runner/budget.ts'
+import { recoverBackup } from '../../../library/index.ts'
+import { dataFolder } from '../../../shell/storage/data-folder.ts'
+import { CORRECTED, OLD, ordersOf, Shop, WRONG } from './shop.ts'
+
+const LEAVE_OUT = /\nCheck the path\. If the disk was lost or is damaged, leave this directory out/
+const OTHER_CLUSTER = /not of the same cluster as .*\n.*cluster that ran last/
+
+const LOG = '00000000000000000001.log'
+
+/** Flips a bit near the end of what was written into a file. */
+async function damage(directory: string, name: string): Promise<void> {
+  const path = join(await dataFolder(directory), name)
+  const bytes = readFileSync(path)
+  const at = bytes.findLastIndex((byte) => byte !== 0) - 100
+  bytes[at] = (bytes[at] ?? 0) ^ 1
+  writeFileSync(path, bytes)
+}
+
+describe('the refusals of recoverBackup', { concurrency }, () => {
+  test('library: a directory that is in use, missing, empty or damaged', async (context) => {
+    const shop = await Shop.start(context, 1)
+    const [own, { folder }] = [shop.dir(1), shop.cluster]
+    await shop.refuses(OLD, {}, own, /Its node is running\.\nStop all nodes first/)
+    await shop.deploy(OLD, OLD)
+    await shop.sell()
+    await shop.stop()
+
+    const refusesBeside = (path: string, words: RegExp) =>
+      shop.refuses(OLD, { dataDirs: [own, path] }, path, RegExp(words.source + LEAVE_OUT.source))
+    mkdirSync(join(folder, 'empty'))
+    for (const name of ['missing', 'empty'])
+      await refusesBeside(join(folder, name), /It holds no data of a cluster\./)
+    await shop.refuses(OLD, { startFrom: folder }, folder, /no data.*\n.*set startFrom to another/)
+    writeFileSync(join(folder, 'file'), 'text')
+    await refusesBeside(join(folder, 'file'), /ENOTDIR.*/)
+    for (const name of ['snapshot', 'identity.json', LOG]) {
+      const copy = shop.copy(1, `damaged-${name}`)
+      await damage(copy, name)
+      await refusesBeside(copy, /is damaged.*/)
+    }
+  })
+
+  test('library: the only log has lost its end', async (context) => {
+    const shop = await Shop.start(context, 1)
+    const log = join(await dataFolder(shop.dir(1)), LOG)
+    const [shorter, ordersThen] = [readFileSync(log), shop.acknowledged.size]
+    await shop.sell()
+    await shop.stop()
+    const whole = shop.copy(1, 'whole')
+    writeFileSync(log, shorter)
+    await shop.refuses(OLD, {}, shop.dir(1), /lack the last writes.*\n.*That loses the missing/)
+    const { rows } = await shop.recover(OLD, { acceptNewResults: true })
+    assert.equal(rows, ordersThen + 1)
+    await shop.recover(OLD, { dataDirs: [shop.dir(1), whole] })
+    await shop.restore(OLD)
+    await shop.check()
+  })
+
+  test('library: a node that began empty and has not caught up', async (context) => {
+    const shop = await Shop.start(context, 3)
+    const { cluster } = shop
+    await shop.stop()
+    rmSync(shop.dir(3), { recursive: true })
+    await Promise.all([cluster.open(1), cluster.open(3)])
+    await cluster.logs(/^3 info Node 3 begins .* it votes when it has caught up/)
+    await cluster.close()
+    await shop.refuses(OLD, {}, shop.dir(3), RegExp(`has not caught up\\.${LEAVE_OUT.source}`))
+  })
+
+  test('library: a directory of the cluster from before a restore', async (context) => {
+    const shop = await Shop.start(context, 1)
+    const { deployed } = await shop.deploy(OLD, OLD)
+    await shop.stop()
+    await shop.recover(OLD)
+    await shop.restore(OLD)
+    await shop.stop()
+    await shop.refuses(OLD, { startFrom: deployed }, deployed, OTHER_CLUSTER)
+    await assert.rejects(shop.recover(OLD, { dataDirs: [shop.dir(1), deployed] }), OTHER_CLUSTER)
+  })
+
+  test('library: a copy of another history of the same cluster, and a copy that is newer than dataDirs', async (context) => {
+    const shop = await Shop.start(context, 1)
+    await shop.stop()
+    const first = shop.copy(1, 'first')
+    await shop.open(OLD)
+    await shop.sell()
+    const { deployed } = await shop.deploy(OLD, OLD)
+    await shop.stop()
+    const accept = { startFrom: deployed, acceptNewResults: true }
+    await shop.refuses(OLD, { ...accept, dataDirs: [first] }, deployed, OTHER_CLUSTER)
+
+    // The same steps on the older copy give the same terms at the same indexes.
+    rmSync(shop.dir(1), { recursive: true })
+    cpSync(first, shop.dir(1), { recursive: true })
+    await shop.open(OLD)
+    await shop.sell()
+    await shop.deploy(OLD, OLD, 'b')
+    await shop.sell()
+    await shop.stop()
+    await shop.refuses(OLD, accept, deployed, OTHER_CLUSTER)
+  })
+
+  test('library: snapshots that lead to different states', async (context) => {
+    const shop = await Shop.start(context, 3)
+    await shop.deploy(OLD, WRONG)
+    await shop.sell()
+    await shop.cluster.node(2).close({ snapshot: true })
+    await shop.stop()
+    const [all, fewer] = [shop.acknowledged.size + 1, shop.acknowledged.size - 1]
+    const error = await shop.recover(CORRECTED, { acceptNewResults: true }).catch(String)
+    assert.match(`${error}`, /The snapshots lead to different states.*\nSet startFrom/s)
+    for (const id of shop.cluster.ids)
+      assert(
+        `${error}`.includes(`${shop.dir(id)} gives ${id === 2 ? fewer : all} rows`),
+        `${error}`,
+      )
+    await shop.recover(CORRECTED, { startFrom: shop.dir(3) })
+    await shop.restore(CORRECTED)
+    await shop.check()
+  })
+
+  for (const how of ['closed', 'killed']) {
+    test(`library: other results than the last run, of a node that was ${how}`, async (context) => {
+      const shop = await Shop.start(context, 1)
+      const { deployed } = await shop.deploy(OLD, WRONG)
+      await shop.sell()
+      const identity = join(await dataFolder(shop.dir(1)), 'identity.json')
+      const earlier = readFileSync(identity)
+      await assert.rejects(shop.cluster.node(1).write('pay', 3), /no such order/)
+      await shop.stop()
+      // After a kill, the identity can be a second old.
+      if (how === 'killed') writeFileSync(identity, earlier)
+      const words =
+        /other results than its last run\.\n.*acceptNewResults.*\n.*can undo.*generated id/
+      for (const startFrom of [deployed, undefined])
+        await shop.refuses(CORRECTED, { startFrom }, shop.dir(1), words)
+      await shop.recover(CORRECTED, { startFrom: deployed, acceptNewResults: true })
+      await shop.restore(CORRECTED)
+      const isPaid = (id: number) => id === 3 || shop.acknowledged.get(id)?.isPaid === true
+      await shop.check(
+        [...shop.acknowledged.values()].map((it) => ({ ...it, isPaid: isPaid(it.id) })),
+      )
+    })
+  }
+
+  test('library: a copy with writes of older commands, also with acceptNewResults', async (context) => {
+    const shop = await Shop.start(context, 1)
+    const { before } = await shop.deploy(OLD, WRONG)
+    await assert.rejects(shop.cluster.node(1).write('pay', 1), /no such order/)
+    await shop.stop()
+    const late = shop.copy(1, 'late')
+    await shop.open(WRONG)
+    await shop.sell()
+    await shop.stop()
+    const words = /from before a deploy give other results\.\nSet startFrom to the copy from after/
+    await shop.refuses(CORRECTED, { startFrom: before, acceptNewResults: true }, before, words)
+    // The wrong code has already run on this copy, but its snapshot is the right one.
+    await shop.recover(CORRECTED, { startFrom: late, acceptNewResults: true })
+    await shop.restore(CORRECTED)
+    await shop.check()
+  })
+
+  test('library: a machine that has another name, lacks a command, or cannot load the rows', async (context) => {
+    const shop = await Shop.start(context, 1)
+    const [machine, own] = [ordersOf(OLD), shop.dir(1)]
+    await shop.stop()
+    await shop.refuses(OLD, { machine: { ...machine, name: 'other' } }, own, /"user\/orders"/)
+    const lacking = ordersOf(OLD)
+    Reflect.deleteProperty(lacking.commands, 'pay')
+    const nextStep = /"pay".*\nGive a machine that can load these rows, and that has every command/
+    await shop.refuses(OLD, { machine: lacking }, own, nextStep)
+    await shop.takeSnapshots(OLD)
+    await shop.refuses(OLD, { machine: lacking }, own, nextStep)
+    const load = () => assert.fail('unknown row')
+    await shop.refuses(OLD, { machine: { ...machine, load } }, own, /unknown row\.\nGive a machine/)
+  })
+
+  test('library: arguments that make no sense', async () => {
+    const machine = ordersOf(OLD)
+    const wrong: [unknown, unknown, RegExp][] = [
+      ['', { dataDirs: ['a'], machine }, /file must be a string/],
+      ['file', undefined, /The machine is not valid/],
+      ['file', { dataDirs: 'a', machine }, /dataDirs must be a list/],
+      ['file', { dataDirs: [], machine }, /dataDirs must be a list/],
+      ['file', { dataDirs: [1], machine }, /A directory must be a string/],
+      ['file', { dataDirs: ['a'], machine, startfrom: 'b' }, /no option "startfrom"/],
+    ]
+    for (const [file, options, message] of wrong)
+      await assert.rejects(recoverBackup(file as never, options as never), { final: true, message })
+  })
+})
