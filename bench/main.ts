@@ -12,6 +12,7 @@ import {
   photosOptions,
   queueOptions,
   raftOptions,
+  recoveryOptions,
   snapshotsOptions,
   startOptions,
   twoPhaseCommitOptions,
@@ -19,6 +20,7 @@ import {
 import { benchPhotos } from './photos.ts'
 import { benchQueue } from './queue.ts'
 import { benchRaft, type Measured } from './raft.ts'
+import { benchRecovery } from './recovery.ts'
 import { fileOf, isShown, type Result, report, reportCommand, textOf } from './report.ts'
 import { repeat } from './runs.ts'
 import { benchSnapshots } from './snapshots.ts'
@@ -48,6 +50,8 @@ npm run bench -- library [--vs hashicorp|etcd] [--before DIR] [--quick] [--secon
   measures write and read of examples/key-value, inside five programs
 npm run bench -- snapshots [--nodes N] [--out FILE.json]
   measures the cost of a write and the longest stall of its programs, with 100,000 keys and with 3 million
+npm run bench -- recovery [--out FILE.json]
+  measures the time and memory of recoverBackup, with 50,000 rows and with 500,000
 npm run bench -- photos [--vs seaweedfs|record] [--before DIR] [--seconds N] [--rounds N] [--idle N] [--out FILE.json]
   measures uploads and downloads of 3 MB, in at most two minutes
   --idle N      then leaves the nodes idle for N seconds, and measures again
@@ -70,6 +74,7 @@ if (what === 'raft') await measure('raft', read(raftOptions), benchRaft)
 else if (what === 'builds') await measure('raft', read(buildsOptions), benchRaft)
 else if (what === 'library') await measure('library', read(libraryOptions), benchLibrary)
 else if (what === 'snapshots') await measure('library', read(snapshotsOptions), benchSnapshots)
+else if (what === 'recovery') await measure('library', read(recoveryOptions), benchRecovery)
 else if (what === '2pc') await measure('2pc', read(twoPhaseCommitOptions), benchTwoPhaseCommit)
 else if (what === 'photos') await measure('photos', read(photosOptions), benchPhotos)
 else if (what === 'start') await measure('start', read(startOptions), benchStart)

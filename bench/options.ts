@@ -141,6 +141,10 @@ export function snapshotsOptions(words: readonly string[]): SnapshotsOptions {
   return { ...sharedOptions(values, ''), nodes: wholeIn('nodes', values.nodes ?? '3') }
 }
 
+export function recoveryOptions(words: readonly string[]): Options {
+  return sharedOptions(parseArgs({ args: [...words], options: { out: TEXT } }).values, '')
+}
+
 export function startOptions(words: readonly string[]): Options {
   const { values } = parseArgs({
     args: [...words],
