@@ -4,26 +4,22 @@ import { test } from 'node:test'
 import { commitLessons, raftLessons, replicatedLessons } from '../lessons/all.ts'
 import type { Course } from '../run/course.ts'
 import type { Click, Lesson } from '../run/lesson.ts'
-import { follow } from '../run/reach.ts'
-import { Run } from '../run/run.ts'
+import type { Run } from '../run/run.ts'
 import type { Types } from '../world/process.ts'
 import { Random } from '../world/random.ts'
 import { bundledCourses } from './bundled.ts'
-import { played } from './follow.ts'
+import { falseClaims, type Strays } from './false-claims.ts'
+import type { Variant } from './follow.ts'
 import { COMMIT_STEPS, RAFT_STEPS, type StepFacts } from './step-facts.ts'
-import { type Stray, straysOf, take } from './strays.ts'
+import { straysOf } from './strays.ts'
 import { Student } from './student.ts'
 
 /** How much is tried of each lesson. */
-export interface Effort {
+export interface Effort extends Strays {
   /** Plays without a stray click. */
   readonly plays: number
   /** Plays in which stray clicks lead to a notice. */
   readonly backs: number
-  /** The strays after which the claims of the steps are checked. */
-  strays(nodes: readonly string[]): readonly Stray[]
-  /** How long after the beginning of a step they come. */
-  readonly strayAfterMs: readonly number[]
 }
 
 export const courses = await bundledCourses()
@@ -34,12 +30,6 @@ export const SEED = Number(process.env['SEED'] ?? 1)
 const CHOICES: Readonly<Record<string, readonly Click[]>> = {
   elect: ['n1', 'n4', 'n5'],
   'cut-off-leader': ['n1-n3', 'n1-n4', 'n1-n5'],
-}
-
-interface Variant<T extends Types, L extends Lesson<T>> {
-  readonly course: Course<T, L>
-  readonly lesson: L
-  readonly bug: string | null
 }
 
 const pick = <Item>(items: readonly Item[], random: () => number): Item =>
@@ -94,76 +84,6 @@ function playBack<T extends Types, L extends Lesson<T>>(
   return end === 'done' ? [] : [`${student.clicks.join(', ')}: ${end}`]
 }
 
-/** A run that checks the claims of each step at the moment at which the card shows it. */
-class CheckedRun<T extends Types> extends Run<T> {
-  check = (): void => undefined
-
-  override act(...action: Parameters<Run<T>['act']>): boolean {
-    const goesOn = super.act(...action)
-    this.check()
-    return goesOn
-  }
-
-  override play(until: number): boolean {
-    const goesOn = super.play(until)
-    this.check()
-    return goesOn
-  }
-
-  override advanceTo(until: number): void {
-    while (this.now < until) this.play(Math.min(until, this.now - (this.now % 20) + 20))
-  }
-}
-
-function falseClaims<T extends Types, L extends Lesson<T>>(
-  { course, lesson, bug }: Variant<T, L>,
-  facts: StepFacts<Run<T>>,
-  { strays, strayAfterMs }: Effort,
-): string[] {
-  const begin = () => new CheckedRun<T>({ lesson, bug, actions: [] }, course.protocol(lesson, bug))
-  const plain = played(course, lesson, bug)
-  const claims = plain.steps.map(({ text, aside }) =>
-    Object.keys(facts).filter((words) => [text, ...(aside?.answers ?? [])].join().includes(words)),
-  )
-  const lastClaim = claims.findLastIndex((each) => each.length > 0)
-  const wrong: string[] = []
-  const playWith = (stray: Stray, step: number, afterMs: number) => {
-    const run = begin()
-    let shown = 0
-    run.check = () => {
-      const { length } = run.done
-      for (const words of length > shown ? (claims[length] ?? []) : []) {
-        try {
-          facts[words]?.(run)
-        } catch {
-          wrong.push(
-            `“${words}” after ${JSON.stringify(stray)}, ${afterMs} ms into step ${step + 1}`,
-          )
-        }
-      }
-      shown = length
-    }
-    const followUntil = (isThere: () => boolean) => {
-      const turns = follow(course, run)
-      while (!isThere() && turns.next().done !== true);
-    }
-    // Without a wait, the stray comes before the clicks of its step. With one, it comes after them.
-    for (const { at, ...action } of plain.actions) {
-      while (run.now < at && run.done.length < step) run.advanceTo(Math.min(at, run.now + 20))
-      if (run.done.length < step) run.act(action)
-    }
-    followUntil(() => run.done.length >= step)
-    const strayAt = run.now + afterMs
-    followUntil(() => run.now >= strayAt)
-    if (take(course, run, stray)) followUntil(() => run.done.length >= lastClaim)
-  }
-  for (let step = 0; step < lastClaim; step += 1) {
-    for (const stray of strays(plain.world.names))
-      for (const afterMs of strayAfterMs) playWith(stray, step, afterMs)
-  }
-  return wrong
-}
-
 function testLesson<T extends Types, L extends Lesson<T>>(
   course: Course<T, L>,
   lesson: L,
@@ -190,7 +110,7 @@ function testLesson<T extends Types, L extends Lesson<T>>(
     })
     const texts = (bug === null ? lesson : lesson.without)?.steps.map(({ text }) => text).join()
     if (!Object.keys(facts).some((words) => texts?.includes(words))) continue
-    test(`${name}: after a stray, each step that the card shows is true`, () => {
+    test(`${name}: with and without a stray, the text of a step is true at every event while the card shows it`, () => {
       assert.deepEqual(falseClaims(variant, facts, effort), [])
     })
   }

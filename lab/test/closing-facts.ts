@@ -11,7 +11,7 @@ import { sentAt } from '../world/flight.ts'
 import type { Types } from '../world/process.ts'
 import { isOff } from '../world/recording.ts'
 
-function history<T extends Types>({ world }: Run<T>, node: string) {
+export function history<T extends Types>({ world }: Run<T>, node: string) {
   return world.recording.moments.get(node) ?? assert.fail(node)
 }
 
@@ -272,7 +272,7 @@ function assertTwoIsFull(run: CommitRun, id: string): void {
 }
 
 /** The decisions that have reached a node. */
-function heard(run: CommitRun, node: string, id: string) {
+export function heard(run: CommitRun, node: string, id: string) {
   const replies = messages(run, 'DecisionReply').filter(({ answer }) =>
     ['commit', 'abort'].includes(answer),
   )
