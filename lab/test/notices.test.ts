@@ -1,0 +1,121 @@
+// What a notice says: its reason for a lost goal, and the order of its advice.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { figure8 } from '../lessons/figure-8.ts'
+import { inDoubt } from '../lessons/in-doubt.ts'
+import { oneNo } from '../lessons/one-no.ts'
+import { threeCoordinators } from '../lessons/three-coordinators.ts'
+import { throwAway } from '../lessons/throw-away.ts'
+import type { Course } from '../run/course.ts'
+import { detoursOf, detourWords } from '../run/detours.ts'
+import type { Click, Lesson } from '../run/lesson.ts'
+import type { Types } from '../world/process.ts'
+import { courses } from './card.ts'
+import { Student } from './student.ts'
+
+const { raft, commit, replicated } = courses
+
+test('a student who has deleted all pictures is not told that too much time has passed', () => {
+  const student = new Student(commit, oneNo, null)
+  for (const _picture of oneNo.pictures) {
+    assert(student.click('add'))
+    student.watch(student.now + 3_000)
+  }
+  assert.equal(student.notice(), oneNo.needs)
+})
+
+test('time is the reason only for a student who has made no stray click', () => {
+  const noticeAfter = (...strays: readonly Click[]) => {
+    const student = new Student(commit, inDoubt, null)
+    for (const click of strays) assert(student.click(click))
+    assert.equal(
+      student.follow(() => 300, 1),
+      'done',
+    )
+    student.watch(student.now + 400)
+    return student.notice()
+  }
+  assert.equal(noticeAfter(), `Too much time has passed. ${inDoubt.needs}`)
+  assert.equal(noticeAfter('n1-n2'), inDoubt.needs)
+})
+
+function adviceFor<T extends Types, L extends Lesson<T>>(student: Student<T, L>): string {
+  assert.equal(student.notice(), 'a detour')
+  return detourWords(student.player.detour.value ?? assert.fail(), student.player.course.nameOf)
+}
+
+test('if mending a line that the lesson has cut reaches the goal, the notice names that line', () => {
+  const student = new Student(raft, throwAway, null)
+  const { recording, names } = student.player.run.value.world
+  const isLeader = (node: string) => recording.moment(node, student.now)?.view.role === 'leader'
+  const leader = names.find(isLeader) ?? assert.fail()
+  const follower = names.findLast((node) => node !== leader)
+  assert(student.click(`n1-${follower}`))
+  assert.equal(
+    adviceFor(student),
+    `First mend the line between node 1 and node ${leader.slice(1)}.`,
+  )
+  assert(student.click(`n1-${leader}`))
+  assert.equal(
+    student.follow(() => 300),
+    'done',
+  )
+})
+
+test('the advice is first to undo one’s own faults, then to wait, and last to mend a line of the lesson', () => {
+  const student = new Student(raft, throwAway, null)
+  for (const click of ['n5 crash', 'n2-n4', 'n1-n2', 'n1-n3']) assert(student.click(click))
+  const advice = detoursOf(student.player.run.value).map((each) => detourWords(each, raft.nameOf))
+  assert.deepEqual(advice, [
+    'First wake node 5.',
+    'First mend the line between node 2 and node 4.',
+    'First wake node 5 and mend the lines that you cut.',
+    'First let a few seconds pass.',
+    'First wake node 5, mend the lines that you cut, and let a few seconds pass.',
+    'First mend the line between node 1 and node 4.',
+    'First mend the line between node 1 and node 5.',
+  ])
+})
+
+/** Follows the card for some steps, presses the left arrow once, and makes the click that the card had asked for. */
+function clickOneEventEarlier<T extends Types, L extends Lesson<T>>(
+  course: Course<T, L>,
+  lesson: L,
+  steps: number,
+  clickMs = 300,
+): Student<T, L> {
+  const student = new Student(course, lesson, null)
+  assert.equal(
+    student.follow(() => clickMs, steps),
+    'done',
+  )
+  const click = student.asked ?? assert.fail('the card asks for no click')
+  student.player.step(-1)
+  assert(student.at < student.now && student.click(click))
+  return student
+}
+
+test('after one step back, the click that the card had asked for leads to the goal', () => {
+  const students = [
+    clickOneEventEarlier(raft, figure8, 1),
+    clickOneEventEarlier(replicated, threeCoordinators, 2),
+    // Here the last yes comes in the very millisecond in which the run checks its step.
+    clickOneEventEarlier(replicated, threeCoordinators, 2, 1_900),
+  ]
+  for (const student of students)
+    assert.equal(
+      student.follow(() => 300),
+      'done',
+    )
+})
+
+test('after a stray that came one step back, Back leads to the beginning of the step', () => {
+  const student = new Student(raft, figure8, null)
+  student.follow(() => 300, 1)
+  const stop = student.now
+  student.player.step(-1)
+  assert(student.click('n5') && student.click('n5 wipe'))
+  assert.notEqual(student.notice(), null)
+  student.player.back()
+  assert.deepEqual([student.at, student.player.card.done], [stop, 1])
+})
