@@ -1,0 +1,51 @@
+// What the page tells somebody who opens a shared link.
+import assert from 'node:assert/strict'
+import { after, before, test } from 'node:test'
+import type { Browser } from 'playwright-core'
+import { byId, does, openLab, PLAYS, playLesson } from './lab-page.ts'
+import { openBrowser, Tab } from './tab.ts'
+
+let browser: Browser
+
+before(async () => {
+  browser = await openBrowser()
+})
+after(() => browser.close())
+
+/** Plays the lesson, with its rule off if it has one. Returns the link of that run. */
+async function linkOf(id: string, praise: RegExp): Promise<string> {
+  await using tab = await openLab(browser)
+  const { page } = tab
+  await playLesson(page, PLAYS.find(({ lesson }) => lesson === id) ?? assert.fail(id), 'mouse')
+  assert.match(await page.locator(byId('learned')).innerText(), praise)
+  await does(page, { button: 'share' }, 'mouse')
+  return page.url()
+}
+
+test('lab: a shared link says that it is a replay and points at Play, until the viewer takes over', async () => {
+  await using tab = await Tab.open(browser, await linkOf('lose-no-song', /^You did it!/))
+  const { page } = tab
+  await page.getByLabel('Time shown').press('Home')
+  await page.locator(byId('replay'), { hasText: /replay.*you take over/ }).waitFor()
+  await page.locator(`${byId('play')}.pointed`).waitFor()
+  assert.equal(await page.locator('.pointed, .halo').count(), 1)
+  await does(page, { button: 'wish' }, 'mouse')
+  await page.locator(byId('replay')).waitFor({ state: 'detached' })
+  await tab.assertSound()
+})
+
+for (const [lesson, praise] of [
+  ['elect', /^You did it!/],
+  ['one-no', /^You broke it!/],
+] as const) {
+  test(`lab: at the end of a replay of ${lesson}, the card does not praise somebody who only watched`, async () => {
+    await using tab = await Tab.open(browser, await linkOf(lesson, praise))
+    const { page } = tab
+    await page.getByLabel('Time shown').press('End')
+    assert.match(
+      await page.locator(byId('learned')).innerText(),
+      /^The shared run reached the goal/,
+    )
+    assert.equal(await page.locator(byId('replay')).count(), 0)
+  })
+}
