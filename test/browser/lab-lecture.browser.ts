@@ -4,7 +4,7 @@ import type { Browser, Locator, Page } from 'playwright-core'
 import { sampleOf } from '../support/thorough.ts'
 import { SIDEWAYS } from './in-page.ts'
 import { byId, choose, does, LAB, openLab, openLesson, PLAYS, playToGoal } from './lab-page.ts'
-import { openBrowser, Tab } from './tab.ts'
+import { openBrowser, SIZES, Tab } from './tab.ts'
 
 let browser: Browser
 
@@ -138,6 +138,29 @@ test('lab: the lecture view shows votes in large type, slows elections down, and
     .locator(byId('caption'))
     .getByText(/^Split vote, nobody wins term 1/)
     .waitFor()
+})
+
+/** A script that lists, for each mark of the leader in the box of a song, whether the mark covers the song's letter. */
+const MARKS_ON_LETTERS = `[...document.querySelectorAll('.cell + .pointers > *')].map((mark) => {
+  const cell = mark.parentElement.previousElementSibling
+  const range = document.createRange()
+  range.selectNode(cell.firstChild)
+  const [a, b] = [mark.getBoundingClientRect(), range.getBoundingClientRect()]
+  return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom
+})`
+
+test('lab: in the lecture view, no mark covers the letter of a song', async () => {
+  await using tab = await projector()
+  const { page } = tab
+  await page.locator(byId('lecture')).click()
+  for (const lesson of ['figure-8', 'throw-away']) {
+    await choose(page, lesson)
+    for (const size of Object.values(SIZES)) {
+      await page.setViewportSize(size)
+      const covers = await page.evaluate<boolean[]>(MARKS_ON_LETTERS)
+      assert.deepEqual([...new Set(covers)], [false], `${lesson} at ${JSON.stringify(size)}`)
+    }
+  }
 })
 
 test('lab: the demo of what goes wrong without a Raft safety rule begins less than 4 s before its first click', async () => {
