@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { CLIENT, type Sequence } from '../../common/sequence/sequence.ts'
+import { silencesOf } from '../../common/sequence/silences.ts'
 import { sentenceOf } from '../../common/sequence/words.ts'
 import { RaftNode } from '../../music-raft/raft/node.ts'
 import { Coordinator } from '../../picture-2pc/protocol/coordinator.ts'
@@ -15,7 +16,7 @@ import { Run } from '../run/run.ts'
 import { sequenceOf } from '../run/sequence.ts'
 import { MAX_EVENTS } from '../run/stretch.ts'
 import { played } from './follow.ts'
-import { commit, kept, openRaft, raft } from './recorded/shown.ts'
+import { commit, kept, openCommit, openRaft, raft } from './recorded/shown.ts'
 
 /** Fails unless every row is on a lane of the diagram, and these sentences stand in this order. */
 function assertTells(sequence: Sequence, ...sentences: readonly string[]): void {
@@ -126,6 +127,20 @@ test('lab: the diagram of a replay has the times of the real cluster, and calls 
   )
   assert.ok(sequence.rows.every(({ time }) => Math.abs(time - recording.savedAt) < 60_000))
   assert.ok(!sequence.rows.some((row) => row.kind === 'arrow' && row.known === 'lost'))
+})
+
+test('lab: the diagram of a replay measures its gaps by the times that it shows', async () => {
+  const run = openRaft(await kept('leader-killed.recording'))
+  const other = openCommit(await kept('in-doubt.recording'))
+  run.replayAll()
+  other.replayAll()
+  for (const sequence of [sequenceOf(raft, run, run.now), sequenceOf(commit, other, other.now)]) {
+    const byShownTimes = sequence.rows.map((row) => ({ ...row, at: row.time }))
+    assert.deepEqual(
+      [...silencesOf(sequence).values()],
+      [...silencesOf({ ...sequence, rows: byShownTimes }).values()],
+    )
+  }
 })
 
 test('lab: the diagram of a long run has only its end, and says so', () => {
