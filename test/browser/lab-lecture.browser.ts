@@ -140,21 +140,24 @@ test('lab: the lecture view shows votes in large type, slows elections down, and
     .waitFor()
 })
 
-/** A script that lists, for each mark of the leader in the box of a song, whether the mark covers the song's letter. */
-const MARKS_ON_LETTERS = `[...document.querySelectorAll('.cell + .pointers > *')].map((mark) => {
-  const cell = mark.parentElement.previousElementSibling
-  const range = document.createRange()
-  range.selectNode(cell.firstChild)
-  const [a, b] = [mark.getBoundingClientRect(), range.getBoundingClientRect()]
-  return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom
-})`
+/** A script that lists, for each mark of the leader and each song in the table, whether the mark covers the song's letter. */
+const MARKS_ON_LETTERS = `[...document.querySelectorAll('.pointers > *')].flatMap((mark) =>
+  [...document.querySelectorAll('td .cell')].map((cell) => {
+    const range = document.createRange()
+    range.selectNode(cell.firstChild)
+    const [a, b] = [mark.getBoundingClientRect(), range.getBoundingClientRect()]
+    return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom
+  }),
+)`
 
 test('lab: in the lecture view, no mark covers the letter of a song', async () => {
   await using tab = await projector()
   const { page } = tab
   await page.locator(byId('lecture')).click()
-  for (const lesson of ['figure-8', 'throw-away']) {
-    await choose(page, lesson)
+  for (const lesson of ['figure-8', 'figure-8-commit']) {
+    await openLesson(page, lesson, 'mouse')
+    await does(page, { button: 'play' }, 'mouse')
+    await does(page, { until: 1 }, 'mouse')
     for (const size of Object.values(SIZES)) {
       await page.setViewportSize(size)
       const covers = await page.evaluate<boolean[]>(MARKS_ON_LETTERS)

@@ -26,7 +26,7 @@ test('lab: a shared link says that it is a replay and points at Play, until the 
   await using tab = await Tab.open(browser, await linkOf('lose-no-song', /^You did it!/))
   const { page } = tab
   await page.getByLabel('Time shown').press('Home')
-  await page.locator(byId('replay'), { hasText: /replay.*you take over/ }).waitFor()
+  await page.locator(byId('replay'), { hasText: /replay.*takes over/ }).waitFor()
   await page.locator(`${byId('play')}.pointed`).waitFor()
   assert.equal(await page.locator('.pointed, .halo').count(), 1)
   await does(page, { button: 'wish' }, 'mouse')
