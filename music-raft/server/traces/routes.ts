@@ -41,7 +41,14 @@ export function traceRoutes(
     store
       .read('write')
       .records.flatMap(({ events }) => events.filter((event) => event.kind === 'applied'))
-      .map(({ node, time, index, command, text = '' }) => ({ node, time, index, command, text }))
+      .map(({ node, time, index, command, operation, text = '' }) => ({
+        node,
+        time,
+        index,
+        command,
+        ...(operation && { operation }),
+        text,
+      }))
       .sort((a, b) => b.index - a.index)
       .slice(0, MAX_LISTED)
   return {
