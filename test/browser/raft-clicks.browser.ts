@@ -7,7 +7,7 @@ import { LONG_TIMEOUTS, type Node, RaftCluster } from '../../music-raft/test/clu
 import { eventually } from '../support/child.ts'
 import { assertSaysNotTaken, click, clickJustAfter, middleOf, notTaken, tap } from './hand.ts'
 import { RaftPage, votesOf } from './raft-page.ts'
-import { openBrowser, type TabOptions } from './tab.ts'
+import { openBrowser, SIZES, type TabOptions } from './tab.ts'
 
 const SONGS = Array.from({ length: 30 }, (_, at) => `s${at + 1}`)
 
@@ -62,6 +62,16 @@ test('a click on a row that has just gone is not taken, whether another row or n
   await click(raft.page, await middleOf(button(raft, 's3', 'Upvote')))
   assert.equal(await notTaken(raft.page).count(), 0)
   await eventually('it counts', async () => (await votesOf(leader, 's3')) === 1)
+})
+
+test('in the lower half of the window too, a vote counts for the song that was under the pointer', async () => {
+  await using raft = await openQueue({ size: 'phone' })
+  const place = await middleOf(button(raft, 's7', 'Upvote'))
+  const { height } = SIZES.phone
+  assert.ok(place[1] > 0.75 * height && place[1] < height, `the click is at ${place}`)
+  await clickJustAfter(raft.page, '[data-testid=track]', place, () => upvote('s30'))
+  await raft.page.locator('[data-testid=change][data-state=done]').waitFor()
+  assert.deepEqual([await votesOf(leader, 's6'), await votesOf(leader, 's7')], [0, 1])
 })
 
 test('a row that has gone from a held list is dimmed, its buttons are off, and a tap on it says so', async () => {

@@ -148,6 +148,8 @@ test('playlist import: a CSV row whose id clashes with another queued song is sk
   }
   await load(['A', 'B', 'C'], /^3 added\.$/)
   await load(['A', 'X', 'Y', 'Z'], /^1 added, 1 already queued\. 2 left out, .*Id column: None/)
+  const named = page.getByTestId('load').getByText('Left out:')
+  assert.deepEqual(await named.allInnerTexts(), ['Left out: X', 'Left out: Y'])
   await load(['A', 'X', 'Y', 'Z'], /^2 added, 2 already queued\.$/, 'None')
   assert.deepEqual(
     await songsOf('Counted'),

@@ -7,6 +7,7 @@ import { promisify } from 'node:util'
 import type { Browser } from 'playwright-core'
 import { needsNamespaces } from '../room/machine.ts'
 import { GUESTS, Room, TEACHER } from '../room/room.ts'
+import { eventually } from '../support/child.ts'
 import { chromiumOrInstall } from './chromium.ts'
 import { PRESS_MS } from './hand.ts'
 import { PicturesPage } from './pictures-page.ts'
@@ -138,6 +139,25 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     await choose('Join again')
     await page.getByRole('button', { name: `Cut off node ${id}`, pressed: false }).waitFor()
     assert.deepEqual(said, [])
+  })
+
+  test('the teacher is told to resume paused nodes, and not to start them', async () => {
+    await using raft = await RaftPage.open(laptop, `${TEACHER}/#queue`)
+    const { body } = await room.teacher.ask('/nodes')
+    const tell = (command: string) =>
+      Promise.all(
+        Object.keys(body)
+          .slice(0, 3)
+          .map((id) => room.teacher.ask(`/nodes/${id}/${command}`, { method: 'POST' })),
+      )
+    const advice = raft.page.getByTestId('no-majority').getByText('Resume node 1, 2 or 3.')
+    // Each command lets the pause begin anew, so the pause lasts until the page has noticed it.
+    await eventually('the advice is shown', async () => {
+      await tell('pause')
+      return advice.isVisible()
+    })
+    await tell('start')
+    await room.ready()
   })
 
   test('the teacher’s page shows and clears, without a reload, the warning that the host has lost the IP address that guests connect to', async () => {

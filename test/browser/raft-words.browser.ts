@@ -1,0 +1,144 @@
+// The page of the music says only what has happened, during an outage and after a change of the members.
+import assert from 'node:assert/strict'
+import { after, afterEach, before, test } from 'node:test'
+import type { Browser, Locator } from 'playwright-core'
+import { LONG_TIMEOUTS, type Node, RaftCluster } from '../../music-raft/test/cluster.ts'
+import { eventually } from '../support/child.ts'
+import { freePort } from '../support/ports.ts'
+import { assertWhollyVisible } from './layout.ts'
+import { RaftPage, votesOf } from './raft-page.ts'
+import { openBrowser, type TabOptions } from './tab.ts'
+
+let browser: Browser
+let cluster: RaftCluster
+let leader: Node
+
+before(async () => {
+  const started = RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
+  ;[browser, cluster] = await Promise.all([openBrowser(), started])
+  leader = await cluster.leader()
+  for (const id of ['a', 'b', 'c']) await leader.add(id)
+})
+
+afterEach(heal)
+
+after(async () => {
+  await browser?.close()
+  await cluster?.stop()
+})
+
+async function heal(): Promise<void> {
+  for (const { child } of cluster.nodes) {
+    if (child.running) child.signal('SIGCONT')
+    else child.start()
+  }
+  leader = await cluster.leader()
+}
+
+async function openQueue(options: TabOptions = {}): Promise<RaftPage> {
+  const raft = await RaftPage.open(browser, `${leader.url}/#queue`, options)
+  raft.page.on('dialog', (dialog) => void dialog.accept())
+  await raft.track('c').waitFor()
+  await raft.noticed()
+  return raft
+}
+
+async function loseMajority(raft: RaftPage): Promise<void> {
+  for (const { child } of cluster.followers(leader)) await child.end('SIGKILL')
+  await raft.page.getByTestId('no-majority').waitFor()
+}
+
+const upvote = (raft: RaftPage, id: string): Promise<void> =>
+  raft.track(id).getByRole('button', { name: 'Upvote' }).press('Enter')
+const change = (raft: RaftPage, state: string): Locator =>
+  raft.page.locator(`[data-testid=change][data-state=${state}]`)
+
+test('the votes of two people that have waited in an outage are listed as two votes', async () => {
+  await using one = await openQueue()
+  await using two = await openQueue()
+  await loseMajority(one)
+  for (const raft of [one, two]) await upvote(raft, 'a')
+  // A vote that has waited for two seconds is sent as a REPEAT, because another tab may have sent it.
+  for (const { page } of [one, two])
+    await page.waitForRequest((request) => 'x-first-tried-ms' in request.headers())
+  await heal()
+  await eventually('both count', async (see) => see(await votesOf(leader, 'a')) === 2)
+  await one.show('Cluster')
+  const entries = one.page.getByRole('button', { name: /is applied: VOTE “a”/ })
+  await entries.nth(1).waitFor()
+  const { writes } = (await (await fetch(`${leader.url}/writes`)).json()) as {
+    readonly writes: readonly { readonly command: string; readonly operation?: string }[]
+  }
+  assert.deepEqual([writes[0]?.command, writes[0]?.operation], ['REPEAT', 'VOTE'])
+  await entries.first().click()
+  const diagram = one.page.getByTestId('diagram')
+  await diagram
+    .getByText(/appends log.*: VOTE/)
+    .first()
+    .waitFor()
+  assert.doesNotMatch((await diagram.textContent()) ?? '', /REPEAT|retried/)
+})
+
+test('a phone shows a song that waits behind a vote, and why it waits', async () => {
+  await using raft = await openQueue({ size: 'phone' })
+  await loseMajority(raft)
+  await upvote(raft, 'b')
+  const strip = raft.page.getByTestId('latest-change')
+  await strip.getByText('the cluster has no leader').waitFor()
+  await raft.add({ title: 'Behind a vote' })
+  await strip.getByText('Behind a vote').waitFor()
+  await strip.getByText('the cluster has no leader').waitFor()
+  await assertWhollyVisible(strip)
+})
+
+test('a vote that is in a log stays "Unknown yet" after a reload', async () => {
+  await using raft = await openQueue()
+  const { page } = raft
+  await page.route('**/VoteTrack', (route) => route.fetch().then(() => route.abort()))
+  await upvote(raft, 'c')
+  await change(raft, 'unknown').waitFor()
+  await loseMajority(raft)
+  await page.unrouteAll({ behavior: 'ignoreErrors' })
+  await page.reload()
+  await page.getByTestId('change').getByText('the cluster has no leader').waitFor()
+  assert.equal(await change(raft, 'unknown').getByText('Unknown yet').count(), 1)
+  await heal()
+  await change(raft, 'done').waitFor()
+  assert.equal(await votesOf(leader, 'c'), 1)
+})
+
+test('the page of a node cannot tell a paused node from a dead one, so its advice fits both', async () => {
+  await using raft = await openQueue()
+  for (const { child } of cluster.followers(leader)) child.signal('SIGSTOP')
+  const advice = await raft.page.getByTestId('no-majority').innerText()
+  assert.match(advice, /Start or resume node \d or \d/)
+})
+
+/** Opens Members with a learner 4 that does not run. */
+async function openWithLearner(): Promise<RaftPage> {
+  const port = await freePort()
+  await leader.call('admin', 'AddLearner', { id: 4, address: `127.0.0.1:${port}` })
+  const raft = await RaftPage.open(browser, `${leader.url}/#members`)
+  await raft.page.getByTestId('not-started').waitFor()
+  return raft
+}
+
+test('a refusal goes when somebody else removes its node', async () => {
+  await using raft = await openWithLearner()
+  const { page } = raft
+  await page.getByRole('button', { name: 'Let it vote' }).click()
+  await page.getByRole('dialog').getByRole('button', { name: 'Let it vote' }).click()
+  const refusal = page.getByTestId('toast').getByText('Refused: Let it vote')
+  await refusal.waitFor()
+  await leader.call('admin', 'RemoveServer', { id: 4 })
+  await refusal.waitFor({ state: 'detached' })
+})
+
+test('the form suggests the id of the last node again, after that node was removed', async () => {
+  await using raft = await openWithLearner()
+  const id = raft.page.getByLabel('Id that no member has')
+  assert.equal(await id.getAttribute('placeholder'), '5')
+  await leader.call('admin', 'RemoveServer', { id: 4 })
+  await raft.page.getByTestId('not-started').waitFor({ state: 'detached' })
+  assert.equal(await id.getAttribute('placeholder'), '4')
+})
