@@ -49,3 +49,19 @@ test('swimlane: a commit that a restarted coordinator read from its disk has stu
     .evaluateAll((lines) => lines.map((line) => Number(line.getAttribute('x2'))))
   assert.ok(Math.abs(border - Math.min(...arrivals)) < 1, `${border}, ${arrivals}`)
 })
+
+test('a missing acknowledgement is named, and no sentence claims that the decision was sent again', async () => {
+  await using cluster = await PictureCluster.start({ env: PATIENT })
+  await using pictures = await PicturesPage.open(browser, cluster.url)
+  await pictures.upload('a.png')
+  const [victim, slow] = [cluster.participant('grpc-node1'), cluster.participant('grpc-node3')]
+  slow.signal('SIGSTOP')
+  await pictures.delete('a.png')
+  const card = pictures.transaction('[data-operation=delete]')
+  await card.locator('.arrow.yes[data-from=grpc-node1]:not(.unheard)').waitFor()
+  victim.signal('SIGSTOP')
+  slow.signal('SIGCONT')
+  await card.getByText(/The coordinator has no acknowledgement from grpc-node1\b/).waitFor()
+  assert.doesNotMatch(await card.innerHTML(), /sent again|tries again/)
+  victim.signal('SIGCONT')
+})

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { Browser, Locator } from 'playwright-core'
 import { eventually } from '../support/child.ts'
-import { notTaken } from './hand.ts'
+import { middleOf, notTaken, type Point } from './hand.ts'
 import { plain } from './png.ts'
 import { attribute } from './selector.ts'
 import { Tab, type TabOptions } from './tab.ts'
@@ -95,6 +95,14 @@ export class PicturesPage implements AsyncDisposable {
     const areLoaded = `${tiles}.length > 0 && ${tiles}.every((tile) => tile.querySelector('img.loaded'))`
     await this.tab.until('the tiles in sight are loaded', areLoaded)
     return this.page.evaluate(`${tiles}.length`)
+  }
+
+  /** Scrolls the heart to the lower edge of the grid, and waits until the page takes clicks there. */
+  async lowestHeart(name: string): Promise<Point> {
+    const heart = this.page.getByRole('button', { name: `Like ${name}` })
+    await heart.evaluate((each) => each.scrollIntoView({ block: 'end' }))
+    await this.page.waitForTimeout(500)
+    return middleOf(heart)
   }
 
   /** Opens the dialog that asks whether to delete the picture by two-phase commit. */

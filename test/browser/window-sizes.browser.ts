@@ -1,4 +1,4 @@
-// Both pages in six windows: when they are empty, in use, and during an outage. SHOTS=DIR keeps a screenshot of each.
+// Both pages in seven windows: when they are empty, in use, and during an outage. SHOTS=DIR keeps a screenshot of each.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
@@ -13,6 +13,7 @@ import { openBrowser } from './tab.ts'
 
 const WINDOWS = [
   [390, 844],
+  [683, 650],
   [820, 1100],
   [1024, 700],
   [1280, 560],

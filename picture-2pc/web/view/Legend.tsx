@@ -12,7 +12,7 @@ const SIGNS: readonly (readonly [Sign, string])[] = [
   ['inDoubt', 'asked all nodes, and is still in doubt'],
   ['stub', 'a message whose arrival nobody reported'],
   ['lost', 'a request that failed, and may be lost'],
-  ['failed', 'the decision was not acknowledged, and is sent again'],
+  ['failed', 'the decision was not acknowledged'],
   ['restarted', 'the process was restarted'],
   ['forgotten', 'over'],
 ]

@@ -1,0 +1,80 @@
+// The box of changes shows the whole reason of a failed like, and hides no button. SHOTS=DIR keeps screenshots.
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { after, before, test } from 'node:test'
+import type { Browser } from 'playwright-core'
+import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
+import { click, middleOf } from './hand.ts'
+import { assertWhollyVisible } from './layout.ts'
+import { PicturesPage } from './pictures-page.ts'
+import { plain } from './png.ts'
+import { openBrowser } from './tab.ts'
+
+const SHOTS = process.env['SHOTS']
+const LONG = 'p33, with a name that is much too long for any row of the page.png'
+
+let browser: Browser
+let cluster: PictureCluster
+
+// Two participants are dead, so every like aborts at the short timeout.
+before(async () => {
+  const env = { FAULTS: 'true', VOTE_TIMEOUT_MS: '300' }
+  ;[browser, cluster] = await Promise.all([openBrowser(), PictureCluster.start({ env })])
+  const names = [LONG, ...Array.from({ length: 30 }, (_, at) => `p${10 + at}.png`)]
+  for (const [at, name] of names.entries())
+    assert.equal((await cluster.upload(name, plain(at), 'grpc-node1')).status, 200)
+  for (const name of ['grpc-node2', 'grpc-node3']) await cluster.participant(name).end('SIGKILL')
+})
+
+after(async () => {
+  await browser?.close()
+  await cluster?.stop()
+})
+
+async function open(view: string, width: number, height: number): Promise<PicturesPage> {
+  const pictures = await PicturesPage.open(browser, cluster.url, {}, `#${view}`)
+  await pictures.page.setViewportSize({ width, height })
+  await pictures.page.getByTestId('outage').waitFor()
+  await pictures.picture('p39.png').waitFor({ state: 'attached' })
+  await pictures.tilesInSight()
+  return pictures
+}
+
+test('at 1366 × 650, the empty box leaves the buttons of the second row in sight', async () => {
+  await using pictures = await open('protocol', 1366, 650)
+  const { page } = pictures
+  await page.getByText('No changes yet').waitFor()
+  if (SHOTS !== undefined) await page.screenshot({ path: join(SHOTS, 'empty box.png') })
+  const hearts = (await page.getByRole('button', { name: /^Like/ }).all()).slice(0, 10)
+  const tops = await Promise.all(hearts.map(async (heart) => (await middleOf(heart))[1]))
+  const second = hearts[tops.findIndex((top) => top > (tops[0] ?? 0) + 10)] ?? assert.fail()
+  await assertWhollyVisible(second)
+})
+
+for (const [view, width, height] of [
+  ['protocol', 1366, 650],
+  ['protocol', 1280, 560],
+  ['protocol', 683, 650],
+  ['gallery', 1024, 700],
+  ['gallery', 683, 650],
+  ['gallery', 390, 844],
+] as const) {
+  test(`${view}, ${width} × ${height}: five clicks on the lowest heart are all sent, and the whole reason is shown beside a long name`, async () => {
+    await using pictures = await open(view, width, height)
+    const { page } = pictures
+    const place = await pictures.lowestHeart(LONG)
+    const grid = () => page.getByRole('region', { name: 'Gallery' }).boundingBox()
+    const room = await grid()
+    const row = page.locator('[data-testid=request][data-state=aborted]')
+    for (let clicks = 1; clicks <= 5; clicks += 1) {
+      await click(page, place)
+      const count = page.getByRole('button', { name: `${clicks} of ${clicks} failed` })
+      await (clicks === 1 ? row : count).waitFor()
+    }
+    if (SHOTS !== undefined)
+      await page.screenshot({ path: join(SHOTS, `failed like-${view}-${width}x${height}.png`) })
+    assert.deepEqual(await grid(), room)
+    const reason = row.getByText(/^Aborted: .*did not vote/)
+    assert.equal(await reason.evaluate((each) => each.scrollWidth - each.clientWidth), 0)
+  })
+}
