@@ -51,6 +51,18 @@ test('at 1366 × 650, the empty box leaves the buttons of the second row in sigh
   await assertWhollyVisible(second)
 })
 
+test('in a low window with an open legend, the box still holds the whole row of a waiting upload', async () => {
+  await using pictures = await open('protocol', 1280, 560)
+  const { page } = pictures
+  await page.getByRole('button', { name: 'Legend' }).click()
+  const file = { name: `new ${LONG}`, mimeType: 'image/png', buffer: plain(1) }
+  await page.getByTestId('file-input').setInputFiles(file)
+  const box = page.getByRole('region', { name: 'Your changes' })
+  await assertWhollyVisible(box.getByRole('button', { name: 'Cancel' }))
+  if (SHOTS !== undefined) await page.screenshot({ path: join(SHOTS, 'legend.png') })
+  assert.equal(await box.evaluate((each) => each.scrollHeight - each.clientHeight), 0)
+})
+
 for (const [view, width, height] of [
   ['protocol', 1366, 650],
   ['protocol', 1280, 560],
