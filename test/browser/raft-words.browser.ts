@@ -43,9 +43,11 @@ async function openQueue(options: TabOptions = {}): Promise<RaftPage> {
   return raft
 }
 
+/** Ends when the leader has stepped down, so that no later write gets into its log. */
 async function loseMajority(raft: RaftPage): Promise<void> {
   for (const { child } of cluster.followers(leader)) await child.end('SIGKILL')
   await raft.page.getByTestId('no-majority').waitFor()
+  await eventually('no node leads', async (see) => see(await leader.status()).leaderId === 0)
 }
 
 const upvote = (raft: RaftPage, id: string): Promise<void> =>
@@ -114,17 +116,9 @@ test('the page of a node cannot tell a paused node from a dead one, so its advic
   assert.match(advice, /Start or resume node \d or \d/)
 })
 
-/** Opens Members with a learner 4 that does not run. */
-async function openWithLearner(): Promise<RaftPage> {
-  const port = await freePort()
-  await leader.call('admin', 'AddLearner', { id: 4, address: `127.0.0.1:${port}` })
-  const raft = await RaftPage.open(browser, `${leader.url}/#members`)
-  await raft.page.getByTestId('not-started').waitFor()
-  return raft
-}
-
 test('a refusal goes when somebody else removes its node', async () => {
-  await using raft = await openWithLearner()
+  await leader.call('admin', 'AddLearner', { id: 4, address: `127.0.0.1:${await freePort()}` })
+  await using raft = await RaftPage.open(browser, `${leader.url}/#members`)
   const { page } = raft
   await page.getByRole('button', { name: 'Let it vote' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Let it vote' }).click()
@@ -135,10 +129,16 @@ test('a refusal goes when somebody else removes its node', async () => {
 })
 
 test('the form suggests the id of the last node again, after that node was removed', async () => {
-  await using raft = await openWithLearner()
+  await using own = await RaftCluster.start({ size: 3, env: LONG_TIMEOUTS })
+  const [first, newcomer] = [await own.leader(), await own.newcomer(4)]
+  await first.call('admin', 'AddLearner', { id: 4, address: newcomer.peerAddress })
+  newcomer.child.start()
+  await using raft = await RaftPage.open(browser, first)
+  await raft.node(newcomer, '[data-knowledge=live]').waitFor()
+  await raft.show('Members')
   const id = raft.page.getByLabel('Id that no member has')
   assert.equal(await id.getAttribute('placeholder'), '5')
-  await leader.call('admin', 'RemoveServer', { id: 4 })
-  await raft.page.getByTestId('not-started').waitFor({ state: 'detached' })
+  await first.call('admin', 'RemoveServer', { id: 4 })
+  await raft.page.getByRole('button', { name: 'Let it vote' }).waitFor({ state: 'detached' })
   assert.equal(await id.getAttribute('placeholder'), '4')
 })
