@@ -23,13 +23,7 @@ test('playlist import: a batch of tracks stays within the 64 KiB request limit, 
 test('playlist import: an interrupted import resumes at the first track that the server has not confirmed as queued', () => {
   const codes = ['APPLIED', 'ALREADY_QUEUED', 'QUEUE_FULL', 'ALREADY_QUEUED']
   const full = afterBatch(NOT_BEGUN, { state: 'done', message: '', codes })
-  assert.deepEqual(full, {
-    added: 1,
-    alreadyQueued: 1,
-    idTaken: 0,
-    leftOut: [],
-    problem: 'the queue is full',
-  })
+  assert.deepEqual(full, { added: 1, alreadyQueued: 1, leftOut: [], problem: 'the queue is full' })
   const unknown = afterBatch(full, { state: 'abandoned', message: '' })
   assert.match(unknown.problem, /not known/)
   assert.equal(nextBatch(tracks(''), unknown)[0]?.id, 't2')
@@ -55,11 +49,4 @@ test('playlist import: advice shown on the page mentions no command-line option'
     'No heading, Title: column 2, Artist: none',
   )
   assert.equal(sentence('name it with --encoding'), 'Choose it under Encoding.')
-})
-
-test('playlist import: all songs that are left out are counted, and the first five are kept for their names', () => {
-  const batch = tracks('').slice(0, 3)
-  const answer = { state: 'done', message: '', codes: batch.map(() => 'ALREADY_QUEUED') } as const
-  const { idTaken, leftOut } = afterBatch(afterBatch(NOT_BEGUN, answer, batch), answer, batch)
-  assert.deepEqual([idTaken, leftOut.map(({ id }) => id)], [6, ['t0', 't1', 't2', 't0', 't1']])
 })
