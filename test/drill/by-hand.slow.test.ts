@@ -1,7 +1,7 @@
 // Nodes that no `start` runs, as under Compose, and commands that name a folder with --data.
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { copyFile, mkdir } from 'node:fs/promises'
+import { copyFile, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { clusters, endpointsOf } from '../../cli/clusters/clusters.ts'
@@ -52,7 +52,14 @@ test('client and backup refuse if the ports answer and no node of the named fold
 test('client and backup serve the folder’s own nodes, and a folder that has only ports.json', async () => {
   for (const [index, data] of [[], await otherFolder('only-ports')].entries()) {
     assert.match(await at.succeed('client', 'queue', ...data), /kept/)
-    assert.match(await at.succeed('backup', `${index}.gz`, ...data), /holds 1 queued track/)
+    const saved = await at.succeed('backup', `${index}.gz`, ...data)
+    assert.match(saved, /holds 1 queued track/)
+    assert.equal(
+      /holds the music cluster that runs on this machine/.test(saved),
+      index === 1,
+      saved,
+    )
+    assert.doesNotMatch(saved, /other data/)
   }
 })
 
@@ -60,4 +67,13 @@ test('the advice of a refused backup names all that a folder needs to reach node
   const data = await otherFolder('advised', 'raft-node1')
   const { text } = await at.run(['backup', 'wrong.gz', ...data])
   assert.match(text, /holds only its ports\.json and any certificates/)
+})
+
+test('reset says which nodes it has stopped, and that another music cluster still runs', async () => {
+  const data = await otherFolder('reset', 'raft-node1')
+  await writeFile(join(at.folder, 'reset/raft-node1/LOCK'), '')
+  assert.match(
+    await at.succeed('reset', ...data),
+    /^The nodes of .*reset are stopped, .*\nAnother music cluster still runs, with other data\./,
+  )
 })

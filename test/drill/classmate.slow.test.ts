@@ -75,8 +75,14 @@ test('backup saves the half that the folder has, although a classmate runs the o
   await copyFile(join(music.data, 'ports.json'), join(pictures.data, 'ports.json'))
   await Promise.all([music.start('raft'), pictures.start('2pc')])
   await Promise.all([write(music, 'raft', 'song'), write(pictures, '2pc', 'picture')])
-  assert.match(await music.succeed('backup'), /holds 1 queued.*Not in the backup: the pictures/s)
-  assert.match(await pictures.succeed('backup'), /holds 1 picture.*Not in the backup: the music/s)
+  assert.match(
+    await music.succeed('backup'),
+    /holds 1 queued.*Not in the backup: the picture cluster,/s,
+  )
+  assert.match(
+    await pictures.succeed('backup'),
+    /holds 1 picture.*Not in the backup: the music cluster,/s,
+  )
   // With data of the other half, a backup that lacks them would be incomplete.
   await mkdir(join(pictures.data, 'raft-node1'))
   const refused = await pictures.run(['backup', 'b.gz'])
