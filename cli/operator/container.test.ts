@@ -33,6 +33,12 @@ for (const engine of ['compose', 'swarm']) {
   })
 }
 
+test('under Compose, the step that deletes the music disks includes node 6', () => {
+  assert.deepEqual(adviceFor(clusterOf('compose'), [{ do: 'erase' }]), [
+    { command: 'docker compose -f docker-compose.raft.yml --profile sixth down --volumes' },
+  ])
+})
+
 test('in Docker Swarm, the advice for renewing certificates points to the manual instead of a command', () => {
   assert.deepEqual(adviceFor(clusterOf('swarm'), [{ do: 'certificates' }]), [
     { text: 'Renew the certificates as docs/MACHINES.md says.' },

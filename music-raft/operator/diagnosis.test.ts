@@ -5,7 +5,7 @@ import type { NodeDescription } from './description.ts'
 import { findingsOf } from './diagnosis.ts'
 import { planOf } from './plan.ts'
 import { describeWorld } from './test/expected.ts'
-import { worldOf } from './test/model.ts'
+import { recoveringIn, worldOf } from './test/model.ts'
 
 type Running = { readonly [K in keyof NodeDescription]: NonNullable<NodeDescription[K]> }
 
@@ -103,4 +103,28 @@ test('doctor warns against a stop only if the repair saves a memory first', () =
     const plan = planOf(assess(found), found.nodes[0] ?? assert.fail(), null)
     assert.equal(plan.kind === 'repair' && plan.change.kind, saves ? 'save' : 'refill')
   }
+})
+
+test('if all nodes wait for a lost cluster, only containers begin an empty queue by deleting the disks', () => {
+  const stepsAt = (place: number | null, deleted = 0) => {
+    const world = worldOf({}, 'level')
+    for (const node of world) node.copy = recoveringIn(world, 'lost')
+    for (const node of world.slice(0, deleted)) node.files = 'deleted'
+    const found = findingsOf(describeWorld(world, place, true))
+    const [anew] = found.find(({ code }) => code === 'no-data')?.alternatives ?? []
+    return anew?.steps.map((step) => step.do)
+  }
+  const repairs = [...Array(5).fill('repair'), 'start']
+  assert.deepEqual(stepsAt(5), ['manual', 'erase', 'start'])
+  assert.deepEqual(stepsAt(null), repairs)
+  // The disk with the music may have been mounted under that node.
+  assert.deepEqual(stepsAt(5, 1), repairs)
+})
+
+test('the repair that empties the last music disk names songs, votes and history as lost', () => {
+  const world = worldOf({}, 'level')
+  for (const node of world) node.copy = recoveringIn(world, 'lost')
+  const found = describeWorld(world, null, true)
+  const plan = planOf(assess(found), found.nodes[0] ?? assert.fail(), null)
+  assert.match(JSON.stringify(plan), /Songs, votes and history that are not in a backup are lost/)
 })

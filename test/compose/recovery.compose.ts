@@ -30,6 +30,13 @@ async function healthy(): Promise<void> {
   }
 }
 
+/** Replaces the volumes of these nodes with empty ones, and starts the nodes. */
+async function loseDisks(nodes: readonly string[]): Promise<void> {
+  await docker('rm', '--force', ...nodes)
+  await docker('volume', 'rm', ...nodes.map((name) => `${compose.project}_${name}`))
+  await compose.run(['up', '-d', ...nodes])
+}
+
 const log = openLog('advice')
 
 /** Pastes the first line that doctor prints, until the music is healthy. Every line must succeed. Returns their output. */
@@ -112,10 +119,7 @@ test('stop, repair and up work in one line for a music node that ran a moment be
 })
 
 test('after a lost majority, every line that doctor prints works when it is pasted', async () => {
-  const lost = MUSIC.slice(2)
-  await docker('rm', '--force', ...lost)
-  await docker('volume', 'rm', ...lost.map((name) => `${compose.project}_${name}`))
-  await compose.run(['up', '-d', ...lost])
+  await loseDisks(MUSIC.slice(2))
   const shown = await pasteAdvice()
   assert.match(shown, /has lost its majority.*\n +\$ docker compose stop (\S+) && .* repair \1 && /)
   assert.match(shown, /Afterwards: a new cluster, entry/)
@@ -132,4 +136,19 @@ test('if all files of the running music nodes are deleted, doctor’s advice rec
   await shell(await advised(`${repair} --yes`))
   await healthy()
   assert.match(await shell('docker compose exec -T raft-node5 music-queue queue'), /kept/)
+})
+
+test('after the loss of all music disks, the line for an empty queue works when it is pasted', async () => {
+  // The first three nodes learn the id of the cluster from the last two, and then pass it back to them.
+  for (const lost of [MUSIC.slice(2), MUSIC.slice(0, 2)]) {
+    await loseDisks(lost)
+    await eventually('all nodes know the cluster', async (see) => {
+      const status = await shell('docker exec raft-node1 music-queue status --json || true')
+      return see(status).match(/"clusterId": ?"[\da-f-]+"/g)?.length === MUSIC.length
+    })
+  }
+  const report = await shell('docker compose run --rm -T raft-node1 votelab doctor || true')
+  const line = /to begin an empty queue:\n.* deletes all music disks.*\n +\$ (.+)/.exec(report)?.[1]
+  await compose.paste(line ?? assert.fail(report))
+  await healthy()
 })
