@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream'
 import { nodeFileSystem } from '../../../common/disk/file-system.ts'
 import { RaftLog } from '../../raft/log.ts'
 import { dataFolder } from '../../shell/storage/data-folder.ts'
@@ -5,22 +6,16 @@ import { readDisk } from '../../shell/storage/disk.ts'
 import { readIdentity } from '../../shell/storage/identity.ts'
 import { readOnlyFileSystem } from '../../shell/storage/read-only.ts'
 import { CheckFile } from '../checks/check-file.ts'
-import { linesOf } from '../replica/json-lines.ts'
 import type { Replica } from '../replica/replica.ts'
-import { decodeHeader } from '../replica/snapshot.ts'
 
 export type StoppedDisk = Awaited<ReturnType<typeof readStopped>>
 
-/** The snapshot is only checked, because `load` may be wrong for it. `closedAt` is the last deploy by rule 2. */
+/** The snapshot is only checked, because `load` may be wrong for it. */
 export async function readStopped(path: string, { name, kinds }: Replica) {
   const fileSystem = readOnlyFileSystem(nodeFileSystem)
   const directory = await dataFolder(path, fileSystem)
   const id = (await readIdentity(directory, fileSystem))?.nodeId ?? 1
-  let closedAt: number | undefined
-  const restore = async (chunks: AsyncIterable<Uint8Array>): Promise<void> => {
-    for await (const [line] of linesOf(chunks))
-      if (line) closedAt ??= decodeHeader(line).closedAt ?? 0
-  }
+  const restore = (chunks: AsyncIterable<Uint8Array>) => Readable.from(chunks).forEach(() => {})
   const disk = await readDisk(id, { name, kinds, restore }, { directory })
   const { log, recovering, lastApplied: snapshotIndex } = disk.state
   if (disk.storage.clusterId === '') throw new Error('It holds no data of a cluster')
@@ -31,7 +26,7 @@ export async function readStopped(path: string, { name, kinds }: Replica) {
   await file.open().catch(() => undefined)
   await file.close()
   const lastResults = [disk.identity.results, file.newer].filter((each) => each !== undefined)
-  return { ...disk, path, id, log, snapshotIndex, lastResults, closedAt: closedAt ?? 0 }
+  return { ...disk, path, id, log, snapshotIndex, lastResults }
 }
 
 /** Puts the older entries of other disks before a log. Logs with the same term at an index are equal up to there (§3.5). */

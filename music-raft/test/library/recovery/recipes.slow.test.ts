@@ -87,18 +87,24 @@ describe('the ways back', { concurrency }, () => {
     await shop.check()
   })
 
-  test('library: after a gap, the way back to the copy keeps all writes from before the deploy', async (context) => {
+  test('library: after a gap, each way on loses only what the refusal says', async (context) => {
     const shop = await Shop.start(context, 1)
     const kept = [...shop.acknowledged.values()]
     const { deployed } = await shop.deploy(OLD, WRONG)
     await shop.sell()
     await shop.fill(18)
     await shop.cluster.node(1).close({ snapshot: true })
-    const words = /gap after it\.\n.*only this copy in dataDirs\.\nThat loses all writes since/
+    const words =
+      /gap after it\.\n.*leave out startFrom\. That loses.*\n.*only this copy.*That loses/
     await shop.refuses(CORRECTED, { startFrom: deployed, acceptNewResults: true }, deployed, words)
     await shop.recover(CORRECTED, { dataDirs: [deployed] })
+    const present = shop.copy(1, 'present')
     await shop.restore(CORRECTED)
     await shop.check(kept)
+    await shop.stop()
+    await shop.recover(CORRECTED, { dataDirs: [present] })
+    await shop.restore(CORRECTED)
+    await shop.check([...shop.acknowledged.values()].filter(({ id }) => id !== 1 && id !== 3))
   })
 
   test('library: the copy from before the script serves if the deploy has changed no command', async (context) => {

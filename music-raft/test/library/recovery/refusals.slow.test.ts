@@ -148,7 +148,7 @@ describe('the refusals of recoverBackup', { concurrency }, () => {
     })
   }
 
-  test('library: a copy with writes of older commands, also with acceptNewResults', async (context) => {
+  test('library: a copy with writes of older commands', async (context) => {
     const shop = await Shop.start(context, 1)
     const { before } = await shop.deploy(OLD, WRONG)
     await assert.rejects(shop.cluster.node(1).write('pay', 1), /no such order/)
@@ -157,12 +157,28 @@ describe('the refusals of recoverBackup', { concurrency }, () => {
     await shop.open(WRONG)
     await shop.sell()
     await shop.stop()
-    const words = /from before a deploy give other results\.\nSet startFrom to the copy from after/
-    await shop.refuses(CORRECTED, { startFrom: before, acceptNewResults: true }, before, words)
+    await shop.takeSnapshots(WRONG)
+    const words = /other results.*\nIf older commands ran .* the copy from after the script/
+    await shop.refuses(CORRECTED, { startFrom: before }, before, words)
     // The wrong code has already run on this copy, but its snapshot is the right one.
     await shop.recover(CORRECTED, { startFrom: late, acceptNewResults: true })
     await shop.restore(CORRECTED)
     await shop.check()
+  })
+
+  test('library: a load that still drops rows', async (context) => {
+    const shop = await Shop.start(context, 1)
+    const { deployed } = await shop.deploy(OLD, WRONG)
+    await shop.sell()
+    await shop.stop()
+    await shop.refuses(
+      WRONG,
+      { startFrom: deployed },
+      deployed,
+      /load drops 2 rows.*\nCorrect load/,
+    )
+    const { rows } = await shop.recover(WRONG, { startFrom: deployed, acceptNewResults: true })
+    assert.equal(rows, shop.acknowledged.size + 1 - 2)
   })
 
   test('library: a machine that has another name, lacks a command, or cannot load the rows', async (context) => {
