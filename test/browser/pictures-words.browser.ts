@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, afterEach, before, test } from 'node:test'
 import type { Browser, Locator, Page } from 'playwright-core'
-import { PAUSE_MS } from '../../common/faults/fault-injector.ts'
+import { PAUSE_MS } from '../../common/faults/supervised.ts'
 import { PictureCluster } from '../../picture-2pc/test/cluster.ts'
 import { PARTICIPANTS, PicturesPage } from './pictures-page.ts'
 import { plain } from './png.ts'
