@@ -136,7 +136,7 @@ test('the first sentence holds above a picture that is on one node', async () =>
   await using pictures = await open()
   await pictures.picture('lonely.png').waitFor()
   const intro = await pictures.page.getByTestId('intro').innerText()
-  assert.match(intro, /^A transaction changes all nodes or none/)
+  assert.match(intro, /^A transaction changes all nodes or none: upload a picture/)
 })
 
 test('with all participants dead, the page offers no other nodes', async () => {
