@@ -63,6 +63,44 @@ test('in a low window with an open legend, the box still holds the whole row of 
   assert.equal(await box.evaluate((each) => each.scrollHeight - each.clientHeight), 0)
 })
 
+test('at 683 × 650 in an outage, the row of a failed like is in the first screen', async () => {
+  await using pictures = await open('protocol', 683, 650)
+  const { page } = pictures
+  await click(page, await pictures.lowestHeart(LONG))
+  const box = page.getByRole('region', { name: 'Your changes' })
+  await box.getByRole('button', { name: 'Try again' }).waitFor()
+  if (SHOTS !== undefined) await page.screenshot({ path: join(SHOTS, 'first screen.png') })
+  assert.equal(await page.evaluate('scrollY'), 0)
+  await assertWhollyVisible(box)
+})
+
+test('on a small phone, a like that fails for two reasons does not cover the lowest heart', async () => {
+  await using pictures = await open('gallery', 360, 740)
+  const { page } = pictures
+  // The nodes vote like this after two quick clicks in an outage, because the first like still has the locks.
+  const locked = { vote: 'VoteAbort', reason: 'PICTURE_LOCKED' }
+  await page.route('**/like/*', async (route) => {
+    const response = await route.fetch()
+    const body = (await response.json()) as { readonly votes: readonly { readonly node: string }[] }
+    const votes = body.votes.map((it) => (it.node === 'grpc-node3' ? it : { ...it, ...locked }))
+    await route.fulfill({ response, json: { ...body, votes } })
+  })
+  const place = await pictures.lowestHeart(LONG)
+  const grid = () => page.getByRole('region', { name: 'Gallery' }).boundingBox()
+  const room = await grid()
+  for (let clicks = 1; clicks <= 5; clicks += 1) {
+    await click(page, place)
+    if (clicks > 1)
+      await page.getByRole('button', { name: `${clicks} of ${clicks} failed` }).waitFor()
+    await page
+      .getByTestId('request')
+      .getByText(/locked.*did not vote/)
+      .waitFor()
+  }
+  if (SHOTS !== undefined) await page.screenshot({ path: join(SHOTS, 'two reasons.png') })
+  assert.deepEqual(await grid(), room)
+})
+
 for (const [view, width, height] of [
   ['protocol', 1366, 650],
   ['protocol', 1280, 560],
@@ -88,5 +126,7 @@ for (const [view, width, height] of [
     assert.deepEqual(await grid(), room)
     const reason = row.getByText(/^Aborted: .*did not vote/)
     assert.equal(await reason.evaluate((each) => each.scrollWidth - each.clientWidth), 0)
+    // Letters reach a little out of their line. A hidden line would be twice as high as this limit.
+    assert.ok((await reason.evaluate((each) => each.scrollHeight - each.clientHeight)) < 6)
   })
 }
