@@ -29,7 +29,7 @@ export function songOf({ command, data }: Pick<Entry, 'command' | 'data'>): stri
 
 /** One word for an entry of a real log that is no single song. */
 export function kindWord(command: string): string {
-  return { ADDS: 'songs', PLAYTRACK: 'play', REPEAT: 'retry' }[command] ?? command.toLowerCase()
+  return { ADDS: 'songs', PLAYTRACK: 'play', REPEAT: 'request' }[command] ?? command.toLowerCase()
 }
 
 /** One entry of a log, as it is on the disk of the node. */

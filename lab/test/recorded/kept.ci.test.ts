@@ -3,6 +3,7 @@ import { readdir } from 'node:fs/promises'
 import { test } from 'node:test'
 import type { Part } from '../../../common/recording/format.ts'
 import { RequestWords } from '../../raft/requests.ts'
+import { kindWord } from '../../raft/songs.ts'
 import { ALL, kept, openCommit, openRaft, repeated, SAMPLES } from './shown.ts'
 
 test('checked-in recordings of real cluster runs replay identically on the current code and violate no invariant', async () => {
@@ -98,10 +99,18 @@ test('lab: the replay of a recorded run describes client requests in plain words
     `a list of songs (${'One, Two, '.repeat(4)}…)`,
   )
   assert.equal(told('VOTE', '7'), 'a vote for the song with the id 7')
-  assert.equal(told('REPEAT', '7'), 'a retried request about 7')
+  assert.equal(told('REPEAT', '7'), 'a request about 7')
   assert.equal(told('PLAY'), 'the request to play the next song')
   assert.equal(told('PLAYTRACK', '7'), 'the request to play the song with the id 7')
   assert.deepEqual([told('NOOP'), told('CHECK')], [undefined, undefined])
+})
+
+test('lab: a REPEAT entry is not called a retry, because its request may only have waited in an outage', () => {
+  const words = new RequestWords()
+  const song = { command: 'REPEAT', text: 'Hey, Jude', details: { operation: 'ADD' } }
+  assert.deepEqual(words.of(song), { what: 'song Hey, Jude', adds: 'one' })
+  assert.equal(words.of({ command: 'REPEAT', text: '' })?.what, 'a request')
+  assert.equal(kindWord('REPEAT'), 'request')
 })
 
 test('lab: a node missing from a recording causes no false invariant violation', async () => {
