@@ -101,6 +101,19 @@ test('lab: with an open menu, Play, Pause, another node, the slider and the whee
   await page.waitForFunction('scrollY > 0')
 })
 
+test('lab: Play acts at once also if the node of the open menu is scrolled out of sight', async () => {
+  await using tab = await splitVote()
+  const { page } = tab
+  await page.setViewportSize({ width: 390, height: 844 })
+  await does(page, { node: 'n1' }, 'mouse')
+  await menu(page).waitFor()
+  // On a phone, the menu covers Play until the viewer scrolls down.
+  await page.evaluate('scrollTo(0, 400)')
+  await clickBesideMenu(page, 'play')
+  await menu(page).waitFor({ state: 'detached' })
+  assert.equal(await page.locator(byId('play')).getAttribute('aria-label'), 'Pause')
+})
+
 test('lab: Escape closes a menu, also one that has lost the focus', async () => {
   await using tab = await splitVote()
   const { page } = tab
