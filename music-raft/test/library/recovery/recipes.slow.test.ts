@@ -87,7 +87,7 @@ describe('the ways back', { concurrency }, () => {
     await shop.check()
   })
 
-  test('library: after a gap, each way on loses only what the refusal says', async (context) => {
+  test('library: after a gap, each choice loses only what the refusal says', async (context) => {
     const shop = await Shop.start(context, 1)
     const kept = [...shop.acknowledged.values()]
     const { deployed } = await shop.deploy(OLD, WRONG)
