@@ -148,6 +148,9 @@ test('the library’s API works with three nodes in one process', async (context
       term: leader.term,
       ready: true,
       appliedIndex: follower.appliedIndex,
+      commitIndex: follower.commitIndex,
+      lastIndex: follower.lastIndex,
+      snapshotIndex: 0,
       members: cluster.ids.map((id) => ({ id, address: cluster.peers[id], voter: true })),
       diverged: false,
     })
