@@ -19,10 +19,10 @@ const ELECTION_MS = 3000
 /** What an operator asks of the leader. Any other node rejects with Refused, and names the leader. */
 export class MemberChanges {
   readonly #member: LocalMember
-  readonly #autoJoin: Pick<AutoJoin, 'hasMade'>
+  readonly #autoJoin: Pick<AutoJoin, 'claim'>
   readonly #clock: Clock
 
-  constructor(member: LocalMember, autoJoin: Pick<AutoJoin, 'hasMade'>, clock: Clock) {
+  constructor(member: LocalMember, autoJoin: Pick<AutoJoin, 'claim'>, clock: Clock) {
     this.#member = member
     this.#autoJoin = autoJoin
     this.#clock = clock
@@ -32,16 +32,12 @@ export class MemberChanges {
   async change(change: MembershipChange): Promise<LogIndex> {
     const member = this.#member
     if (member.isOutside) throw new NoMember()
-    if (member.leadership.role === 'leader' && this.#autoJoin.hasMade(change)) {
-      return member.raft.configurationIndex
-    }
     await this.#probeQuorum(change)
     if (member.isDisplaced) throw new CodedError('DATA_DIR_LOST')
-    const done = await member.request((requestId) => ({
-      kind: 'changeMembership',
-      requestId,
-      change,
-    }))
+    // This comes after the probe, because the node may begin the same change during the probe.
+    const begun = member.leadership.role === 'leader' ? this.#autoJoin.claim(change) : undefined
+    const done = await (begun ??
+      member.request((requestId) => ({ kind: 'changeMembership', requestId, change })))
     return done.index
   }
 

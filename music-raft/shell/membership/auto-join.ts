@@ -5,6 +5,7 @@ import type { NodeEndpoint } from '../endpoint.ts'
 import type { LocalMember } from '../local-member.ts'
 import type { Observer } from '../observer.ts'
 import type { Transport } from '../peers/network.ts'
+import type { Completion } from '../requests/pending-requests.ts'
 import type { NodeSettings } from '../settings.ts'
 import type { IdentityFile } from '../storage/identity-file.ts'
 
@@ -26,12 +27,13 @@ export interface AutoJoinDependencies {
  * A recovery makes one node the only member of a new cluster, and notes on its disk which nodes it awaits. When one of
  * them has started with an empty disk and has adopted the cluster id, this node adds it as a learner and then promotes
  * it. That happens once for each, so a node that is removed later stays removed.
+ * An operator's script may ask for the same changes at any moment.
  */
 export class AutoJoin implements Observer {
   readonly #deps: AutoJoinDependencies
   #awaited: readonly NodeId[]
-  /** The changes that were made here and that no operator has asked for yet. */
-  readonly #made = new Set<string>()
+  /** The changes that this node has begun by itself, and that no operator has asked for yet. */
+  readonly #begun = new Map<string, Promise<Completion<unknown>>>()
   #nextRoundAt = Number.NEGATIVE_INFINITY
   #nextCampaignAt: number
 
@@ -53,15 +55,15 @@ export class AutoJoin implements Observer {
     })
   }
 
-  /**
-   * An operator asks for a change. True: it has just been made here. So a script that adds the nodes itself gets the
-   * answers that it expects.
-   */
-  hasMade(change: MembershipChange): boolean {
-    if (change.kind !== 'remove') return this.#made.delete(JSON.stringify(change))
-    this.#made.clear()
-    this.#stopAwaiting(change.id)
-    return false
+  /** If this node has begun the change that an operator asks for, the operator gets the outcome, once. */
+  claim(change: MembershipChange): Promise<Completion<unknown>> | undefined {
+    if (change.kind === 'remove') {
+      this.#begun.clear()
+      this.#stopAwaiting(change.id)
+    }
+    const outcome = this.#begun.get(JSON.stringify(change))
+    this.#begun.delete(JSON.stringify(change))
+    return outcome
   }
 
   async #advance({ id, address }: Member): Promise<void> {
@@ -78,8 +80,9 @@ export class AutoJoin implements Observer {
     const change: MembershipChange = configuration.learners.some((learner) => learner.id === id)
       ? { kind: 'promote', id }
       : { kind: 'addLearner', member: { id, address } }
-    await member.request((requestId) => ({ kind: 'changeMembership', requestId, change }))
-    this.#made.add(JSON.stringify(change))
+    const done = member.request((requestId) => ({ kind: 'changeMembership', requestId, change }))
+    this.#begun.set(JSON.stringify(change), done)
+    await done.catch(() => this.#begun.delete(JSON.stringify(change)))
   }
 
   #campaign(): void {
