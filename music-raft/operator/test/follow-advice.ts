@@ -237,7 +237,8 @@ export class Enumeration {
       this.#count(plan.change.kind)
       replaceDisk(visit, node, plan, this.#guarded(visit, node, plan).length > 0)
       for (const next of plan.next) this.#take(visit, next, false)
-    } else if (stopped.length > 0) {
+    } else if (stopped.length > 0 && (visit.place === null || plan.kind === 'none')) {
+      // In a container, a refusal ends the pasted line before its start, so the node stays stopped.
       this.#take(visit, { do: 'start', nodes: stopped.map(({ name }) => name) }, false)
     }
     if (plan.kind === 'refused') {
