@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream'
 import { nodeFileSystem } from '../../../common/disk/file-system.ts'
+import { isMissing } from '../../../common/disk/storage-errors.ts'
 import { RaftLog } from '../../raft/log.ts'
 import { dataFolder } from '../../shell/storage/data-folder.ts'
 import { readDisk } from '../../shell/storage/disk.ts'
@@ -23,7 +24,7 @@ export async function readStopped(path: string, { name, kinds }: Replica) {
   if (disk.identity.forked) throw new Error('It is of another history than its cluster')
   // After a kill, only this file has the results of the last second. It may have been deleted.
   const file = new CheckFile({ ...disk }, fileSystem)
-  await file.open().catch(() => undefined)
+  await file.open().catch((why: Error) => (isMissing(why.cause) ? null : Promise.reject(why)))
   await file.close()
   const lastResults = [disk.identity.results, file.newer].filter((each) => each !== undefined)
   return { ...disk, path, id, log, snapshotIndex, lastResults }

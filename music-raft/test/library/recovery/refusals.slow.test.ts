@@ -2,9 +2,11 @@ import assert from 'node:assert/strict'
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { writeIdentity } from '../../../../common/disk/identity.ts'
 import { concurrency } from '../../../../test/runner/budget.ts'
 import { recoverBackup } from '../../../library/index.ts'
 import { dataFolder } from '../../../shell/storage/data-folder.ts'
+import { readIdentity } from '../../../shell/storage/identity.ts'
 import { CORRECTED, OLD, ordersOf, Shop, WRONG } from './shop.ts'
 
 const LEAVE_OUT = /\nCheck the path\. If the disk was lost or is damaged, leave this directory out/
@@ -43,6 +45,26 @@ describe('the refusals of recoverBackup', { concurrency }, () => {
       await damage(copy, name)
       await refusesBeside(copy, /is damaged.*/)
     }
+  })
+
+  test('library: a check-results that cannot be read, but not one that was deleted', async (context) => {
+    const shop = await Shop.start(context, 1)
+    await shop.stop()
+    const path = join(await dataFolder(shop.dir(1)), 'check-results')
+    rmSync(path)
+    await shop.recover(OLD)
+    mkdirSync(path)
+    await shop.refuses(OLD, {}, shop.dir(1), RegExp(`check-results failed.*${LEAVE_OUT.source}`))
+  })
+
+  test('library: a directory that its node has marked as another history', async (context) => {
+    const shop = await Shop.start(context, 1)
+    await shop.stop()
+    const directory = await dataFolder(shop.dir(1))
+    const identity = (await readIdentity(directory)) ?? assert.fail()
+    await writeIdentity(directory, { ...identity, forked: true })
+    const words = RegExp(`another history than its cluster\\.${LEAVE_OUT.source}`)
+    await shop.refuses(OLD, {}, shop.dir(1), words)
   })
 
   test('library: the only log has lost its end', async (context) => {
