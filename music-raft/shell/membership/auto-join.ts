@@ -61,8 +61,8 @@ export class AutoJoin implements Observer {
       this.#begun.clear()
       this.#stopAwaiting(change.id)
     }
-    const outcome = this.#begun.get(JSON.stringify(change))
-    this.#begun.delete(JSON.stringify(change))
+    const outcome = this.#begun.get(this.#keyOf(change))
+    this.#begun.delete(this.#keyOf(change))
     return outcome
   }
 
@@ -81,8 +81,14 @@ export class AutoJoin implements Observer {
       ? { kind: 'promote', id }
       : { kind: 'addLearner', member: { id, address } }
     const done = member.request((requestId) => ({ kind: 'changeMembership', requestId, change }))
-    this.#begun.set(JSON.stringify(change), done)
-    await done.catch(() => this.#begun.delete(JSON.stringify(change)))
+    const key = this.#keyOf(change)
+    this.#begun.set(key, done)
+    await done.catch(() => this.#begun.delete(key))
+  }
+
+  /** An outcome holds only in its term, because another leader may undo the change. */
+  #keyOf(change: MembershipChange): string {
+    return JSON.stringify([this.#deps.member.raft.currentTerm, change])
   }
 
   #campaign(): void {
