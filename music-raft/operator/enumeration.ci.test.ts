@@ -27,6 +27,12 @@ const DISASTERS = [
   some(3, { disk: 'sound', process: 'cut-off' }),
   some(3, { disk: 'empty', process: 'stopped' }),
   some(5, { disk: 'damaged-log', process: 'stopped' }),
+  // Only its own container sees the late node. So a repair that doctor advises there is refused in another container.
+  {
+    'raft-node2': DELETED,
+    'raft-node3': { disk: 'damaged-log', process: 'runs' },
+    'raft-node5': { disk: 'sound', process: 'late' },
+  } as const,
 ]
 
 function enumerate(advisor: Advisor): Enumeration {
