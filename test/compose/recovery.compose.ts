@@ -139,12 +139,18 @@ test('if all files of the running music nodes are deleted, doctor’s advice rec
 })
 
 test('after the loss of all music disks, the line for an empty queue works when it is pasted', async () => {
+  const statuses = () => shell('docker exec raft-node1 music-queue status --json || true')
+  // A leader that has not stepped down yet would send the music to an empty disk.
+  await compose.run(['stop', ...MUSIC.slice(2)])
+  await eventually('nodes 1 and 2 answer, and neither leads', async (see) => {
+    const roles = see(await statuses()).match(/"role": ?"(follower|\w*candidate)"/gi)
+    return roles?.length === 2
+  })
   // The first three nodes learn the id of the cluster from the last two, and then pass it back to them.
   for (const lost of [MUSIC.slice(2), MUSIC.slice(0, 2)]) {
     await loseDisks(lost)
     await eventually('all nodes know the cluster', async (see) => {
-      const status = await shell('docker exec raft-node1 music-queue status --json || true')
-      return see(status).match(/"clusterId": ?"[\da-f-]+"/g)?.length === MUSIC.length
+      return see(await statuses()).match(/"clusterId": ?"[\da-f-]+"/g)?.length === MUSIC.length
     })
   }
   const report = await shell('docker compose run --rm -T raft-node1 votelab doctor || true')
