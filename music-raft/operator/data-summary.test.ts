@@ -7,7 +7,7 @@ import { maintenance } from './maintenance.ts'
 import { exampleLog, OLD_CLUSTER, oldDisk, PEERS } from './test/disks.ts'
 
 const members = [1, 2, 3, 4, 5].map((id) => ({ id, address: `node${id}:50050`, voter: true }))
-const USUAL = { version: '2.2.0', term: 4, lastLogTerm: 3, lastLogIndex: 13, members }
+const USUAL = { version: '2.3.0', term: 4, lastLogTerm: 3, lastLogIndex: 13, members }
 /** What a node on `oldDisk` reports when it has applied its whole log. */
 const APPLIED = { lastApplied: 13, queueLength: 4, historyLength: 2, stateHash: 'ab' }
 const SERVING = { ...APPLIED, clusterId: 'c', leaderId: 2, queueLength: 7 }

@@ -169,7 +169,13 @@ export const TRACE: readonly Paths<Trace>[] = [
   'which',
 ]
 
-export const APPLIED_WRITE: readonly Paths<AppliedWrite>[] = ['command', 'index', 'text', 'time']
+export const APPLIED_WRITE: readonly Paths<AppliedWrite>[] = [
+  'command',
+  'index',
+  'operation',
+  'text',
+  'time',
+]
 
 export const COMMON_TRACE_EVENTS: FieldsByKind<CommonEvent> = {
   fault: ['fault', 'forMs', 'from', 'toldBy'],
@@ -178,8 +184,8 @@ export const COMMON_TRACE_EVENTS: FieldsByKind<CommonEvent> = {
 
 export const RAFT_TRACE_EVENTS: FieldsByKind<RaftTraceEvent> = {
   answered: ['call', 'code'],
-  appended: ['call', 'command', 'index', 'term'],
-  applied: ['command', 'index', 'term', 'text'],
+  appended: ['call', 'command', 'index', 'operation', 'term'],
+  applied: ['command', 'index', 'operation', 'term', 'text'],
   called: ['call', 'rpc', 'text'],
   forwarded: ['attempt', 'call', 'code', 'direction', 'index', 'peer', 'rpc', 'term'],
   forwardFailed: ['attempt', 'call', 'code', 'peer'],

@@ -15,6 +15,9 @@ import {
   type RaftOptions,
   type RaftStatus,
   type ReadOptions,
+  type Recovered,
+  type RecoverOptions,
+  recoverBackup,
   restoreBackup,
 } from 'votelab/raft'
 
@@ -148,10 +151,18 @@ export const list = defineMachine({
 export const other = await openRaft({ ...options, machine: list })
 export const methods = [other.read.bind(other), other.write.bind(other), other.backup.bind(other)]
 export const members = { ...other }
-export const library = { checkMachine, defineMachine, openRaft, restoreBackup, RaftError }
+export const library = {
+  checkMachine,
+  defineMachine,
+  openRaft,
+  recoverBackup,
+  restoreBackup,
+  RaftError,
+}
 export const bound = [
   checkMachine.bind(null),
   openRaft.bind(null),
+  recoverBackup.bind(null),
   restoreBackup.bind(null),
 ] as const
 export const inputsOf = <Name extends 'push' | 'pop'>(
@@ -163,3 +174,16 @@ const withSnapshot: CloseOptions = { snapshot: true }
 await other.close(withSnapshot)
 // @ts-expect-error: there is no such option
 await node.close({ snapshto: true })
+
+const stopped: RecoverOptions<typeof machine> = { dataDirs: ['data/1', 'data/2'], machine }
+const recovered: Recovered = await recoverBackup('backup', stopped)
+export const origin: string[] = [recovered.dataDir, recovered.startedFrom]
+export const counts: number[] = [recovered.rows, ...recovered.missingMembers]
+export const again = await recoverBackup('backup', {
+  dataDirs: ['data/1'],
+  machine: list,
+  startFrom: 'copy',
+  acceptNewResults: true,
+})
+// @ts-expect-error: there is no such option
+await recoverBackup('backup', { ...stopped, startAt: 'copy' })

@@ -39,6 +39,7 @@ const RELEASED = [
   'fc8cc086',
   'ac85c376',
   '7b953681',
+  '17bababd',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')

@@ -1,2 +1,2 @@
 /** The newest release. Whoever makes the next one changes this, and follows "If you release it" in CONTRIBUTING.md. */
-export const NEWEST = '7b953681'
+export const NEWEST = '17bababd'
