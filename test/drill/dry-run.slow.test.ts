@@ -65,7 +65,8 @@ test('a --dry-run that npm has taken is obeyed, and none is added to a command t
 for (const STARTED_BY of ['compose', 'swarm']) {
   test(`${STARTED_BY}: the advice for another container, and for a file outside, keeps --dry-run`, async () => {
     const PEERS = `1=127.0.0.1:${await freePort()},2=127.0.0.1:${await freePort()}`
-    const env = { STARTED_BY, NODE_ID: '1', PEERS, DATA_DIR: at.folder }
+    const PORT = `${await freePort()}`
+    const env = { STARTED_BY, NODE_ID: '1', PEERS, PORT, DATA_DIR: at.folder }
     for (const [words, advice] of [
       [['repair', '2'], /\$ [^&]* votelab repair raft-node2( --yes)? --dry-run\n$/],
       [['restore', 'outside.tar'], /: restore --dry-run < FILE\n$/],
