@@ -189,7 +189,7 @@ test('backup reports a picture that has no intact copy, and prints a command tha
   assert.equal(refused.code, 1)
   assert.match(
     refused.text,
-    /would lack "large".*\n.*\n +\$ npm run backup -- --data \S+ rest\.tar --skip-damaged\n/,
+    /would lack "large".*\n.*upload the right picture.*\n.*\n +\$ npm run backup -- --data \S+ rest\.tar --skip-damaged\n/,
   )
   assert.ok(!existsSync(file('rest.tar')))
   assert.match((await redirected(file('cut'), '--cluster', '2pc')).text, /"large".*--skip-damaged/s)

@@ -30,7 +30,14 @@ test('doctor says that backup will refuse copies with different bytes, and its a
     await at.succeed('doctor', '--verify'),
     /backup will refuse while the copies of "?a\.png"? have .* upload the right picture to all nodes/,
   )
-  assert.equal((await at.run(['backup', 'second.gz'])).code, 1)
+  for (const target of ['second.gz', '-']) {
+    const refused = await at.run(['backup', target])
+    assert.equal(refused.code, 1)
+    assert.match(
+      refused.text,
+      /No backup was made.*"a\.png".*\n.*upload the right picture again.*\n.*--skip-damaged/,
+    )
+  }
 
   await write(at, '2pc', 'a.png')
   await at.succeed('backup', 'second.gz')
