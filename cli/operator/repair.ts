@@ -1,7 +1,8 @@
-import { isLocal, type RepairPlan, type Step } from '../../common/operator/maintenance.ts'
+import { isLocal, Refusal, type RepairPlan, type Step } from '../../common/operator/maintenance.ts'
 import { AdvisedError, adviceFor, advised, asAdvice, linesOf, runsElsewhere } from './advice.ts'
 import { type DeployedCluster, type Deployment, enter } from './deployment.ts'
 import { restoreOwnership } from './ownership.ts'
+import { withStartIfStopped } from './stopped-node.ts'
 import type { Terminal } from './terminal.ts'
 
 export interface RepairRequest {
@@ -14,7 +15,7 @@ export interface RepairRequest {
 
 /** Shows what a repair would do, asks, and does it. If `start` runs the nodes, this also stops and starts them. */
 export async function repair(
-  { clusters }: Deployment,
+  { clusters, isContainer }: Deployment,
   terminal: Terminal,
   request: RepairRequest,
 ): Promise<number> {
@@ -33,8 +34,12 @@ export async function repair(
       terminal.warn(`error: --from must name a node of the ${cluster.kind}`)
       return 2
     }
-    await repairNode(cluster, terminal, { ...request, node }).catch((error: unknown) => {
-      throw advised(cluster, error, asAdvice(cluster.commands({ do: 'wait' })))
+    await repairNode(cluster, terminal, { ...request, node }).catch(async (error: unknown) => {
+      const said = advised(cluster, error, asAdvice(cluster.commands({ do: 'wait' })))
+      // After any other error, the disk may be half repaired.
+      const isUnchanged = error instanceof Refusal || error instanceof AdvisedError
+      const mayBeLeftStopped = isContainer && isUnchanged && !request.dryRun
+      throw mayBeLeftStopped ? await withStartIfStopped(said, cluster, node) : said
     })
     return 0
   }
