@@ -16,7 +16,7 @@ export interface AlternativeAdvice {
 export function adviceFor(cluster: DeployedCluster, steps: readonly Step[]): readonly Advice[] {
   return steps.flatMap((step): readonly Advice[] => {
     if (step.do === 'manual') return [{ text: step.text }]
-    const commands = asAdvice(step.do === 'erase' ? cluster.erase : cluster.commands(step))
+    const commands = asAdvice(cluster.commands(step))
     if (step.do === 'restart' && commands.length === 0) {
       return [{ text: `End the process of ${step.nodes.join(', ')}, and start it again.` }]
     }

@@ -33,9 +33,15 @@ for (const engine of ['compose', 'swarm']) {
   })
 }
 
-test('under Compose, the step that deletes the music disks includes node 6', () => {
-  assert.deepEqual(adviceFor(clusterOf('compose'), [{ do: 'erase' }]), [
-    { command: 'docker compose -f docker-compose.raft.yml --profile sixth down --volumes' },
+test('the step that deletes disks stops its nodes first, and touches no other node', () => {
+  const step = { do: 'erase', nodes: ['raft-node1', 'raft-node3'] } as const
+  assert.deepEqual(adviceFor(clusterOf('compose'), [step]), [
+    { command: 'docker compose stop raft-node1 raft-node3' },
+    { command: 'docker compose run --rm raft-node1 find /data -mindepth 1 -delete' },
+    { command: 'docker compose run --rm raft-node3 find /data -mindepth 1 -delete' },
+  ])
+  assert.deepEqual(adviceFor(clusterOf('swarm'), [step]), [
+    { command: 'operating/swarm.sh erase music_raft-node1 music_raft-node3' },
   ])
 })
 

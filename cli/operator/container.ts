@@ -41,7 +41,7 @@ export function containerDeployment(
     supervisor: null,
     nodes: async () => nodes,
     joiner: mayJoin ? { ...sixth, env: null, exitCode: null } : undefined,
-    erase: [docker.erase(names)],
+    erase: [docker.eraseAll(names)],
     again: (words, options) =>
       words.startsWith('repair') && !options?.keepRunning
         ? docker.repair(own, words)
@@ -56,6 +56,8 @@ export function containerDeployment(
           return [docker.stop(step.nodes)]
         case 'restart':
           return [docker.stop(step.nodes), docker.start(step.nodes)]
+        case 'erase':
+          return docker.erase(step.nodes)
         case 'repair': {
           const words = `repair ${step.node}${step.from ? ` --from ${step.from}` : ''}`
           return step.keepRunning ? docker.run(step.node, words) : docker.repair(step.node, words)

@@ -108,8 +108,10 @@ export type Step =
     }
   /** Run `doctor` where the disk of this node is. */
   | { readonly do: 'inspect'; readonly node: string }
-  /** Restore the newest backup. Or, with `erase`, stop all nodes and delete their disks. */
-  | { readonly do: 'restore' | 'erase' }
+  /** Restore the newest backup. */
+  | { readonly do: 'restore' }
+  /** Stop these nodes, and delete all data on their disks. Only for nodes in containers. */
+  | { readonly do: 'erase'; readonly nodes: readonly string[] }
   /** Make new certificates. */
   | { readonly do: 'certificates' }
   /** Run the command line of the music queue with these arguments. */

@@ -115,10 +115,45 @@ test('if all nodes wait for a lost cluster, only containers begin an empty queue
     return anew?.steps.map((step) => step.do)
   }
   const repairs = [...Array(5).fill('repair'), 'start']
-  assert.deepEqual(stepsAt(5), ['manual', 'erase', 'start'])
+  assert.deepEqual(stepsAt(5), ['manual', 'manual', 'erase', 'start'])
   assert.deepEqual(stepsAt(null), repairs)
   // The disk with the music may have been mounted under that node.
-  assert.deepEqual(stepsAt(5, 1), repairs)
+  assert.deepEqual(stepsAt(5, 1), ['manual', ...repairs])
+})
+
+/** The finding `no-data` for nodes that all wait for a lost cluster. Only the first five are its voters. */
+function noDataAt(place: number | null, count: number, stopped: readonly number[] = []) {
+  const world = worldOf({}, 'level', { members: count, listed: count })
+  for (const node of world) {
+    node.copy = { ...recoveringIn(world, 'lost'), voters: [1, 2, 3, 4, 5] }
+    node.runs = !stopped.includes(node.id)
+  }
+  const found = findingsOf(describeWorld(world, place, true))
+  const { text, next, alternatives } = found.find(({ code }) => code === 'no-data') ?? assert.fail()
+  return { text, restore: next, anew: alternatives?.[0]?.steps ?? assert.fail() }
+}
+
+for (const [sixth, count, stopped, examined] of [
+  ['is not listed', 5, [], 5],
+  ['is stopped', 6, [6], 5],
+  ['answers', 6, [], 6],
+] as const) {
+  test(`if node 6 ${sixth}, the line for an empty queue deletes only the ${examined} disks that doctor has examined and named`, () => {
+    const { text, restore, anew } = noDataAt(1, count, stopped)
+    const nodes = Array.from({ length: examined }, (_, at) => `raft-node${at + 1}`)
+    assert.deepEqual(text.match(/raft-node\d/g), nodes)
+    assert.deepEqual(
+      anew.find((step) => step.do === 'erase'),
+      { do: 'erase', nodes },
+    )
+    for (const [first] of [restore, anew]) {
+      assert.equal(JSON.stringify(first).includes('Start raft-node6 first'), examined === 5)
+    }
+  })
+}
+
+test('without containers, doctor sees every disk, and does not ask about node 6', () => {
+  assert.doesNotMatch(JSON.stringify(noDataAt(null, 5)), /node6/)
 })
 
 test('the repair that empties the last music disk names songs, votes and history as lost', () => {

@@ -1,6 +1,7 @@
 import type { Finding, Step } from '../../common/operator/maintenance.ts'
 import { SIXTH } from '../../common/sixth-node.ts'
 import { type Assessment, isBehind, isExpected, takesPart } from './assessment.ts'
+import type { NodeDescription } from './description.ts'
 import { manual, note } from './findings.ts'
 import { removeStep } from './plan.ts'
 
@@ -11,6 +12,14 @@ export function withRemovalOfSixth(state: Assessment, finding: Finding): Finding
   if (!isDown || !state.cluster?.isServing) return finding
   const removal = { when: `Only if ${node.name} is gone for good`, steps: [removeStep(node.id)] }
   return { ...finding, alternatives: [...(finding.alternatives ?? []), removal] }
+}
+
+/** From a container, a stopped sixth node looks like none. The step has no command, because that would create the node. */
+export function sixthFirst(nodes: readonly NodeDescription[]): Step[] {
+  const isSeen = nodes.some(({ id, disk }) => id === SIXTH.id && disk.kind !== 'unseen')
+  if (isSeen || nodes.every(({ isLocal }) => isLocal)) return []
+  const text = `Have you added ${SIXTH.name}? Then it may hold the music. Start ${SIXTH.name} first, and run doctor again (docs/DISKS.md). Otherwise go on.`
+  return [manual(text)]
 }
 
 /** `down --volumes` without its profile spares the sixth node. Five lost disks look the same, so only the user knows. */

@@ -128,16 +128,17 @@ export class Compose {
 
   /**
    * Pastes a printed line into a terminal, whole and unchanged, and agrees to each question. Resolves with all that the
-   * terminal shows. Rejects if the line fails. It needs `script` of util-linux.
+   * terminal shows. Rejects if the line fails. With `declines`, it answers no. It needs `script` of util-linux.
    */
-  async paste(line: string): Promise<string> {
+  async paste(line: string, { declines = false } = {}): Promise<string> {
     const words = ['--quiet', '--return', '--command', this.own(line), '/dev/null']
     const child = spawn('script', words, { cwd: ROOT, timeout: OPTIONS.timeout })
+    const answer = (yes: string) => child.stdin.write(`${declines ? 'no' : yes}\n`)
     let text = ''
     child.stdout.on('data', (chunk: Buffer) => {
       text += chunk
-      if (String(chunk).includes('[y/N] ')) child.stdin.write('y\n')
-      if (String(chunk).includes('to accept this loss: ')) child.stdin.write('I understand\n')
+      if (String(chunk).includes('[y/N] ')) answer('y')
+      if (String(chunk).includes('to accept this loss: ')) answer('I understand')
     })
     const [code] = await once(child, 'close')
     if (code !== 0) throw new Error(`${line}\nhas ended with ${code}:\n${text}`)

@@ -154,7 +154,9 @@ test('after the loss of all music disks, the line for an empty queue works when 
     })
   }
   const report = await shell('docker compose run --rm -T raft-node1 votelab doctor || true')
-  const line = /to begin an empty queue:\n.* deletes all music disks.*\n +\$ (.+)/.exec(report)?.[1]
+  const line = /to begin an empty queue:\n.*\n.* deletes all data on .*\n +\$ (.+)/.exec(
+    report,
+  )?.[1]
   await compose.paste(line ?? assert.fail(report))
   await healthy()
 })

@@ -416,7 +416,7 @@ function restore({ world, place }: Visit): void {
 function actAsPerson({ world, place }: Visit, text: string, mustHelp: boolean): void {
   const named = world.filter(({ name }) => text.includes(name))
   const before = keyOf(world)
-  if (/^(Decide|There is no majority, even with)/.test(text)) return
+  if (/^(Decide|There is no majority, even with|Have you added raft-node6)/.test(text)) return
   if (/^(Free|Make the data directory)/.test(text)) {
     const cause = text.startsWith('Free') ? 'full' : 'read-only'
     for (const node of named) if (node.space === cause) node.space = 'free'
