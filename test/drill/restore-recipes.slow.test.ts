@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { eventually } from '../support/child.ts'
 import { filesBelow } from '../support/files-below.ts'
 import { watchProcess } from '../support/leftovers.ts'
+import { needsLinux } from '../support/needs.ts'
 import { build, copyOfSources, ENVIRONMENT } from '../support/working-copy.ts'
 import { Installation } from './installation.ts'
 import { missing, write } from './users.ts'
@@ -124,5 +125,53 @@ for (const [kind, restored] of [
       assert.deepEqual(await missing(at, cluster, ['saved', later]), gone)
     }
     assert(!existsSync(join(at.data, 'unused')))
+  })
+}
+
+/** Pastes a recipe into an interactive shell at a terminal, all lines at once. Answers only when `reset` has asked. */
+async function pasteAtTerminal(kind: Kind, answer: 'y' | 'n') {
+  const [lines, file] = RECIPES[kind]
+  writeFileSync(join(at.folder, file), good[kind])
+  const env = { ...ENVIRONMENT, HOME: at.folder, npm_config_update_notifier: 'false' }
+  const words = ['--quiet', '--command', 'bash --norc -i', '/dev/null']
+  const terminal = watchProcess(spawn('script', words, { cwd: at.folder, env }))
+  const closed = once(terminal, 'close')
+  let text = ''
+  terminal.stdout.on('data', (chunk) => (text += chunk))
+  const shows = (pattern: RegExp) =>
+    eventually(`the terminal shows ${pattern}`, (see) => pattern.test(see(text)), 180_000)
+  terminal.stdin.write(`PS1='[exit code $?]'\n`)
+  await shows(/\[exit code 0\]/)
+  text = ''
+  terminal.stdin.write(lines.trimStart())
+  await shows(/\[y\/N\] |The first leader is elected|\[exit code/)
+  terminal.stdin.write(`${answer}\n`)
+  await shows(/The first leader is elected|\[exit code/)
+  const close = async () => {
+    if (!text.includes('[exit code')) terminal.stdin.write('\x03')
+    await shows(/\[exit code/)
+    terminal.stdin.end('exit\n')
+    await closed
+  }
+  return { text, [Symbol.asyncDispose]: close }
+}
+
+for (const kind of ['both', 'music'] as const) {
+  test(`at a terminal, the recipe for ${RECIPES[kind][1]} names the folder, and deletes only after a yes`, {
+    skip: needsLinux,
+  }, async () => {
+    const later = `before-paste-${kind}`
+    await at.start()
+    await writeToBoth(later)
+    await at.stop()
+    const files = filesBelow(at.data)
+    {
+      await using declined = await pasteAtTerminal(kind, 'n')
+      assert(declined.text.includes(`in ${realpathSync(at.data)}? [y/N]`), declined.text)
+      assert.deepEqual(filesBelow(at.data), files)
+    }
+    await using accepted = await pasteAtTerminal(kind, 'y')
+    assert.match(accepted.text, /The first leader is elected/)
+    assert.deepEqual(await missing(at, 'raft', ['saved', later]), [later])
   })
 }
