@@ -1,0 +1,59 @@
+import { CorruptLog } from '../../../common/disk/storage-errors.ts'
+import { explain } from '../explain.ts'
+import { MissingCommand } from '../replica/missing-command.ts'
+
+// What a recovery says if it writes no backup. Tests follow each next step to its end.
+
+const SEE_RECOVERY = 'See "Recover a cluster" in LIBRARY.md.'
+
+const ACCEPT = [
+  'If the last run had the right code, give that code, and use its Node.js. Otherwise you can add acceptNewResults: true.',
+  'Accepting can undo acknowledged writes, and a refused write can take effect. A generated id can change, so that a later write changes another row.',
+].join('\n')
+
+/** The next step after each refusal of `recoverBackup`. */
+export const NEXT = {
+  stop: 'Stop all nodes first.',
+  lost: 'Check the path. If the disk was lost or is damaged, leave this directory out. Writes that only this disk had are then gone.',
+  otherStart: 'Check the path, or set startFrom to another directory.',
+  oneCluster: `Give only directories of the cluster that ran last, with its present data in dataDirs.\nA restore begins a new cluster, and so does a start on older copies. A copy from before that does not fit.`,
+  gap: `You can leave out startFrom. That loses the data that the wrong code has dropped.\nOr give only this copy in dataDirs. That loses all writes since the copy. Write both files, and compare them.`,
+  choose: 'Set startFrom to a directory whose snapshot the right code took.',
+  otherMachine: `Give a machine that can load these rows, and that has every command as it was deployed. Or set startFrom to another directory.`,
+  lostEnd:
+    'Add the directories of the other nodes. If there are none, you can add acceptNewResults: true. That loses the missing writes, and can undo others.',
+  drops: `Correct load. Add acceptNewResults: true only if load is meant to drop or merge rows. That option can also undo acknowledged writes.`,
+  laterCopy: `If older commands ran the writes in this directory, set startFrom to the copy from after the script of the wrong deploy.\n${ACCEPT}`,
+  accept: ACCEPT,
+}
+
+/** One reason to write no backup. */
+export interface Finding {
+  /** The directory that the problem is about. */
+  readonly path: string
+  readonly problem: string
+  readonly nextStep: string
+}
+
+export class Refusal extends Error {
+  constructor(findings: readonly Finding[], options?: ErrorOptions) {
+    const lines = findings.flatMap(({ path, problem, nextStep }) => [
+      `${path}: ${problem}`,
+      nextStep,
+    ])
+    super([...lines, SEE_RECOVERY].join('\n'), options)
+  }
+}
+
+export function refusal(path: string, problem: string, nextStep: string): Refusal {
+  return new Refusal([{ path, problem, nextStep }])
+}
+
+/** The refusal for an error of the disk or of the machine. */
+export function refusalAfter(cause: unknown, path: string, nextStep: string): Refusal {
+  // The messages of these two errors add advice for a running node. That advice would do harm in a recovery.
+  const hasAdvice = cause instanceof CorruptLog || cause instanceof MissingCommand
+  const text = hasAdvice ? cause.problem : explain(cause)
+  const problem = text.endsWith('.') ? text : `${text}.`
+  return new Refusal([{ path, problem, nextStep }], { cause })
+}
