@@ -1,6 +1,7 @@
 import { type Clock, sleep } from '../../../common/clock.ts'
 import type { MembershipChange } from '../../raft/ready.ts'
 import type { ReplicatedNode } from '../../shell/assembly.ts'
+import { confirmConfiguration } from '../../shell/membership/add-and-remove.ts'
 import { Refused } from '../../shell/requests/pending-requests.ts'
 import { TIMEOUT_MS } from '../calls/call-queue.ts'
 import { RaftError } from '../error.ts'
@@ -31,15 +32,12 @@ export async function addMember(
   id: number,
   address: string,
 ): Promise<void> {
-  // A member that has moved has one address in the log, and another in `peers`.
-  const { membership } = node.member
-  const other = node.status().members.find((it) => {
-    const isThere = membership.addressOf(it) === address
-    return it.id === id ? !isThere && it.address !== address : isThere
-  })
-  if (other !== undefined) {
-    const message = `Node ${other.id} is a member at ${membership.addressOf(other)} already.`
-    throw new RaftError('NO_EFFECT', message)
+  if (conflictOf(node, id, address) !== null) {
+    await confirmConfiguration(node.member).catch((error: unknown) => {
+      throw failure(error)
+    })
+    const conflict = conflictOf(node, id, address)
+    if (conflict !== null) throw new RaftError('NO_EFFECT', conflict)
   }
   await change(node, clock, { kind: 'addLearner', member: { id, address } }, TIMEOUT_MS)
   try {
@@ -48,6 +46,18 @@ export async function addMember(
     const message = `Node ${id} is a member, but may have no vote yet. Add it again, or remove it. ${explain(cause)}`
     throw new RaftError('OUTCOME_UNKNOWN', message, { cause })
   }
+}
+
+/** Says which member has this id at another address, or this address with another id. null: none, as this node knows. */
+function conflictOf(node: ReplicatedNode, id: number, address: string): string | null {
+  // A member that has moved has one address in the log, and another in `peers`.
+  const { membership } = node.member
+  const other = node.status().members.find((it) => {
+    const isThere = membership.addressOf(it) === address
+    return it.id === id ? !isThere && it.address !== address : isThere
+  })
+  if (other === undefined) return null
+  return `Node ${other.id} is a member at ${membership.addressOf(other)} already.`
 }
 
 export function removeMember(node: ReplicatedNode, clock: Clock, id: number): Promise<void> {

@@ -32,7 +32,12 @@ export class MemberChanges {
   async change(change: MembershipChange): Promise<LogIndex> {
     const member = this.#member
     if (member.isOutside) throw new NoMember()
-    await this.#probeQuorum(change)
+    if (member.raft.role === 'leader') {
+      const result = applyChange(member.raft.configuration, change)
+      // A change is confirmed by its commit. A refusal such as "no such member" has no commit.
+      if ('refusal' in result) await confirmConfiguration(member)
+      else await this.#probeQuorum(change, voterIds(result.configuration))
+    }
     if (member.isDisplaced) throw new CodedError('DATA_DIR_LOST')
     // This comes after the probe, because the node may begin the same change during the probe.
     const begun = member.leadership.role === 'leader' ? this.#autoJoin.claim(change) : undefined
@@ -54,13 +59,10 @@ export class MemberChanges {
    * Rejects with Refused unless a majority of the new configuration's voters responds now. The core refuses a change if
    * too few of them were recently active, but a node that died a second ago was recently active, too.
    */
-  async #probeQuorum(change: MembershipChange): Promise<void> {
+  async #probeQuorum(change: MembershipChange, voters: readonly NodeId[]): Promise<void> {
     const member = this.#member
     const clock = this.#clock
-    const { id, role, configuration } = member.raft
-    const result = applyChange(configuration, change)
-    if (role !== 'leader' || 'refusal' in result) return // the core says why not
-    const voters = voterIds(result.configuration)
+    const { id } = member.raft
     const unanswered = new Set(voters.filter((voter) => voter !== id))
     const hasQuorum = () => voters.length - unanswered.size >= quorum(voters.length)
     const observer: Observer = { received: ({ from }) => void unanswered.delete(from) }
@@ -74,6 +76,16 @@ export class MemberChanges {
     const isLearnerUnresponsive = change.kind === 'promote' && unanswered.has(change.id)
     throw new Refused(isLearnerUnresponsive ? 'notCaughtUp' : 'tooFewAnswer', id)
   }
+}
+
+/**
+ * A deposed leader still believes in its old configuration. After a linearizable read (§6.4), a node has every committed
+ * configuration, and knows whether it leads. Rejects with Refused.
+ */
+export async function confirmConfiguration(member: LocalMember): Promise<void> {
+  await member.read().catch(() => {
+    throw new Refused('notLeader', null)
+  })
 }
 
 /** Throws CodedError INVALID_ARGUMENT, like `checkAddress`. */

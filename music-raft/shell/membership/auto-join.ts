@@ -26,7 +26,8 @@ export interface AutoJoinDependencies {
 /**
  * A recovery makes one node the only member of a new cluster, and notes on its disk which nodes it awaits. When one of
  * them has started with an empty disk and has adopted the cluster id, this node adds it as a learner and then promotes
- * it. That happens once for each, so a node that is removed later stays removed.
+ * it. That happens once for each. An awaited node that is removed stays removed only if this node was asked to remove it,
+ * or has already seen it as a voter. Another leader does not tell this node to stop awaiting it.
  * An operator's script may ask for the same changes at any moment.
  */
 export class AutoJoin implements Observer {
@@ -55,7 +56,10 @@ export class AutoJoin implements Observer {
     })
   }
 
-  /** If this node has begun the change that an operator asks for, the operator gets the outcome, once. */
+  /**
+   * If this node has begun the change that an operator asks for, the operator gets the outcome, once. A node that the
+   * operator removes is no longer awaited.
+   */
   claim(change: MembershipChange): Promise<Completion<unknown>> | undefined {
     if (change.kind === 'remove') {
       this.#begun.clear()
