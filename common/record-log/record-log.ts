@@ -80,6 +80,8 @@ export class RecordLog implements AsyncDisposable {
   #closing: Promise<void> | null = null
   #failure: Error | null = null
   #isAppending = false
+  /** The current append has taken the spare as its segment. */
+  #hasTakenSpare = false
   #hasCloseMarker: boolean
   #forcedWrites = 0
   #buffer: Buffer = Buffer.alloc(0)
@@ -172,6 +174,7 @@ export class RecordLog implements AsyncDisposable {
       return { first, last: this.#nextSequence - 1 }
     } finally {
       this.#isAppending = false
+      this.#hasTakenSpare = false
     }
   }
 
@@ -182,7 +185,9 @@ export class RecordLog implements AsyncDisposable {
 
   /** Whether a spare segment exists, or the active one has room for this many bytes. */
   hasReserve(bytes: number): boolean {
-    return this.#spare !== null || this.#freeBytes >= bytes
+    // During a rotation the old segment is still the active one, although the room is in the new one.
+    const freeBytes = this.#hasTakenSpare ? largestFrame(this.#capacity) : this.#freeBytes
+    return this.#spare !== null || freeBytes >= bytes
   }
 
   /**
@@ -199,10 +204,11 @@ export class RecordLog implements AsyncDisposable {
 
   /**
    * Truncates the prefix of the log: deletes the segments that only have records before `sequence`, oldest first, but
-   * not the active one. Each removal is fsynced before the next one, so that a crash leaves no gap.
+   * not the active one. Each removal is fsynced before the next one, so that a crash leaves no gap. The newest
+   * `kept` of those segments stay.
    */
-  dropBefore(sequence: number): Promise<void> {
-    const dropped = this.#dropping.then(() => this.#drop(sequence))
+  dropBefore(sequence: number, kept = 0): Promise<void> {
+    const dropped = this.#dropping.then(() => this.#drop(sequence, kept))
     this.#dropping = dropped.catch(() => undefined)
     return dropped
   }
@@ -328,6 +334,7 @@ export class RecordLog implements AsyncDisposable {
     }
     // Not earlier: while the file still has the name of the spare, a new spare would overwrite it.
     this.#spare = null
+    this.#hasTakenSpare = true
     return activateSegment(this.#fs, this.#directory.path, spare.fd, header).catch(
       (error: unknown) => {
         throw this.#fail(error, 'opening a log segment')
@@ -354,11 +361,11 @@ export class RecordLog implements AsyncDisposable {
     }
   }
 
-  async #drop(sequence: number): Promise<void> {
+  async #drop(sequence: number, kept: number): Promise<void> {
     this.#assertUsable()
-    for (;;) {
-      const [oldest, next = this.#active] = this.#sealed
-      if (oldest === undefined || next.firstSequence > sequence) return
+    const successors = [...this.#sealed, this.#active].slice(1)
+    const unneeded = successors.filter((next) => next.firstSequence <= sequence).length
+    for (const oldest of this.#sealed.slice(0, Math.max(0, unneeded - kept))) {
       try {
         await this.#fs.remove(oldest.path)
         await this.#fs.sync(this.#directory.fd)

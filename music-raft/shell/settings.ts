@@ -31,6 +31,8 @@ export interface NodeSettings extends Timing {
   readonly logGrowsWithState?: boolean
   /** A node that starts applies the entries that it has seen committed, without waiting for a leader. */
   readonly appliesAtStart?: boolean
+  /** See `StorageOptions`. */
+  readonly keepsOldSegment?: boolean
   /** Options of the Raft core that have no setting. */
   readonly core?: Partial<Options>
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
@@ -94,6 +95,24 @@ async function mixedCluster(context: TestContext, release: string) {
   }
   return { released, folder, peers, nodes, node, lines, start, open, work, snapshots, closeAll }
 }
+
+test(`${NEWEST} opens and recovers a directory with the log file that this build keeps`, {
+  skip,
+}, async (context) => {
+  const { released, folder, node, open, work, closeAll } = await mixedCluster(context, NEWEST)
+  await Promise.all(IDS.map((id) => open(id, current)))
+  for (let left = 20; left > 0; left -= 1) await node(1).write('fill', 'f'.repeat(900_000))
+  await work()
+  await Promise.all(IDS.map((id) => node(id).close({ snapshot: true })))
+  const files = readdirSync(join(folder, '1/data-1')).filter((name) => /^\d+\.log$/.test(name))
+  assert.deepEqual(files.map((name) => Number.parseInt(name, 10)).sort(), [2, 3])
+  const dataDirs = IDS.map((id) => join(folder, `${id}`))
+  const { rows } = await released.recoverBackup(join(folder, 'recovered'), { dataDirs, machine })
+  assert.equal(rows, IDS.length)
+  await Promise.all(IDS.map((id) => open(id, released)))
+  await work()
+  await closeAll()
+})
 
 test(`votelab/raft is upgraded from ${NEWEST} and downgraded node by node, and each build reads the other’s data`, {
   skip,

@@ -16,6 +16,8 @@ export class LogImage {
   clusterId = ''
   /** Entries up to here may be missing: the snapshot covers them. */
   compactedIndex: LogIndex = 0
+  /** The number of the first record that the last `release` has left needed. 0: nothing was released. */
+  firstNeeded = 0
   #entries: Entry[] = []
   /** Record number of each entry, in the same order. */
   #sequences: number[] = []
@@ -76,14 +78,17 @@ export class LogImage {
         break
       case 'release':
         this.compactedIndex = Math.max(this.compactedIndex, record.upTo)
+        this.firstNeeded = this.#sequences[this.#countUpTo(record.upTo)] ?? sequence
     }
   }
 
-  /** Forgets the entries up to `index`. Returns the number of the first record that is still needed. */
-  released(index: LogIndex): number | null {
-    const count = Math.min(this.#sequences.length, Math.max(0, index + 1 - this.#firstIndex))
-    this.#sequences.splice(0, count)
-    return this.#sequences[0] ?? null
+  /** Forgets the entries up to `index`. */
+  released(index: LogIndex): void {
+    this.#sequences.splice(0, this.#countUpTo(index))
+  }
+
+  #countUpTo(index: LogIndex): number {
+    return Math.max(0, index + 1 - this.#firstIndex)
   }
 
   #appended(sequence: number, index: LogIndex): void {

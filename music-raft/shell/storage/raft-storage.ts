@@ -37,6 +37,11 @@ export interface StorageOptions {
   readonly fileSystem?: FileSystem
   /** See `RecordLogOptions`. */
   readonly keepsSpare?: boolean
+  /**
+   * `release` keeps one more segment than the snapshot needs. So the log reaches back by at least one segment, to a copy
+   * of the disk from that time. The old segment is deleted as soon as a new segment or a snapshot needs its room.
+   */
+  readonly keepsOldSegment?: boolean | undefined
   readonly clock?: Clock
   /** If it is given, a log with another kind of entry is refused. */
   readonly kinds?: EntryKinds
@@ -64,6 +69,7 @@ export class RaftStorage {
   readonly #image: LogImage
   readonly #clock: Clock
   readonly #hasRoom: () => Promise<boolean>
+  readonly #keepsOldSegment: boolean
   #clusterId: string
   /** These go before the next records. */
   #pendingControl: ControlRecord[] = []
@@ -77,12 +83,15 @@ export class RaftStorage {
   private constructor(
     deps: { log: RecordLog; image: LogImage; snapshot: SnapshotFile; clock: Clock },
     hasRoom: () => Promise<boolean>,
+    keepsOldSegment: boolean,
   ) {
     this.#log = deps.log
     this.#image = deps.image
     this.snapshot = deps.snapshot
     this.#clock = deps.clock
     this.#hasRoom = hasRoom
+    this.#keepsOldSegment = keepsOldSegment
+    if (keepsOldSegment) this.snapshot.makeRoom = () => this.#dropOldSegment()
     this.#clusterId = deps.image.clusterId
   }
 
@@ -91,7 +100,7 @@ export class RaftStorage {
     options: StorageOptions,
   ): Promise<{ storage: RaftStorage; found: RecoveredState }> {
     const { directory, segmentBytes = SEGMENT_BYTES, clock = systemClock } = options
-    const { fileSystem = nodeFileSystem } = options
+    const { fileSystem = nodeFileSystem, keepsOldSegment = false } = options
     const snapshot = await SnapshotFile.open(directory, fileSystem)
     const image = new LogImage(`the Raft log in ${directory}`, options.kinds)
     const log = await RecordLog.open({
@@ -102,7 +111,7 @@ export class RaftStorage {
       keepsSpare: options.keepsSpare,
     })
     const hasRoom = async () => (await fileSystem.freeBytes(directory)) >= segmentBytes
-    const storage = new RaftStorage({ log, image, snapshot, clock }, hasRoom)
+    const storage = new RaftStorage({ log, image, snapshot, clock }, hasRoom, keepsOldSegment)
     try {
       const entries = storage.#entriesAfterSnapshot(directory)
       await snapshot.removeTemporaryFiles()
@@ -171,11 +180,19 @@ export class RaftStorage {
     return !this.#waitsForSpace && this.#log.hasReserve(bytes)
   }
 
-  /**
-   * Tries to prepare another segment. false: the disk is full. A new segment is filled with zeros, which takes long.
-   * So the file system is first asked whether it has room. If its answer was wrong, retries back off exponentially.
-   */
+  /** Tries to prepare another segment. false: the disk is full. */
   async tryReserve(): Promise<boolean> {
+    if (await this.#reserve()) return true
+    if (!this.#keepsOldSegment) return false
+    await this.#dropOldSegment()
+    return this.#reserve()
+  }
+
+  /**
+   * A new segment is filled with zeros, which takes long. So the file system is first asked whether it has room. If its
+   * answer was wrong, retries back off exponentially.
+   */
+  async #reserve(): Promise<boolean> {
     if (this.#closing || this.#log.hasReserve(Number.POSITIVE_INFINITY)) return true
     if (this.#clock.now() < this.#reserveFrom || !(await this.#hasRoom())) return false
     const isMade = this.#closing || (await this.#log.tryReserve())
@@ -185,6 +202,11 @@ export class RaftStorage {
       this.#reserveRetryMs = Math.min(this.#reserveRetryMs * 2, MAX_SPACE_RETRY_MS)
     }
     return isMade
+  }
+
+  /** Deletes the segment that `release` has kept, if it is still there. */
+  async #dropOldSegment(): Promise<void> {
+    if (!this.#closing) await this.#log.dropBefore(this.#image.firstNeeded)
   }
 
   /** From now on this disk belongs to the cluster. That is on disk before anything that is saved later. */
@@ -269,7 +291,7 @@ export class RaftStorage {
     return this.#withWriteLock(async () => {
       // Without room for these records the log stays as it is until the next snapshot.
       if (!this.#log.hasReserve(RELEASE_BYTES)) return
-      const needed = this.#image.released(index) ?? this.#log.nextSequence
+      this.#image.released(index)
       const { hardState, clusterId } = this.#image
       const again: ControlRecord[] = [{ kind: 'release', upTo: index }]
       if (hardState !== null) again.push({ kind: 'hardState', hardState })
@@ -280,7 +302,7 @@ export class RaftStorage {
         if (error instanceof DiskFull) return // Btrfs and ZFS need space even to overwrite
         throw error
       }
-      await this.#log.dropBefore(needed)
+      await this.#log.dropBefore(this.#image.firstNeeded, this.#keepsOldSegment ? 1 : 0)
     })
   }
 
