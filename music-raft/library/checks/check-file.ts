@@ -7,12 +7,13 @@ import { DiskFull, toStorageError } from '../../../common/disk/storage-errors.ts
 import type { Disk } from '../../shell/storage/disk.ts'
 import type { LastResults } from '../../shell/storage/identity.ts'
 
+/** Every release finds the second line by the length of this line. So the length must never change. */
 const EXPLANATION =
-  'A node stops if its log gives other results than in its last run. Delete this file to accept them at the next start.\n'
+  'A node stops if its log gives other results than in its last run. Do not delete this file. LIBRARY.md has the steps.\n'
 
 /**
- * The file `check-results`, which an operator deletes to accept other results (replay-check.ts). The results in the
- * identity are up to a second old. So the second line of this file has the newest, and is written before each answer.
+ * The file `check-results` (replay-check.ts). The results in the identity are up to a second old. So the second line of
+ * this file has the newest, and is written before each answer.
  */
 export class CheckFile {
   readonly path: string
