@@ -13,7 +13,7 @@ export interface ChosenLog {
   readonly source: StoppedDisk
   /** The log of `source`. Before it stand the older entries that only other disks still have. */
   readonly log: RaftLog
-  /** The disks whose snapshots `log` continues without a gap. The first one gives the backup. */
+  /** The disks whose snapshots `log` continues without a gap. The first has the newest snapshot, and gives the backup. */
   readonly starts: OneOrMore<StoppedDisk>
 }
 
@@ -26,7 +26,7 @@ export function chooseLog(disks: Disks): ChosenLog {
       throw refusal(disk.path, `It is not of the same cluster as ${source.path}.`, NEXT.oneCluster)
     }
   }
-  return { source, log, starts: usableStarts(disks, source, log) }
+  return { source, log, starts: usableStarts(disks, log) }
 }
 
 /**
@@ -77,12 +77,15 @@ function lastCommitted({ log, snapshotIndex, identity: { committed } }: StoppedD
   return isStored ? Math.max(snapshotIndex, committed.index) : snapshotIndex
 }
 
-function usableStarts(disks: Disks, source: StoppedDisk, log: RaftLog): OneOrMore<StoppedDisk> {
-  const { present, startFrom } = disks
+function usableStarts({ present, startFrom }: Disks, log: RaftLog): OneOrMore<StoppedDisk> {
   const isUsable = (disk: StoppedDisk): boolean => disk.snapshotIndex >= log.firstIndex - 1
-  if (startFrom === null) {
-    return [source, ...present.filter((disk) => disk !== source && isUsable(disk))]
+  if (startFrom !== null) {
+    if (isUsable(startFrom)) return [startFrom]
+    throw refusal(startFrom.path, 'The logs have a gap after it.', NEXT.gap)
   }
-  if (!isUsable(startFrom)) throw refusal(startFrom.path, 'The logs have a gap after it.', NEXT.gap)
-  return [startFrom]
+  // The log continues the snapshot of its own disk, and so it continues the newest snapshot too.
+  const newest = present.reduce((best, disk) =>
+    disk.snapshotIndex > best.snapshotIndex ? disk : best,
+  )
+  return [newest, ...present.filter((disk) => disk !== newest && isUsable(disk))]
 }

@@ -15,8 +15,10 @@ export function judge(
 ): void {
   if (disks.startFrom === null) checkOneState(replays)
   if (acceptNewResults) return
-  const finding = lostEnd(log, disks) ?? droppedRows(replays) ?? otherResults(replays, disks)
-  if (finding !== null) throw new Refusal([finding])
+  // The option lifts all three checks. So the caller must see every check that fails.
+  const checks = [lostEnd(log, disks), droppedRows(replays), otherResults(replays[0], disks)]
+  const findings = checks.filter((finding) => finding !== null)
+  if (findings.length > 0) throw new Refusal(findings)
 }
 
 /** If the snapshots do not vouch for one state, only the caller can know which snapshot is right. */
@@ -44,16 +46,26 @@ function lostEnd(log: RaftLog, { present }: Disks): Finding | null {
   return { path: disk.path, problem, nextStep: NEXT.lostEnd }
 }
 
-function droppedRows([replay]: OneOrMore<Replay>): Finding | null {
-  if (replay.droppedRows === 0) return null
+/** A snapshot that the wrong `load` has led to lacks the rows already. Only another snapshot then shows the loss. */
+function droppedRows(replays: readonly Replay[]): Finding | null {
+  const replay = replays.find((each) => each.droppedRows > 0)
+  if (replay === undefined) return null
   const problem = `load drops ${replay.droppedRows} rows of its snapshot.`
   return { path: replay.start.path, problem, nextStep: NEXT.drops }
 }
 
-function otherResults([{ differing }]: OneOrMore<Replay>, { startFrom }: Disks): Finding | null {
+/**
+ * Only the replay from the newest snapshot counts. An older snapshot can be from before a deploy that changed a result.
+ * Its replay gives other results, and still the same state.
+ */
+function otherResults({ differing }: Replay, { startFrom }: Disks): Finding | null {
   const [disk] = differing
   if (disk === undefined) return null
   const problem = 'The replay gives other results than its last run.'
   const mayBeTooEarly = startFrom !== null && differing.includes(startFrom)
-  return { path: disk.path, problem, nextStep: mayBeTooEarly ? NEXT.laterCopy : NEXT.accept }
+  return {
+    path: disk.path,
+    problem,
+    nextStep: mayBeTooEarly ? NEXT.copyTooEarly : NEXT.otherResults,
+  }
 }

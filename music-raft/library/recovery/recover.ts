@@ -10,12 +10,12 @@ import { replayAll } from './replay.ts'
 import { readDisks } from './stopped-disk.ts'
 
 export interface RecoverOptions<M> {
-  /** The `dataDir` of every stopped node that still has its disk, as it is now. Give no older copy. */
+  /** The `dataDir` of every stopped node that still has its disk, as it is now. Give no copy from an earlier time. */
   readonly dataDirs: readonly string[]
   readonly machine: M
-  /** The directory whose snapshot begins the replay. This one may be an older copy. */
+  /** The directory whose snapshot begins the replay. This is usually the copy that you made at a deploy. */
   readonly startFrom?: string | undefined
-  /** Allows other results than the last run had. That can undo acknowledged writes. */
+  /** Allows other results than the last run had, dropped rows, and a log without its end. First call without this option. */
   readonly acceptNewResults?: boolean | undefined
 }
 

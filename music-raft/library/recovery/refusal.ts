@@ -6,25 +6,33 @@ import { MissingCommand } from '../replica/missing-command.ts'
 
 const SEE_RECOVERY = 'See "Recover a cluster" in LIBRARY.md.'
 
-const ACCEPT = [
-  'If the last run had the right code, give that code, and use its Node.js. Otherwise you can add acceptNewResults: true.',
-  'Accepting can undo acknowledged writes, and a refused write can take effect. A generated id can change, so that a later write changes another row.',
-].join('\n')
+const AS_DEPLOYED =
+  'Give the commands as they were deployed, and use the Node.js of the last run. Correct only what was wrong, and call again.'
+const ACCEPT = `If the results still differ, and the last run had the wrong code, you can add acceptNewResults: true.
+Accepting can undo acknowledged writes, and a refused write can take effect. A generated id can change, so that a later write changes another row.`
+const SEVERAL =
+  'acceptNewResults: true accepts all of these problems at once. First correct what you can, and call again without that option.'
 
 /** The next step after each refusal of `recoverBackup`. */
 export const NEXT = {
   stop: 'Stop all nodes first.',
   lost: 'Check the path. If the disk was lost or is damaged, leave this directory out. Writes that only this disk had are then gone.',
   otherStart: 'Check the path, or set startFrom to another directory.',
-  oneCluster: `Give only directories of the cluster that ran last, with its present data in dataDirs.\nA restore begins a new cluster, and so does a start on older copies. A copy from before that does not fit.`,
-  gap: `You can leave out startFrom. That loses the data that the wrong code has dropped.\nOr give only this copy in dataDirs. That loses all writes since the copy. Write both files, and compare them.`,
+  oneCluster: `Give only directories of the cluster that ran last, with its present data in dataDirs.
+A restore begins a new cluster, and so does a start on copies of the directories. A copy from before that does not fit.`,
+  gap: `You can leave out startFrom. That loses the data that the wrong code has dropped.
+Or give only this copy in dataDirs. That loses all writes since the copy. Write both files, and compare them.`,
   choose: 'Set startFrom to a directory whose snapshot the right code took.',
-  otherMachine: `Give a machine that can load these rows, and that has every command as it was deployed. Or set startFrom to another directory.`,
+  otherMachine:
+    'Give a machine that can load these rows, and that has every command as it was deployed. Or set startFrom to another directory.',
   lostEnd:
     'Add the directories of the other nodes. If there are none, you can add acceptNewResults: true. That loses the missing writes, and can undo others.',
-  drops: `Correct load. Add acceptNewResults: true only if load is meant to drop or merge rows. That option can also undo acknowledged writes.`,
-  laterCopy: `If older commands ran the writes in this directory, set startFrom to the copy from after the script of the wrong deploy.\n${ACCEPT}`,
-  accept: ACCEPT,
+  drops:
+    'Correct load. Add acceptNewResults: true only if load is meant to drop or merge rows. That option can also undo acknowledged writes.',
+  otherResults: `${AS_DEPLOYED}\n${ACCEPT}`,
+  copyTooEarly: `${AS_DEPLOYED}
+If older commands ran the writes in this directory, set startFrom to the deploy copy of the wrong deploy.
+${ACCEPT}`,
 }
 
 /** One reason to write no backup. */
@@ -41,6 +49,7 @@ export class Refusal extends Error {
       `${path}: ${problem}`,
       nextStep,
     ])
+    if (findings.length > 1) lines.push(SEVERAL)
     super([...lines, SEE_RECOVERY].join('\n'), options)
   }
 }

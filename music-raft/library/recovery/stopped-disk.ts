@@ -55,7 +55,8 @@ export async function readDisks(
     })
   }
   const present: StoppedDisk[] = []
-  for (const path of dataDirs) present.push(await read(path, NEXT.lost))
+  // Later steps take the first of equal disks. The order of `dataDirs` must not decide that.
+  for (const path of dataDirs.toSorted()) present.push(await read(path, NEXT.lost))
   if (startFrom === undefined) return { present, startFrom: null }
   return { present, startFrom: await read(startFrom, NEXT.otherStart) }
 }

@@ -69,6 +69,23 @@ describe('the ways back', { concurrency }, () => {
     }
   })
 
+  test('library: one call mends a wrong deploy and a lost majority, whatever the order of dataDirs', async (context) => {
+    const shop = await Shop.start(context, 3)
+    const { deployed } = await shop.deploy(OLD, WRONG)
+    await shop.sell()
+    await shop.stop()
+    await shop.takeSnapshots(WRONG)
+    const dataDirs = [shop.dir(2), shop.dir(3)]
+    assert.deepEqual(
+      await shop.recover(CORRECTED, { dataDirs }),
+      await shop.recover(CORRECTED, { dataDirs: dataDirs.toReversed() }),
+    )
+    rmSync(shop.file)
+    await shop.recover(CORRECTED, { dataDirs: [shop.dir(2)], startFrom: deployed })
+    await shop.restore(CORRECTED)
+    await shop.check()
+  })
+
   test('library: the log of a slower node closes the gap in the most up-to-date log', async (context) => {
     const shop = await Shop.start(context, 3)
     const { deployed } = await shop.deploy(OLD, WRONG)

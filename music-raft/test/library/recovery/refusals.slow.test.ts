@@ -158,7 +158,7 @@ describe('the refusals of recoverBackup', { concurrency }, () => {
       // After a kill, the identity can be a second old.
       if (how === 'killed') writeFileSync(identity, earlier)
       const words =
-        /other results than its last run\.\n.*acceptNewResults.*\n.*can undo.*generated id/
+        /other results than its last run\.\nGive the commands as .*\n.*acceptNewResults.*\n.*can undo.*generated id/
       for (const startFrom of [deployed, undefined])
         await shop.refuses(CORRECTED, { startFrom }, shop.dir(1), words)
       await shop.recover(CORRECTED, { startFrom: deployed, acceptNewResults: true })
@@ -180,7 +180,7 @@ describe('the refusals of recoverBackup', { concurrency }, () => {
     await shop.sell()
     await shop.stop()
     await shop.takeSnapshots(WRONG)
-    const words = /other results.*\nIf older commands ran .* the copy from after the script/
+    const words = /other results.*\nGive the commands .*\nIf older commands ran .* the deploy copy/
     await shop.refuses(CORRECTED, { startFrom: before }, before, words)
     // The wrong code has already run on this copy, but its snapshot is the right one.
     await shop.recover(CORRECTED, { startFrom: late, acceptNewResults: true })
@@ -201,6 +201,30 @@ describe('the refusals of recoverBackup', { concurrency }, () => {
     )
     const { rows } = await shop.recover(WRONG, { startFrom: deployed, acceptNewResults: true })
     assert.equal(rows, shop.acknowledged.size + 1 - 2)
+  })
+
+  test('library: a load that drops rows, beside a snapshot that lacks those rows already, in any order of dataDirs', async (context) => {
+    const shop = await Shop.start(context, 3)
+    await shop.deploy(OLD, WRONG)
+    await shop.stop()
+    await shop.takeSnapshots(WRONG, [1])
+    const dirs = shop.cluster.ids.map((id) => shop.dir(id))
+    for (const dataDirs of [dirs, dirs.toReversed()])
+      await shop.refuses(WRONG, { dataDirs }, shop.dir(2), /load drops 2 rows/)
+  })
+
+  test('library: whoever reverts the whole deploy is first told to give the deployed commands', async (context) => {
+    const shop = await Shop.start(context, 1)
+    const { deployed: startFrom } = await shop.deploy(OLD, WRONG)
+    await shop.sell()
+    await shop.stop()
+    const firstAdvice = /other results than its last run\.\nGive the commands as they were deployed/
+    await shop.refuses(OLD, { startFrom }, shop.dir(1), firstAdvice)
+    const both = /load drops 2 rows.*other results than its last run.*accepts all of these/s
+    await shop.refuses({ drops: true }, { startFrom }, startFrom, both)
+    await shop.recover(CORRECTED, { startFrom })
+    await shop.restore(CORRECTED)
+    await shop.check()
   })
 
   test('library: a machine that has another name, lacks a command, or cannot load the rows', async (context) => {
