@@ -4,6 +4,8 @@ import { CodedError } from '../../common/errors.ts'
 import { sentenceOf } from '../../common/sequence/words.ts'
 import { gather } from '../../common/traces/gather.ts'
 import { KEPT_AT_ONCE } from '../../common/traces/sampler.ts'
+import type { Outcome } from '../queue/outcome.ts'
+import { ADD, client, Replica, VOTE } from '../queue/test/support.ts'
 import { CONFIG, type Entry, type Message } from '../raft/messages.ts'
 import type { Save } from '../raft/ready.ts'
 import { Tracers } from '../server/traces/tracers.ts'
@@ -47,7 +49,7 @@ function cluster() {
       arrives,
     )
   }
-  const replicate = (entry: Entry, from: number) => {
+  const replicate = (entry: Entry, from: number, outcome?: Outcome) => {
     offer(entry, from)
     const result = {
       success: true,
@@ -57,7 +59,7 @@ function cluster() {
       recovering: 0,
     }
     send({ type: 'AppendEntriesResponse', from, to: 1, term: 1, sequence, ...result }, true)
-    at(from, (each) => each.applied?.(entry))
+    at(from, (each) => each.applied?.(entry, outcome))
   }
   const write = (entry: Entry, followers = [2, 3]) => {
     clock.now += 0.01
@@ -193,4 +195,31 @@ test('an entry is not drawn as applied when another one is applied at its index'
   at(2, (each) => each.applied?.(entryAt(1, 'NOOP', 2)))
   assert.match(await draw('1'), /AppendEntries/)
   assert.doesNotMatch(await draw('1'), /applies/)
+})
+
+test('only an entry that the session table has answered is drawn as without effect', async () => {
+  const queue = new Replica()
+  const request = (requestId: number) => ({ clientId: client(1), requestId })
+  const cases: readonly (readonly [Outcome, string])[] = [
+    [queue.do(ADD('a')), ''],
+    [queue.do(VOTE('not queued'), request(1)), ''],
+    [queue.do(VOTE('a'), { ...request(2), triedAgo: 3 }), ''],
+    [queue.do(VOTE('a'), request(2)), 'a duplicate without effect'],
+    [queue.do(VOTE('a'), request(1)), 'a refused request without effect'],
+    [queue.do(VOTE('b'), request(2)), 'a refused request without effect'],
+    [
+      queue.do(VOTE('a'), { clientId: client(2), requestId: 1, triedAgo: 1e9 }),
+      'a refused request without effect',
+    ],
+  ]
+  for (const [outcome, words] of cases) {
+    const { write, replicate, draw } = cluster()
+    const entry = entryAt(1, 'REPEAT')
+    // Only node 3 reports the fact, and its report holds for all nodes.
+    write(entry, [2])
+    replicate(entry, 3, outcome)
+    const lines = (await draw('1')).split('\n').filter((line) => /^Write of|applies/.test(line))
+    const marks = lines.map((line) => /a [a-z ]+ without effect/.exec(line)?.[0] ?? '')
+    assert.deepEqual(marks, [words, words, words, words], outcome.code)
+  }
 })

@@ -185,7 +185,7 @@ export const COMMON_TRACE_EVENTS: FieldsByKind<CommonEvent> = {
 export const RAFT_TRACE_EVENTS: FieldsByKind<RaftTraceEvent> = {
   answered: ['call', 'code'],
   appended: ['call', 'command', 'index', 'operation', 'term'],
-  applied: ['command', 'index', 'operation', 'term', 'text'],
+  applied: ['command', 'fromSession', 'index', 'operation', 'term', 'text'],
   called: ['call', 'rpc', 'text'],
   forwarded: ['attempt', 'call', 'code', 'direction', 'index', 'peer', 'rpc', 'term'],
   forwardFailed: ['attempt', 'call', 'code', 'peer'],

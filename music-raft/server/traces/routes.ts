@@ -41,12 +41,13 @@ export function traceRoutes(
     store
       .read('write')
       .records.flatMap(({ events }) => events.filter((event) => event.kind === 'applied'))
-      .map(({ node, time, index, command, operation, text = '' }) => ({
+      .map(({ node, time, index, command, operation, fromSession, text = '' }) => ({
         node,
         time,
         index,
         command,
         ...(operation && { operation }),
+        ...(fromSession && { fromSession }),
         text,
       }))
       .sort((a, b) => b.index - a.index)
