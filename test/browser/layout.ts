@@ -41,7 +41,9 @@ const FAULTS = `(() => {
   for (const control of root.querySelectorAll('button, a[href], input, select, summary, label.button')) {
     if (!isShown(control) || getComputedStyle(control).pointerEvents === 'none') continue
     const scrolled = around(control).map((each) => [each, each.scrollLeft, each.scrollTop])
-    control.scrollIntoView({ block: 'center', inline: 'center' })
+    // A sticky box is there to be used without scrolling, and scrolling would move away what covers it.
+    const isSticky = around(control).some((each) => getComputedStyle(each).position === 'sticky')
+    control.scrollIntoView({ block: isSticky ? 'nearest' : 'center', inline: 'center' })
     const [{ left, top, width, height }] = control.getClientRects()
     // The caption of a tile lies on the lower half of its picture.
     const ys = control.matches('.thumbnail') ? [top + 3] : [top + 3, top + height / 2, top + height - 3]

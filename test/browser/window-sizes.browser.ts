@@ -36,25 +36,43 @@ after(async () => {
 /** A part of the view that the user must see without scrolling, if the view has one in a window of this size. */
 type InSight = (view: string, width: number, height: number) => Locator | null
 
-/** The faults of every view in every window. */
+/** The faults of every view in every window. A view with a legend is also judged with the legend open. */
 async function sweep(page: Page, state: string, inSight: InSight = () => null): Promise<string[]> {
   const found: string[] = []
   await layOutAllRows(page)
   for (const tab of (await page.getByRole('tab').all()).toReversed()) {
     await tab.click()
     const view = await tab.innerText()
-    for (const [width, height] of WINDOWS) {
-      await page.setViewportSize({ width, height })
-      // The drawings take their new width in the frame after the resize.
-      await page.evaluate(
-        'new Promise((go) => requestAnimationFrame(() => requestAnimationFrame(go)))',
-      )
-      const where = `${state}-${view}-${width}x${height}`
-      if (SHOTS !== undefined) await page.screenshot({ path: join(SHOTS, `${where}.png`) })
-      const part = inSight(view, width, height)
-      if (part !== null && (await visiblePart(part)) < 0.99) found.push(`${where}: hidden: ${part}`)
-      found.push(...(await layoutFaults(page)).map((fault) => `${where}: ${fault}`))
-    }
+    found.push(
+      ...(await faultsInWindows(page, `${state}-${view}`, (...size) => inSight(view, ...size))),
+    )
+    const legend = page.getByRole('button', { name: 'Legend' })
+    if ((await legend.count()) === 0) continue
+    await legend.press('Enter')
+    await page.evaluate('scrollTo(0, 0)')
+    found.push(...(await faultsInWindows(page, `${state}-${view}-legend`)))
+    await legend.press('Enter')
+  }
+  return found
+}
+
+async function faultsInWindows(
+  page: Page,
+  name: string,
+  inSight: (width: number, height: number) => Locator | null = () => null,
+): Promise<string[]> {
+  const found: string[] = []
+  for (const [width, height] of WINDOWS) {
+    await page.setViewportSize({ width, height })
+    // The drawings take their new width in the frame after the resize.
+    await page.evaluate(
+      'new Promise((go) => requestAnimationFrame(() => requestAnimationFrame(go)))',
+    )
+    const where = `${name}-${width}x${height}`
+    if (SHOTS !== undefined) await page.screenshot({ path: join(SHOTS, `${where}.png`) })
+    const part = inSight(width, height)
+    if (part !== null && (await visiblePart(part)) < 0.99) found.push(`${where}: hidden: ${part}`)
+    found.push(...(await layoutFaults(page)).map((fault) => `${where}: ${fault}`))
   }
   return found
 }
