@@ -11,6 +11,7 @@ export interface Lane {
 
 /** Something in the drawing. Its positions are from 0, the left edge, to 1, the right edge. */
 interface Item {
+  /** It stays the same when the item changes. */
   readonly key: string
   /** The CSS class of its look, in style/lanes.css. */
   readonly look: string
@@ -71,15 +72,19 @@ const AXIS_REM = 1.3
 
 /**
  * Lanes on one time axis, with bars, single moments, and messages between the lanes. The line below explains the item
- * under the mouse, or the one with the focus. The arrow keys go from one item to the next.
+ * to which the mouse has moved, or the one with the focus. The arrow keys go from one item to the next.
  */
 export function Lanes(props: LanesProps) {
   const { label, lanes, bars, arrows = [], marks = [], ticks, below } = props
   const svg = useRef<SVGSVGElement>(null)
   const { width, rem } = useSize(svg)
-  const [pointed, point] = useState('')
+  const [selectedKey, select] = useState<string | null>(null)
+  const selected = [...bars, ...arrows, ...marks].find(({ key }) => key === selectedKey)
   const plot = new Plot(lanes, width, rem)
-  const look = ({ target }: Event) => point(itemAt(target)?.getAttribute('aria-label') ?? '')
+  const selectTarget = ({ target }: Event): void => select(keyAt(target))
+  // This event also comes when the drawing changes under a still mouse. So it can end a selection, but begins none.
+  const leaveOther = ({ target }: Event): void =>
+    select((key) => (key === keyAt(target) ? key : null))
   return (
     <div class="lanes" data-testid={props.testId}>
       <ul class="lane-names">
@@ -95,10 +100,11 @@ export function Lanes(props: LanesProps) {
           role="application"
           aria-label={label}
           height={`${plot.bottom / rem + AXIS_REM}rem`}
-          onPointerOver={look}
-          onPointerLeave={() => point('')}
-          onFocusIn={look}
-          onFocusOut={() => point('')}
+          onPointerMove={selectTarget}
+          onPointerOver={leaveOther}
+          onPointerLeave={() => select(null)}
+          onFocusIn={selectTarget}
+          onFocusOut={() => select(null)}
           onKeyDown={(event) => moveFocus(event, svg.current)}
         >
           {width > 0 && (
@@ -120,7 +126,7 @@ export function Lanes(props: LanesProps) {
           )}
         </svg>
       </div>
-      <p class="lanes-words">{pointed || below}</p>
+      <p class="lanes-words">{selected?.words ?? below}</p>
     </div>
   )
 }
@@ -266,13 +272,14 @@ function endsOf({ from, to, sentAt, arrivedAt }: Arrow, plot: Plot) {
 }
 
 /** The attributes with which an item can be selected by mouse and by keyboard. */
-function pointing({ words, open }: Item, x: number) {
+function pointing({ key, words, open }: Item, x: number) {
   if (words === undefined) return { 'aria-hidden': true }
   return {
     role: open === undefined ? 'img' : 'button',
     // Preact gives an SVG element the attribute as it is written here.
     tabindex: -1,
     'aria-label': words,
+    'data-key': key,
     'data-x': x.toFixed(1),
     onClick: open,
   } as const
@@ -280,6 +287,10 @@ function pointing({ words, open }: Item, x: number) {
 
 function itemAt(target: EventTarget | null): Element | null {
   return target instanceof Element ? target.closest('g[aria-label]') : null
+}
+
+function keyAt(target: EventTarget | null): string | null {
+  return itemAt(target)?.getAttribute('data-key') ?? null
 }
 
 function moveFocus(event: KeyboardEvent, svg: SVGSVGElement | null): void {
