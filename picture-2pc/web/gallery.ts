@@ -50,6 +50,8 @@ let turn = 0
 let busy = false
 let again = false
 const touched = new Set<string>()
+/** See `watch`. */
+const watched = new Set<string>()
 let timer: ReturnType<typeof setTimeout> | null = null
 let retry: ReturnType<typeof setTimeout> | undefined
 let restUntil = 0
@@ -93,6 +95,10 @@ export async function reload(): Promise<void> {
     do after = await readPage(after, mine)
     while (after !== null && isToBeReadOn(after))
     for (const name of shelf.unlisted) await lookAt([name])
+    for (const name of watched) {
+      const wasRead = isWanted(name) && (after === null || name <= after)
+      if (!wasRead) await lookAt([name])
+    }
   } catch (error) {
     if (mine === turn) show(error instanceof Error ? error.message : String(error))
     retry = setTimeout(() => void reload(), RETRY_MS)
@@ -173,6 +179,13 @@ export function touch(names: Iterable<string>, other = false): void {
   if (other) touched.add('')
   if (touched.size === 0 || timer !== null || held) return
   timer = setTimeout(() => void catchUp(), Math.max(SETTLE_MS, restUntil - performance.now()))
+}
+
+/** `latestAnswer` reports on these pictures, even if the list leaves them out. The result ends that. One caller at a time. */
+export function watch(names: readonly string[]): () => void {
+  for (const name of names) watched.add(name)
+  touch(names)
+  return () => watched.clear()
 }
 
 /** With true, changed pictures are not read any more. With false, all that have changed meanwhile are read. */

@@ -32,10 +32,12 @@ const request = (within: Page | Locator, state: string): Locator =>
   within.locator(`[data-testid=request][data-state=${state}]`)
 const cancel = (within: Page | Locator): Locator =>
   within.getByRole('button', { name: 'Cancel', exact: true })
-const choose = (page: Page, name: string): Promise<void> =>
-  page.getByTestId('file-input').setInputFiles({ name, mimeType: 'image/png', buffer: plain(1) })
+const choose = (page: Page, ...names: readonly string[]): Promise<void> =>
+  page
+    .getByTestId('file-input')
+    .setInputFiles(names.map((name) => ({ name, mimeType: 'image/png', buffer: plain(1) })))
 
-test('"Chosen nodes only" warns while no node lacks the latest upload, also if a search hides that picture', async () => {
+test('"Chosen nodes only" warns while all nodes have the latest upload, also if a search hides that picture', async () => {
   await cluster.upload('everywhere.png', plain(1))
   await using pictures = await open()
   const { page } = pictures
@@ -55,11 +57,34 @@ test('"Chosen nodes only" warns while no node lacks the latest upload, also if a
   await warning.getByText('on one node.png').waitFor()
   await cluster.request('DELETE', '/delete/on one node.png?node=grpc-node3')
   await warning.waitFor({ state: 'detached' })
+})
 
-  // The silent node may have the picture, so the page cannot promise an abort.
-  await cluster.participant('grpc-node3').end('SIGKILL')
-  await choose(page, 'everywhere.png')
-  await page.getByText('All nodes that answer have everywhere.png').waitFor()
+test('"Chosen nodes only" does not say that a delete can commit while a participant is dead', async () => {
+  await cluster.upload('on all.png', plain(1))
+  await using pictures = await open('#experiments')
+  const { page } = pictures
+  const warning = page.getByText('So a delete can commit')
+  await choose(page, 'on all.png')
+  await warning.waitFor()
+  const node = cluster.participant('grpc-node3')
+  await node.end('SIGKILL')
+  await page.getByText('no transaction can commit').waitFor()
+  assert.equal(await warning.count(), 0)
+  node.start()
+  await warning.waitFor()
+})
+
+test('"Chosen nodes only" judges every file of the latest upload, and no file of an earlier upload', async () => {
+  const old = ['1', '2', '3', '4', '5'].map((number) => `old ${number}.png`)
+  for (const name of old) await cluster.upload(name, plain(1))
+  await using pictures = await open('#experiments')
+  const { page } = pictures
+  await choose(page, 'old 1.png', 'new 1.png', 'old 2.png', 'new 2.png')
+  await page.getByText('All nodes have old 1.png and old 2.png. So').waitFor()
+  await choose(page, 'old 3.png', 'new 3.png')
+  await page.getByText('All nodes have old 3.png. So').waitFor()
+  await choose(page, ...old)
+  await page.getByText('All nodes have old 1.png, old 2.png, old 3.png and 2 more. So').waitFor()
 })
 
 test('Cancel stands in the row of the waiting upload, and not beside a running delete', async () => {
@@ -100,7 +125,7 @@ test('after Cancel, the line says that the upload was cancelled, until it is tri
   await line.getByText(/^Committed/).waitFor()
 })
 
-test('a cancelled upload whose answer was lost may have been stored', async () => {
+test('a cancelled upload whose answer was lost may have been stored, and "Send again" stores it', async () => {
   await using pictures = await open()
   const { page } = pictures
   await page.route('**/readyz', (route) => route.abort())
@@ -108,6 +133,10 @@ test('a cancelled upload whose answer was lost may have been stored', async () =
   await choose(page, 'perhaps.png')
   await cancel(page).click()
   await request(page, 'unknown').getByText('cancelled, but it may have been stored').waitFor()
+  assert.match(await request(page, 'unknown').innerText(), /safely send again\.\s+Send again$/)
+  await page.unrouteAll()
+  await page.getByRole('button', { name: 'Send again' }).click()
+  await request(page, 'committed').waitFor()
 })
 
 test('the card of a node says Paused until the pause ends, also after a change of view', async () => {
@@ -143,7 +172,7 @@ test('with all participants dead, the page offers no other nodes', async () => {
   await using pictures = await open('#experiments')
   for (const name of PARTICIPANTS) await cluster.participant(name).end('SIGKILL')
   const notice = pictures.page.getByTestId('outage')
-  await notice.getByText(PARTICIPANTS.join(' and ')).waitFor()
+  await notice.getByText('grpc-node1, grpc-node2 and grpc-node3').waitFor()
   assert.match(await notice.innerText(), /, so nothing can be stored\.$/)
 })
 

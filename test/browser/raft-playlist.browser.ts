@@ -149,12 +149,24 @@ test('playlist import: a CSV row whose id clashes with another queued song is sk
   await load(['A', 'B', 'C'], /^3 added\.$/)
   await load(['A', 'X', 'Y', 'Z'], /^1 added, 1 already queued\. 2 left out, .*Id column: None/)
   const named = page.getByTestId('load').getByText('Left out:')
-  assert.deepEqual(await named.allInnerTexts(), ['Left out: X', 'Left out: Y'])
+  assert.deepEqual(await named.allInnerTexts(), ['Left out: X · Counted', 'Left out: Y · Counted'])
+  assert.equal(
+    await page
+      .getByTestId('load')
+      .getByText(/ more\.$/)
+      .count(),
+    0,
+  )
   await load(['A', 'X', 'Y', 'Z'], /^2 added, 2 already queued\.$/, 'None')
   assert.deepEqual(
     await songsOf('Counted'),
     [...'ABCZXY'].map((title) => `${title} 180`),
   )
+  await load([...'ABCZEFG'], /^3 added, 4 already queued\.$/)
+  await load([...'ABCZEFH'], /1 left out, because another song in the queue has the same id\./)
+  await load([...'KLMNOPQ'], /^0 added\. 7 left out/)
+  assert.equal(await named.count(), 5)
+  await page.getByTestId('load').getByText('And 2 more.').waitFor()
   await raft.tab.assertSound()
 })
 

@@ -78,7 +78,32 @@ test('the votes of two people that have waited in an outage are listed as two vo
     .getByText(/appends log.*: VOTE/)
     .first()
     .waitFor()
-  assert.doesNotMatch((await diagram.textContent()) ?? '', /REPEAT|retried/)
+  assert.doesNotMatch((await diagram.textContent()) ?? '', /REPEAT|retried|duplicate/)
+})
+
+test('a vote that is in the log twice is listed once as applied, and once as a duplicate', async () => {
+  await leader.add('twice')
+  await using raft = await openQueue()
+  const { page } = raft
+  await page.route('**/VoteTrack', (route) => route.fetch().then(() => route.abort()), { times: 1 })
+  await upvote(raft, 'twice')
+  await change(raft, 'done').waitFor()
+  assert.equal(await votesOf(leader, 'twice'), 1)
+  await raft.show('Cluster')
+  const entries = page.getByRole('button', { name: /VOTE “twice”/ })
+  await entries.nth(1).waitFor()
+  assert.match(await entries.first().innerText(), /^Entry \d+ is a duplicate without effect: VOTE/)
+  assert.match(await entries.last().innerText(), /^Entry \d+ is applied: VOTE/)
+  const { writes } = (await (await fetch(`${leader.url}/writes`)).json()) as {
+    readonly writes: readonly { readonly fromSession?: string }[]
+  }
+  assert.deepEqual([writes[0]?.fromSession, writes[1]?.fromSession], ['DUPLICATE', undefined])
+  await entries.first().click()
+  await page
+    .getByTestId('diagram')
+    .getByText(/applies log.*: a duplicate/)
+    .first()
+    .waitFor()
 })
 
 test('a phone shows a song that waits behind a vote, and why it waits', async () => {
@@ -109,11 +134,11 @@ test('a vote that is in a log stays "Unknown yet" after a reload', async () => {
   assert.equal(await votesOf(leader, 'c'), 1)
 })
 
-test('the page of a node cannot tell a paused node from a dead one, so its advice fits both', async () => {
+test('the page of a node has no button Resume, so its advice does not name one', async () => {
   await using raft = await openQueue()
   for (const { child } of cluster.followers(leader)) child.signal('SIGSTOP')
   const advice = await raft.page.getByTestId('no-majority').innerText()
-  assert.match(advice, /Start or resume node \d or \d/)
+  assert.match(advice, /\. Start node \d or \d\.$/)
 })
 
 test('a refusal goes when somebody else removes its node', async () => {
@@ -126,6 +151,18 @@ test('a refusal goes when somebody else removes its node', async () => {
   await refusal.waitFor()
   await leader.call('admin', 'RemoveServer', { id: 4 })
   await refusal.waitFor({ state: 'detached' })
+})
+
+test('a refusal is shown although its node was removed before the answer came', async () => {
+  await leader.call('admin', 'AddLearner', { id: 4, address: `127.0.0.1:${await freePort()}` })
+  await using raft = await RaftPage.open(browser, `${leader.url}/#members`)
+  const { page } = raft
+  const row = page.getByTestId('member-4')
+  await row.getByRole('button', { name: 'Let it vote' }).click()
+  await leader.call('admin', 'RemoveServer', { id: 4 })
+  await row.getByText('Learner').waitFor({ state: 'detached' })
+  await page.getByRole('dialog').getByRole('button', { name: 'Let it vote' }).click()
+  await page.getByTestId('toast').getByText('Refused: Let it vote').waitFor()
 })
 
 test('the form suggests the id of the last node again, after that node was removed', async () => {

@@ -70,7 +70,7 @@ describe('the web pages in classroom mode, where guests join a teacher’s clust
     // The new picture has moved this one, and for a moment a tap counts for what was at its place.
     await page.waitForTimeout(500)
     await renamed.getByRole('button', { name: 'liked 0 times' }).tap()
-    await renamed.getByRole('button', { name: 'liked 1 times' }).waitFor()
+    await renamed.getByRole('button', { name: 'liked 1 time' }).waitFor()
     await page.getByText(/Only the host gets the original files/).waitFor()
     assert.match(`${await page.getByTestId('file-input').getAttribute('accept')}`, /^image\/jpeg,/)
     assert.deepEqual(await page.getByRole('tab').allTextContents(), ['Gallery', 'Protocol'])

@@ -5,6 +5,7 @@ import { fitMermaid } from '../../sequence/mermaid.ts'
 import type { Sequence } from '../../sequence/sequence.ts'
 import { toSvg } from '../../sequence/svg.ts'
 import { printable, remarksOf, sentenceOf, timeOf } from '../../sequence/words.ts'
+import { counted } from '../model/wording.ts'
 import { Dialog } from './Dialog.tsx'
 import { Button } from './parts.tsx'
 import { Scroll } from './Scroll.tsx'
@@ -82,7 +83,7 @@ function Figure({ sequence }: { readonly sequence: Sequence }) {
       </Scroll>
       <p class="sequence-remarks">{remarksOf(sequence).join(' ')}</p>
       <details class="as-text">
-        <summary>{sequence.rows.length} steps: as text</summary>
+        <summary>{counted(sequence.rows.length, 'step')}: as text</summary>
         <ol data-testid="steps">
           {sequence.rows.map((row, place) => (
             <li key={place}>

@@ -7,6 +7,7 @@ interface Toast {
   readonly tone: Exclude<Tone, 'accent'>
   readonly text: string
   readonly topic: string | undefined
+  readonly shownAt: number
 }
 
 const SHOWN_MS = 6000
@@ -26,7 +27,9 @@ export function toast(tone: Toast['tone'], text: string, topic?: string): void {
   lastId += 1
   const id = lastId
   const others = toasts.value.filter((each) => tone !== 'good' || each.tone !== 'good')
-  toasts.value = [...others, { id, tone, text, topic }].slice(-MAX_TOASTS)
+  toasts.value = [...others, { id, tone, text, topic, shownAt: performance.now() }].slice(
+    -MAX_TOASTS,
+  )
   if (tone !== 'bad') setTimeout(() => close(id), tone === 'good' ? GOOD_MS : SHOWN_MS)
 }
 
@@ -34,6 +37,13 @@ export function toast(tone: Toast['tone'], text: string, topic?: string): void {
 export function withdrawToasts(topic: string): void {
   const others = toasts.peek().filter((each) => each.topic !== topic)
   if (others.length < toasts.peek().length) toasts.value = others
+}
+
+/** Closes the messages of this topic, but only when the viewer has had the time to read them. */
+export function expireToasts(topic: string): void {
+  for (const { id, shownAt } of toasts.peek().filter((each) => each.topic === topic)) {
+    setTimeout(() => close(id), shownAt + SHOWN_MS - performance.now())
+  }
 }
 
 function close(id: number): void {

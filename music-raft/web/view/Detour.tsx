@@ -1,4 +1,5 @@
 import { causeOf, silenceWords } from '../../../common/web/model/connection.ts'
+import { withSeparators } from '../../../common/web/model/wording.ts'
 import { server } from '../../../common/web/server.ts'
 import { Notice } from '../../../common/web/view/parts.tsx'
 import { useHeld } from '../../../common/web/view/use-held-rows.ts'
@@ -23,14 +24,12 @@ export function Detour({ view }: { readonly view: string }) {
   const cause = causeOf(connection.value)
   // The pages of other nodes are no help to a device without a network, or if the gateway has tried them all.
   const offersLinks = chosen.kind === 'none' && cause !== 'offline' && cause !== 'noNode'
-  const link = (id: number) => <a href={`${pageOf(id)}#${view}`}>node {id}</a>
-  const links = (ids: readonly number[]) =>
-    ids.map((id, at) => (
-      <span key={id}>
-        {at > 0 && (at === ids.length - 1 ? ' or ' : ', ')}
-        {link(id)}
-      </span>
-    ))
+  const link = (id: number) => (
+    <a key={id} href={`${pageOf(id)}#${view}`}>
+      node {id}
+    </a>
+  )
+  const links = (ids: readonly number[]) => withSeparators(ids.map(link), 'or')
   const others = [...(about.value?.pages.keys() ?? [])].filter(
     (id) => throughGateway() || String(id) !== about.value?.id,
   )

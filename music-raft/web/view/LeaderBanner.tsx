@@ -1,4 +1,5 @@
 import { ageText, clockText, countText } from '../../../common/web/model/time-format.ts'
+import { listText } from '../../../common/web/model/wording.ts'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
 import { noMajority } from '../majority.ts'
@@ -56,7 +57,8 @@ function saying(leadership: Leadership, at: number): [IconName, string, string] 
     }
     case 'unheard': {
       const { id, term, by } = leadership
-      const whom = by.length === 1 ? `node ${by[0]} follows` : `nodes ${by.join(', ')} follow`
+      const whom =
+        by.length === 1 ? `node ${by[0]} follows` : `nodes ${listText(by.map(String))} follow`
       const detail = `Term ${term}. This page does not hear node ${id}, but ${whom} it`
       return ['question', `Node ${id} may lead`, detail]
     }

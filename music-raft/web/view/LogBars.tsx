@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals'
 import { countText } from '../../../common/web/model/time-format.ts'
+import { counted } from '../../../common/web/model/wording.ts'
 import { FoldingCard } from '../../../common/web/view/FoldingCard.tsx'
 import type { IconName } from '../../../common/web/view/Icon.tsx'
 import { type Bar, Lanes, type Mark } from '../../../common/web/view/Lanes.tsx'
@@ -119,7 +120,7 @@ function standingWords(standing: LogComparison): [Tone, IconName, string] {
       return ['good', 'check', 'Same as the leader’s']
     case 'behind': {
       const { entries } = standing
-      return ['off', 'clock', `${countText(entries)} ${entries === 1 ? 'entry' : 'entries'} behind`]
+      return ['off', 'clock', `${counted(entries, 'entry', 'entries')} behind`]
     }
     case 'conflict':
       return ['bad', 'warning', `Differs from entry ${countText(standing.index)} on`]

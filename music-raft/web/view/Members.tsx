@@ -1,5 +1,6 @@
 import { useRef } from 'preact/hooks'
 import { countText } from '../../../common/web/model/time-format.ts'
+import { counted } from '../../../common/web/model/wording.ts'
 import { server } from '../../../common/web/server.ts'
 import { Badge, Button, Card, Field, Notice } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
@@ -79,8 +80,8 @@ function countsText(members: readonly NodeView[]): string {
   if (members.length === 0) return 'not known yet'
   const voters = members.filter(({ member }) => member?.voter === true).length
   const learners = members.length - voters
-  const rest = learners === 0 ? '' : `, ${learners} ${learners === 1 ? 'learner' : 'learners'}`
-  return `${voters} voters${rest}; ${Math.floor(voters / 2) + 1} are a majority`
+  const rest = learners === 0 ? '' : `, ${counted(learners, 'learner')}`
+  return `${counted(voters, 'voter')}${rest}; ${counted(Math.floor(voters / 2) + 1, 'is', 'are')} a majority`
 }
 
 /** Whether this page can change the members. The supervisor finds the leader. A node must be the leader itself. */

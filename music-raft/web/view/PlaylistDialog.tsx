@@ -1,6 +1,7 @@
 import { Fragment } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { countText, lengthText } from '../../../common/web/model/time-format.ts'
+import { counted } from '../../../common/web/model/wording.ts'
 import { Dialog } from '../../../common/web/view/Dialog.tsx'
 import { Button, Notice, UserText } from '../../../common/web/view/parts.tsx'
 import { type Advice, type ListOptions, short } from '../../lists/decision.ts'
@@ -45,7 +46,7 @@ export function PlaylistDialog({ file, onClose }: PlaylistDialogProps) {
       )}
       <Button onClick={onClose}>Cancel</Button>
       <Button kind="primary" disabled={tracks.length === 0} onClick={begin}>
-        {tracks.length === 0 ? 'Add songs' : `Add ${songs(tracks.length)}`}
+        {tracks.length === 0 ? 'Add songs' : `Add ${counted(tracks.length, 'song')}`}
       </Button>
     </>
   )
@@ -70,15 +71,11 @@ export function PlaylistDialog({ file, onClose }: PlaylistDialogProps) {
   )
 }
 
-function songs(count: number): string {
-  return `${countText(count)} ${count === 1 ? 'song' : 'songs'}`
-}
-
 function found(playlist: Playlist): string {
   if (playlist.kind === 'refused') return 'not understood'
   const { tracks, isCut } = playlist
   const cut = ` in the first ${countText(MAX_ROWS)} rows. To add the other rows too, use the command “load”`
-  return `${songs(tracks.length)}${isCut ? cut : ''}`
+  return `${counted(tracks.length, 'song')}${isCut ? cut : ''}`
 }
 
 interface DoubtProps {
@@ -145,9 +142,7 @@ function Preview({ playlist }: { readonly playlist: Understood }) {
       </p>
       {skipped > 0 && (
         <details class="as-text">
-          <summary>
-            {countText(skipped)} {skipped === 1 ? 'row is' : 'rows are'} left out
-          </summary>
+          <summary>{counted(skipped, 'row is', 'rows are')} left out</summary>
           <ul>
             {problems.map(({ number, line, problem }) => (
               <li key={number}>

@@ -1,5 +1,6 @@
 import { useEffect } from 'preact/hooks'
 import { countText, durationText } from '../../../common/web/model/time-format.ts'
+import { counted } from '../../../common/web/model/wording.ts'
 import { Dialog } from '../../../common/web/view/Dialog.tsx'
 import { Button } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
@@ -14,7 +15,7 @@ import {
   start,
   stop,
 } from '../benchmark.ts'
-import { facts, participantNames } from '../cluster.ts'
+import { facts } from '../cluster.ts'
 import type { Measured } from '../model/benchmark.ts'
 import { bytesText } from '../model/words.ts'
 import { Leftovers, waitingText } from './Leftovers.tsx'
@@ -40,7 +41,6 @@ export function BenchmarkDialog({ onClose }: { onClose(): void }) {
       {words}
     </Button>
   )
-  const nodes = countText(participantNames().length)
   return (
     <Dialog title="Benchmark" testId="benchmark" foot={foot} onClose={onClose}>
       <p>
@@ -75,9 +75,9 @@ export function BenchmarkDialog({ onClose }: { onClose(): void }) {
       </p>
       <Leftovers />
       <p class="hint">
-        Uploads, likes and deletes are transactions: all {nodes} nodes vote, and write the vote and
-        the decision to their disks. A search asks all {nodes} nodes. A download asks one node. The
-        times are measured in this browser. The list of pictures does not change meanwhile.
+        Uploads, likes and deletes are transactions: each node votes, and writes the vote and the
+        decision to its disk. A search asks each node. A download asks one node. The times are
+        measured in this browser. The list of pictures does not change meanwhile.
       </p>
       <p class="hint" data-testid="benchmark-machine">
         {machineText()}
@@ -122,6 +122,6 @@ function machineText(): string {
   if (machine === null) return ''
   const { processors, processor, nodeJs } = machine
   const model = processor === '' ? '' : ` (${processor})`
-  const count = processors === 1 ? '1 processor' : `${countText(processors)} processors`
+  const count = counted(processors, 'processor')
   return `${node} runs on a machine with ${count}${model} and Node.js ${nodeJs}. Other programs on that machine slow the cluster down. This browser may be one of them.`
 }

@@ -1,3 +1,4 @@
+import { listText } from '../../../common/web/model/wording.ts'
 import { Confirm } from '../../../common/web/view/Dialog.tsx'
 import { UserText } from '../../../common/web/view/parts.tsx'
 import { participantNames } from '../cluster.ts'
@@ -32,8 +33,8 @@ export function DeleteDialog({ picture, node, onClose }: Deletion & { onClose():
       {node === null ? (
         <p>
           {distinct(seen).length > 1 && 'The nodes have different pictures with this name. '}
-          Two-phase commit: {participantNames().join(', ')} are asked to vote. If all say yes, the
-          picture is deleted from all of them, otherwise from none.
+          Two-phase commit: the coordinator asks {listText(participantNames())} to vote. If all say
+          yes, the picture is deleted from all of them, otherwise from none.
         </p>
       ) : (
         <p>

@@ -2,6 +2,7 @@ import { useSignal } from '@preact/signals'
 import type { VNode } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { clockText } from '../../../common/web/model/time-format.ts'
+import { counted } from '../../../common/web/model/wording.ts'
 import { Button, Card } from '../../../common/web/view/parts.tsx'
 import { Scroll } from '../../../common/web/view/Scroll.tsx'
 import { useKeptFocus } from '../../../common/web/view/use-kept-focus.ts'
@@ -35,7 +36,7 @@ export function Transactions() {
     <div ref={buttons} class="ungrouped">
       {newer > 0 && (
         <Button icon="up" onClick={hold.release}>
-          {`${newer} newer ${newer === 1 ? 'transaction' : 'transactions'}`}
+          {counted(newer, 'newer transaction')}
         </Button>
       )}
       <Button

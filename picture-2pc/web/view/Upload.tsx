@@ -1,4 +1,6 @@
+import { listText } from '../../../common/web/model/wording.ts'
 import { server } from '../../../common/web/server.ts'
+import { uuid } from '../../../common/web/uuid.ts'
 import { DropZone } from '../../../common/web/view/DropZone.tsx'
 import { Icon } from '../../../common/web/view/Icon.tsx'
 import { toast } from '../../../common/web/view/Toasts.tsx'
@@ -17,13 +19,14 @@ export function Upload({ nodes }: { readonly nodes: readonly string[] | null }) 
   const refuse = (why: string) => toast('bad', `Nothing was uploaded. ${why}`)
   const take = (files: Iterable<File>) => {
     if (obstacle !== null) return refuse(obstacle)
+    const batch = uuid()
     for (const file of files)
-      ask({ kind: 'upload', filename: file.name, nodes, file, seen: [] }, isGuest)
+      ask({ kind: 'upload', filename: file.name, nodes, file, seen: [] }, isGuest, batch)
   }
   const takeDropped = (dropped: DataTransfer) =>
     droppedFiles(dropped).then(take, ({ message }: Error) => refuse(message))
   const most = facts.value.maxPictureBytes
-  const where = nodes === null ? 'on all nodes or on none' : `on ${nodes.join(', ')} only`
+  const where = nodes === null ? 'on all nodes or on none' : `on ${listText(nodes)} only`
   const terms = `Each file is stored ${where}.${most === null ? '' : ` The limit is ${bytesText(most)} a file.`}`
   return (
     <>

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { counted, listText } from './wording.ts'
+
+test('a list of names has its conjunction only before the last name', () => {
+  const lists = ['', 'a', 'ab', 'abc', 'abcd'].map((names) => listText([...names]))
+  assert.deepEqual(lists, ['', 'a', 'a and b', 'a, b and c', 'a, b, c and d'])
+  assert.equal(listText([...'abc'], 'or'), 'a, b or c')
+})
+
+test('only a count of one has the singular', () => {
+  const counts = [0, 1, 2, 1001].map((count) => counted(count, 'event'))
+  assert.deepEqual(counts, ['0 events', '1 event', '2 events', '1\u202f001 events'])
+  assert.equal(counted(1, 'row is', 'rows are'), '1 row is')
+  assert.equal(counted(2, 'row is', 'rows are'), '2 rows are')
+})
