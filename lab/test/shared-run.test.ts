@@ -2,29 +2,32 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { loseNoSong } from '../lessons/lose-no-song.ts'
+import { oneWrite } from '../lessons/one-write.ts'
+import { splitVote } from '../lessons/split-vote.ts'
+import type { RaftLesson } from '../raft/lesson.ts'
 import { raft } from './recorded/shown.ts'
 import { Student } from './student.ts'
 
-/** A viewer who has opened the link of a finished lesson. */
-function viewer() {
-  const author = new Student(raft, loseNoSong, null)
+/** A viewer who has opened a link, which its author made after so many steps. */
+function viewer(lesson: RaftLesson = loseNoSong, steps = lesson.steps.length) {
+  const author = new Student(raft, lesson, null)
   assert.equal(
-    author.follow(() => 500),
+    author.follow(() => 500, steps),
     'done',
   )
-  const student = new Student(raft, loseNoSong, null)
+  const student = new Student(raft, lesson, null)
   assert(student.player.follow(author.player.link('build'), 'build'))
   const lastClick = author.player.run.value.actions.at(-1)?.at ?? assert.fail()
   return { student, player: student.player, lastClick }
 }
 
-test('a link is a replay until its last click, and the viewer has no part in its goal', () => {
+test('the link of a finished lesson is a replay until its goal, and the viewer has no part in its goal', () => {
   const { student, player, lastClick } = viewer()
   const replays = [loseNoSong.begin, lastClick - 1, lastClick, student.now].map((at) => {
     player.goTo(at)
     return player.isReplay
   })
-  assert.deepEqual(replays, [true, true, false, false])
+  assert.deepEqual(replays, [true, true, true, false])
   assert.equal(player.hasPlayed, false)
 })
 
@@ -50,4 +53,45 @@ test('after Start again, a look back at one’s own clicks is no replay', () => 
   )
   player.goTo(loseNoSong.begin)
   assert.deepEqual([player.isReplay, player.hasPlayed], [false, true])
+})
+
+for (const steps of [1, splitVote.steps.length]) {
+  test(`a link after step ${steps} is a replay, although all its clicks lie in the first millisecond`, () => {
+    const { student, player, lastClick } = viewer(splitVote, steps)
+    assert.equal(lastClick, splitVote.begin)
+    while (player.card.step !== undefined) {
+      assert(player.isReplay, `at ${student.at}`)
+      player.frame(100, false)
+    }
+    assert.deepEqual([player.isReplay, player.hasPlayed], [false, false])
+  })
+}
+
+test('a link is no replay while the card asks the viewer for a click', () => {
+  const { student, player } = viewer(loseNoSong, 1)
+  player.goTo(student.now)
+  assert.notEqual(player.card.click, null)
+  assert.equal(player.isReplay, false)
+})
+
+test('a viewer who presses play at a stop after the end of the shared run gets the credit', () => {
+  for (const steps of [1, 2, 3, 4]) {
+    const { student, player } = viewer(oneWrite, steps)
+    const isFinished = steps === oneWrite.steps.length
+    player.goTo(student.now)
+    assert.equal(player.isReplay, false)
+    assert.equal(
+      student.follow(() => 500),
+      'done',
+    )
+    assert.deepEqual([student.clicks, player.hasPlayed], [[], !isFinished], `after step ${steps}`)
+  }
+})
+
+test('Go back takes over a shared run', () => {
+  const { student, player } = viewer()
+  player.goTo(student.now - 100)
+  student.notice()
+  player.back()
+  assert.equal(player.isReplay, false)
 })
