@@ -1,8 +1,10 @@
 // What a notice says: its reason for a lost goal, and the order of its advice.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { cutOffLeader } from '../lessons/cut-off-leader.ts'
 import { figure8 } from '../lessons/figure-8.ts'
 import { inDoubt } from '../lessons/in-doubt.ts'
+import { loseNoSong } from '../lessons/lose-no-song.ts'
 import { oneNo } from '../lessons/one-no.ts'
 import { threeCoordinators } from '../lessons/three-coordinators.ts'
 import { throwAway } from '../lessons/throw-away.ts'
@@ -69,12 +71,61 @@ test('the advice is first to undo one’s own faults, then to wait, and last to 
   assert.deepEqual(advice, [
     'First wake node 5.',
     'First mend the line between node 2 and node 4.',
-    'First wake node 5 and mend the lines that you cut.',
+    'First wake node 5 and mend the line between node 2 and node 4.',
     'First let a few seconds pass.',
-    'First wake node 5, mend the lines that you cut, and let a few seconds pass.',
+    'First wake node 5, mend the line between node 2 and node 4, and let a few seconds pass.',
     'First mend the line between node 1 and node 4.',
     'First mend the line between node 1 and node 5.',
   ])
+})
+
+/** The nodes and lines that any detour would touch. */
+function touchedByDetours<T extends Types, L extends Lesson<T>>({
+  player,
+}: Student<T, L>): string[] {
+  const actions = detoursOf(player.run.value).flatMap((detour) => detour.actions)
+  return [
+    ...new Set(actions.map((it) => ('a' in it ? `${it.a}-${it.b}` : 'node' in it ? it.node : ''))),
+  ]
+}
+
+for (const asked of ['c1-n2', 'c1-n3']) {
+  test(`after the asked line ${asked} and a wrong line, the advice mends only the wrong line, and leads to the goal`, () => {
+    const student = new Student(
+      replicated,
+      threeCoordinators,
+      threeCoordinators.without?.bug ?? null,
+    )
+    student.follow(() => 300, 1)
+    assert(student.click(asked) && student.click('c1-n1'))
+    assert.deepEqual(touchedByDetours(student), ['c1-n1'])
+    assert.match(adviceFor(student), /^First mend the line between coordinator 1 and node 1\b/)
+    assert(student.click('c1-n1'))
+    assert.equal(adviceFor(student), 'First let a few seconds pass.')
+    student.watch(student.now + 5_000)
+    assert.equal(
+      student.follow(() => 300),
+      'done',
+    )
+  })
+}
+
+test('no detour undoes a choice in a menu that the card asked for', () => {
+  const cutOff = new Student(raft, cutOffLeader, null)
+  cutOff.follow(() => 300, 1)
+  assert(cutOff.click('n2-n3'))
+  assert.deepEqual(touchedByDetours(cutOff), ['n2-n3'])
+  assert(cutOff.click('n4-n5'))
+  const [both = assert.fail()] = detoursOf(cutOff.player.run.value)
+  assert.equal(detourWords(both, raft.nameOf), 'First mend the extra lines that you cut.')
+
+  const crashed = new Student(raft, loseNoSong, null)
+  crashed.follow(() => 300, 2)
+  assert(crashed.click('n2 crash'))
+  assert.deepEqual(touchedByDetours(crashed), ['n2'])
+  // Only the first of the two crashes of node 1 was asked for.
+  assert(crashed.click('n1') && crashed.click('n1 crash'))
+  assert.deepEqual(touchedByDetours(crashed), ['n1', 'n2'])
 })
 
 /** Follows the card for some steps, presses the left arrow once, and makes the click that the card had asked for. */
