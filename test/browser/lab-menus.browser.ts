@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import type { Browser, Page } from 'playwright-core'
 import { eventually } from '../support/child.ts'
-import { byId, choose, does, type Hands, openLab } from './lab-page.ts'
+import { byId, choose, does, type Hands, openLab, PLAYS, playToGoal } from './lab-page.ts'
 import { openBrowser, type Tab } from './tab.ts'
 
 let browser: Browser
@@ -53,6 +53,49 @@ test('lab: the click that closes a menu does not cut or mend a line, and does no
     await deeds(page).nth(count).waitFor()
   }
   await tab.assertSound()
+})
+
+test('lab: with an open menu, a click on the node that the card highlights wakes it at once', async () => {
+  await using tab = await openLab(browser)
+  const { page } = tab
+  await choose(page, 'elect')
+  const id = await page.locator('[data-testid^=node-]:has(.halo)').getAttribute('data-testid')
+  await openMenu(page)
+  await clickBesideMenu(page, id ?? assert.fail())
+  await menu(page).waitFor({ state: 'detached' })
+  await deeds(page).waitFor()
+})
+
+test('lab: with an open menu, a click on the line that the card highlights cuts it at once', async () => {
+  await using tab = await openLab(browser)
+  const { page } = tab
+  await playToGoal(
+    page,
+    PLAYS.find(({ lesson }) => lesson === 'in-doubt') ?? assert.fail(),
+    'mouse',
+  )
+  for (const button of ['without', 'wish']) await does(page, { button }, 'mouse')
+  await page.locator(`${byId('line-c-n2')}.due`).waitFor()
+  await does(page, { node: 'n2' }, 'mouse')
+  await menu(page).waitFor()
+  await clickBesideMenu(page, 'line-c-n2')
+  await menu(page).waitFor({ state: 'detached' })
+  await page.locator(`${byId('line-c-n2')}.cut`).waitFor()
+})
+
+test('lab: no frame undoes a choice that a list has not reported yet, as in Firefox', async () => {
+  await using tab = await openLab(browser)
+  const { page } = tab
+  await choose(page, 'free-raft')
+  const lists = [page.getByLabel('Speed'), page.locator(byId('rule'))]
+  for (const list of lists) await list.evaluate((it) => Object.assign(it, { selectedIndex: 2 }))
+  const chosen = await Promise.all(lists.map((list) => list.inputValue()))
+  const before = await shownTime(page)
+  await eventually('time passes', async (see) => see(await shownTime(page)) > before + 200)
+  await does(page, { button: 'search' }, 'mouse')
+  await page.locator(byId('hunt'), { hasText: /\d+ runs with/ }).waitFor()
+  assert.deepEqual(await Promise.all(lists.map((list) => list.inputValue())), chosen)
+  assert(chosen[0] === 'real' && chosen[1] !== '', chosen.join())
 })
 
 test('lab: the click that closes the list of lessons does not cut a line', async () => {
