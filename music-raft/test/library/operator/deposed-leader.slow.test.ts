@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RunningNode } from '../../../library/running-node.ts'
-import { addressOf } from '../../simulation/plan.ts'
+import { addressOf, nameOf } from '../../simulation/plan.ts'
 import { Site } from './site.ts'
 
 type Change = (node: RunningNode) => Promise<void>
@@ -28,14 +28,18 @@ for (const [what, before, meanwhile, late] of [
     const old = site.leader
     await site.call(before(old.library))
     old.pause()
-    // This call is the first thing that the old leader does when it goes on.
-    const answer = new Promise<void>((resolve) => old.enter(() => resolve(late(old.library))))
+    // The program makes its next call before its node has read any message.
+    for (const { id } of site.members) site.world.network.cut(nameOf(id), nameOf(old.id))
     const successor = () =>
       site.members.find((it) => it !== old && it.isReady && it.library.status().role === 'leader')
     await site.until('another node leads', () => successor() !== undefined)
     await site.call(meanwhile(successor()?.library ?? assert.fail()))
-    assert.equal(old.library.status().role, 'leader')
     old.resume()
+    assert.equal(old.library.status().role, 'leader')
+    const answer = late(old.library)
+    answer.catch(() => undefined)
+    await site.pass(10)
+    site.world.network.heal()
     const message = /^The members were not changed: (only the leader|this node reaches no leader)/
     await assert.rejects(site.call(answer), { code: 'NO_EFFECT', message })
   })
