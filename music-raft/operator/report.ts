@@ -75,11 +75,6 @@ export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
 
-/** "a", "a and b", "a, b and c". */
-export function joined(names: readonly string[]): string {
-  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
-}
-
 function listed(members: readonly Member[]): string {
   return members.map(({ id, address }) => `${id}=${address}`).join(' ') || 'none'
 }

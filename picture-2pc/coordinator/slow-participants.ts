@@ -1,4 +1,5 @@
 import type { Clock } from '../../common/clock.ts'
+import { listText } from '../../common/list-text.ts'
 import type { Logger } from '../../common/process/logger.ts'
 import type { NodeName } from '../protocol/messages.ts'
 
@@ -99,7 +100,7 @@ export class SlowParticipants {
 
 /** Who was too slow, and which setting helps. */
 export function tooSlowToVote(names: readonly NodeName[], voteTimeout: number): string {
-  return `${names.join(' and ')} did not vote within ${voteTimeout} ms. Check the disk and the network there, or raise VOTE_TIMEOUT_MS.`
+  return `${listText(names)} did not vote within ${voteTimeout} ms. Check the disk and the network there, or raise VOTE_TIMEOUT_MS.`
 }
 
 /** The participants that are connected and in time, then the suspected ones, then the others. */

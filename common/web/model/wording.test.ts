@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { counted, listText } from './wording.ts'
-
-test('a list of names has its conjunction only before the last name', () => {
-  const lists = ['', 'a', 'ab', 'abc', 'abcd'].map((names) => listText([...names]))
-  assert.deepEqual(lists, ['', 'a', 'a and b', 'a, b and c', 'a, b, c and d'])
-  assert.equal(listText([...'abc'], 'or'), 'a, b or c')
-})
+import { counted } from './wording.ts'
 
 test('only a count of one has the singular', () => {
   const counts = [0, 1, 2, 1001].map((count) => counted(count, 'event'))

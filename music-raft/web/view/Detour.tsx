@@ -1,5 +1,5 @@
+import { withSeparators } from '../../../common/list-text.ts'
 import { causeOf, silenceWords } from '../../../common/web/model/connection.ts'
-import { withSeparators } from '../../../common/web/model/wording.ts'
 import { server } from '../../../common/web/server.ts'
 import { Notice } from '../../../common/web/view/parts.tsx'
 import { useHeld } from '../../../common/web/view/use-held-rows.ts'

@@ -1,5 +1,5 @@
+import { listText } from '../../../common/list-text.ts'
 import { ageText, clockText, countText } from '../../../common/web/model/time-format.ts'
-import { listText } from '../../../common/web/model/wording.ts'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
 import { noMajority } from '../majority.ts'

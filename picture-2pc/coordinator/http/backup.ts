@@ -6,6 +6,7 @@ import type { Request, Response } from 'express'
 import { type Pack, pack } from 'tar-stream'
 import { CodedError, messageOf } from '../../../common/errors.ts'
 import { checkSameOrigin } from '../../../common/http/same-origin.ts'
+import { listText } from '../../../common/list-text.ts'
 import type { PictureMetadata__Output } from '../../../protos/types/PictureMetadata.ts'
 import type { StatusResponse__Output } from '../../../protos/types/StatusResponse.ts'
 import type { CoordinatorRecord } from '../../protocol/coordinator-io.ts'
@@ -109,7 +110,7 @@ function checkEnough({ names, holders }: Asked, unreachable: readonly string[]):
   if (answering.length >= 2 && answering.some((name) => holders.includes(name))) return
   throw new CodedError(
     'UNREACHABLE',
-    `${unreachable.join(' and ')} may have more pictures; ${ONE_NODE}`,
+    `${listText(unreachable)} may have more pictures; ${ONE_NODE}`,
   )
 }
 
@@ -193,7 +194,7 @@ async function fill(
       const [most, next] = await holdersByBytes(participants, name, nodes, copies)
       if (most === undefined || next === undefined) await save(nodes)
       else {
-        const why = `${nodes.join(' and ')} hold different pictures named ${name}; ${ONE_NODE}`
+        const why = `${listText(nodes)} hold different pictures named ${name}; ${ONE_NODE}`
         if (most.length === next.length) omit(name, new Error(why))
         else if (await save(most)) omit(name, new Error(why), true)
       }

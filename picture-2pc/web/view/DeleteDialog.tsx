@@ -1,4 +1,4 @@
-import { listText } from '../../../common/web/model/wording.ts'
+import { listText } from '../../../common/list-text.ts'
 import { Confirm } from '../../../common/web/view/Dialog.tsx'
 import { UserText } from '../../../common/web/view/parts.tsx'
 import { participantNames } from '../cluster.ts'

@@ -1,4 +1,4 @@
-import { listText } from '../../../common/web/model/wording.ts'
+import { listText } from '../../../common/list-text.ts'
 import { server } from '../../../common/web/server.ts'
 import { uuid } from '../../../common/web/uuid.ts'
 import { DropZone } from '../../../common/web/view/DropZone.tsx'
