@@ -68,6 +68,8 @@ test('a wrong request is refused, and one for what is not kept says what there i
   await refused(['song'], /election, write, transaction/, 2)
   await refused(['write', 'x'], /must be a number/, 2)
   await refused(['write', '--format', 'png'], /text, mermaid, svg/, 2)
+  await refused(['election', '--rows', '4-3'], /first and the last row, such as 1-10/, 2)
+  await refused(['election', '--rows', '9000-9001'], /This diagram ends with row \d+\./, 1)
   await refused(['write'], /No write is kept/, 1)
   await refused(['election', '999'], /The terms of those that are kept: \d/, 1)
 })
@@ -126,6 +128,18 @@ test('after the leader is killed, the election begins with that, and the last wr
   assert.match(text, new RegExp(`Node ${leader} does not answer`))
   await drawn(/AddTrack “song 20”.*sending unknown.*Answer · OK/s, 'write')
   await drawn(/^<\?xml.*<\/svg>\n$/s, 'election', '--format', 'svg')
+  for (const format of ['text', 'mermaid', 'svg']) {
+    const part = await drawn(
+      /Rows 1 to 2 of \d+\./,
+      'election',
+      '--rows',
+      '1-2',
+      '--format',
+      format,
+    )
+    assert.match(part, /is killed/)
+    assert.doesNotMatch(part, /leader of term/)
+  }
 })
 
 test('while the coordinator is dead the participants show their doubt, and afterwards their recovery', async () => {
