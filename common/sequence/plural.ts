@@ -21,6 +21,7 @@ export function plural(note: string): string {
       word === undefined ? quoted : before + pluralWord(word),
     )
     .replace(/\bitself\b/, 'themselves')
+    .replace(/\bmade on it\b/, 'made on them')
     .replace(/\bits disk\b/, 'their disks')
     .replace(/^have \d+ of \d+ votes/, '$& each')
 }

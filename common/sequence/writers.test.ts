@@ -63,6 +63,7 @@ test('equal notes of two nodes share a height, in the plural', () => {
     ['in doubt: the picture stays locked', 'in doubt: the picture stays locked'],
     ['starts, and knows only what is on its disk', 'start, and know only what is on their disks'],
     ['candidate in term 2, votes for itself', 'candidates in term 2, vote for themselves'],
+    ['ends the cuts that were made on it', 'end the cuts that were made on them'],
     ['has 2 of 5 votes in term 4', 'have 2 of 5 votes each in term 4'],
   ]) {
     assert.ok(toSvg(notesAt([0, 1], one)).includes(`>Nodes 1, 2: ${several}<`), several)
