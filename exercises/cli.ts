@@ -11,6 +11,7 @@ import { elections, raft } from './raft/stages.ts'
 import { check } from './search/check.ts'
 import { readReplayCode } from './search/replay-code.ts'
 import { type Run, replay } from './search/run.ts'
+import type { Failure, Rule } from './simulation/judge.ts'
 import { Solution } from './solution/solution.ts'
 import { UsageError } from './solution/usage-error.ts'
 import { starterFor } from './starter.ts'
@@ -82,32 +83,42 @@ export class ExerciseCommand {
     const { seed, effort } = this.#options
     const report = this.#report
     let slowness: string | null = null
-    for (const { stage, failed, advice } of check({
-      exercise: this.#exercise,
-      solution,
-      seed,
-      effort,
-    })) {
+    // If two stages advise on one rule, the later stage has the shorter run.
+    const advised = new Map<Rule, Run>()
+    for (const result of check({ exercise: this.#exercise, solution, seed, effort })) {
+      const { stage, failed, breaches, advice } = result
+      if (failed?.world.failure) return this.#fail(failed, failed.world.failure, advised)
       slowness ??= advice
-      if (!failed?.world.failure) {
-        console.log(report.stage(stage, advice === null ? 'ok' : 'slow', effort))
-        continue
-      }
-      const { rule, text, error } = failed.world.failure
-      if (rule.kind === 'usageError') {
-        console.error(report.usageError(text, error))
-        // A usage error that needs faults is hard to find without its run.
-        if (failed.steps.length > 0) console.log(report.replay(failed))
-        return EXIT_CODES.usageError
-      }
-      console.log(`${report.stage(stage, rule.kind === 'advice' ? 'advice' : 'FAILED', effort)}\n`)
-      this.#draw(failed)
-      console.log(`\n${report.replay(failed)}`)
-      if (rule.kind !== 'advice') return EXIT_CODES[rule.kind]
+      for (const [rule, run] of breaches) advised.set(rule, run)
+      const pace = advice === null ? 'ok' : 'slow'
+      console.log(report.stage(stage, breaches.size > 0 ? 'advice' : pace, effort))
     }
+    this.#drawAll([...advised.values()])
     if (slowness !== null) console.log(`\n${report.slowness(slowness)}`)
-    console.log(`\n${report.pass(seed, effort)}`)
+    console.log(`\n${report.pass(seed, effort, [...advised.keys()])}`)
     return 0
+  }
+
+  #fail(run: Run, { rule, text, error }: Failure, advised: ReadonlyMap<Rule, Run>): number {
+    const report = this.#report
+    if (rule.kind === 'usageError') {
+      console.error(report.usageError(text, error))
+      // A usage error that needs faults is hard to find without its run.
+      if (run.steps.length > 0) console.log(report.replay(run))
+    } else {
+      console.log(report.stage(run.setup.stage, 'FAILED', this.#options.effort))
+      this.#drawAll([...advised.values(), run])
+    }
+    return EXIT_CODES[rule.kind]
+  }
+
+  /** `--svg` names one file, so only the last run is saved. */
+  #drawAll(runs: readonly Run[]): void {
+    for (const run of runs) {
+      console.log()
+      this.#draw(run, run === runs.at(-1) ? this.#options.svg : undefined)
+      console.log(`\n${this.#report.replay(run)}`)
+    }
   }
 
   #replay(solution: Solution, code: string): number {
@@ -115,14 +126,14 @@ export class ExerciseCommand {
     if (wanted === null)
       throw new Error('--replay needs the whole word that a verdict has printed.')
     const run = replay(wanted.setup, wanted.steps, { isTraced: true })
-    this.#draw(run)
+    this.#draw(run, this.#options.svg)
     if (run.world.failure !== null) return EXIT_CODES[run.world.failure.rule.kind]
     console.log(`\nThat was only one run. Try all stages again:\n  ${this.#options.command}`)
     return 0
   }
 
-  #draw(run: Run): void {
-    const { svg, cwd } = this.#options
+  #draw(run: Run, svg: string | undefined): void {
+    const { cwd } = this.#options
     const diagram = diagramOf(run)
     console.log(this.#report.verdict(run, diagram))
     if (svg === undefined) return

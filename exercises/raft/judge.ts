@@ -8,6 +8,7 @@ import {
   ELECTION_SAFETY,
   LEADER_COMPLETENESS,
   LOG_MATCHING,
+  MAJORITY_VOTE,
   REPORTED_LOG,
   REPORTED_TERM,
   STATE_MACHINE_SAFETY,
@@ -30,7 +31,7 @@ interface SeenEntry {
   readonly by: string
 }
 
-/** Checks the safety of Raft. It sees only `state()` and the calls of `io.apply`. */
+/** Checks the safety of Raft. It sees only `state()`, the calls of `io.apply`, and whether a node has received anything. */
 export class RaftJudge implements Judge {
   turningPoint: string | null = null
   /** Whether `state()` has ever answered another role than follower. */
@@ -101,7 +102,10 @@ export class RaftJudge implements Judge {
 
   #checkElection(id: string, { term }: State): void {
     const first = this.#leaderOfTerm.get(term)
-    if (first === undefined) {
+    if (!this.#cluster.node(id).hasReceived) {
+      const text = `${id} is leader of term ${term}, but it has never received a message.`
+      this.#cluster.fail(MAJORITY_VOTE, text)
+    } else if (first === undefined) {
       this.#leaderOfTerm.set(term, id)
       this.turningPoint = id
     } else if (first !== id && term === 0) {

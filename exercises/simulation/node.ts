@@ -15,6 +15,8 @@ export class Node {
   clock = 0
   /** As JSON. */
   disk = 'null'
+  /** Whether a message has ever arrived, also before a crash. */
+  hasReceived = false
   /** Null while the file is run from the top. */
   handlers: Handlers | null = null
   /** `paused`: its clock stands still. `deaf`: it can only send. Only a node that is `up` receives messages. */

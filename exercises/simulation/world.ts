@@ -70,6 +70,7 @@ export class World<J extends Judge = Judge> implements Cluster, Host {
   deliver(message: Message, crashAfter: number | null = null): void {
     const node = this.node(message.to)
     message.arrivals += 1
+    node.hasReceived = true
     this.#run(node, { kind: 'message', message, isCopy: message.arrivals > 1 }, crashAfter, () =>
       node.handlers?.onMessage(message.from, JSON.parse(message.json)),
     )

@@ -20,7 +20,8 @@ export function diagramOf({ world, setup }: Run): Sequence {
   const remarks = [
     'A message is drawn where it arrives, and was sent in the step before unless it says otherwise.',
   ]
-  if (!isStuck) remarks.push('Messages that are not drawn were lost or are still on their way.')
+  if (kind !== 'progress')
+    remarks.push('Messages that are not drawn were lost or are still on their way.')
   if (judge.hasLog)
     remarks.push('In a log, c1/2 is the command c1 in an entry of term 2, and null/2 is a no-op.')
   for (const node of nodes) {

@@ -6,6 +6,7 @@ import { printable, wrap } from '../../common/sequence/words.ts'
 import type { Exercise, Stage } from '../exercise.ts'
 import { writeReplayCode } from '../search/replay-code.ts'
 import type { Run } from '../search/run.ts'
+import type { Rule } from '../simulation/judge.ts'
 import { linesOf } from '../solution/usage-error.ts'
 
 const LAB = pathToFileURL(join(import.meta.dirname, '../../web/lab/lab.html'))
@@ -66,11 +67,18 @@ export class Report {
     return this.#wrapped(`Advice: a run breaks no rule, but is slow. ${advice}`)
   }
 
-  pass(seed: number, effort: number): string {
+  /** `advised`: the broken rules that only get advice. */
+  pass(seed: number, effort: number, advised: readonly Rule[]): string {
     const { stages, ids } = this.#options.exercise
     const runs = stages.reduce((sum, stage) => sum + stage.runs * effort, 0)
+    const names = advised.map(({ name }) => `"${name}"`).join(', ')
+    const rules = advised.length === 1 ? 'rule' : 'rules'
+    const verdict =
+      advised.length === 0
+        ? 'No rule was broken'
+        : `Your file passes, with advice: it breaks the ${rules} ${names}. No other rule was broken`
     return this.#wrapped(
-      `No rule was broken in ${runs} runs of seed ${seed}, on 3 to ${ids.length} nodes, with the faults named above. That is no proof: another --seed tries other runs, and a higher --effort tries more.`,
+      `${verdict} in ${runs} runs of seed ${seed}, on 3 to ${ids.length} nodes, with the faults named above. That is no proof: another --seed tries other runs, and a higher --effort tries more.`,
     )
   }
 
