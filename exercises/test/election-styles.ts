@@ -13,7 +13,6 @@ function postpones(condition: string, ms: number): readonly string[] {
     ON_MESSAGE,
     `const later = []
     ${ON_MESSAGE}
-      save()
       if (!(${condition})) return handle(from, m)
       if (later.push([from, m]) === 1) io.setTimer('later', ${ms})
     }
@@ -21,22 +20,45 @@ function postpones(condition: string, ms: number): readonly string[] {
   ]
 }
 
-const NOISY_DISK = [
-  'io.persist({ term, vote })',
-  'io.persist({ term, vote, noise: Math.random() })',
+const SOME_REQUESTS_LATER = postpones("m.type === 'RequestVote' && Math.random() < 0.3", 5)
+const CONFIRMS = [
+  ON_MESSAGE,
+  `${ON_MESSAGE} if (m.type === 'Got') return; io.send(from, { type: 'Got' });`,
+]
+const TAKES_OFFICE_LATER = [
+  ON_TIMER,
+  `${ON_TIMER} if (name.startsWith('won')) return name === 'won ' + term && role === 'candidate' && ((role = 'leader'), beat());`,
+]
+const NOTES_OLD_REQUESTS = [
+  'const granted',
+  'if (m.term < term) io.persist({ term, vote, noise: Math.random() }); const granted',
 ]
 
 export const UNUSUAL = variants({
   'elections-plain': {
-    'changes its disk at an old request too, and answers some requests later': [
-      ...NOISY_DISK,
-      ...postpones("m.type === 'RequestVote' && Math.random() < 0.3", 5),
+    'notes old requests on its disk, and answers some requests later': [
+      ...NOTES_OLD_REQUESTS,
+      ...SOME_REQUESTS_LATER,
     ],
     'confirms each message at once, and answers some requests later': [
-      ...NOISY_DISK,
-      ...postpones("m.type === 'RequestVote' && Math.random() < 0.3", 5),
-      ON_MESSAGE,
-      `${ON_MESSAGE} if (m.type === 'Got') return; io.send(from, { type: 'Got' });`,
+      ...SOME_REQUESTS_LATER,
+      ...CONFIRMS,
+    ],
+    'notes old requests, confirms at once, and answers some requests later': [
+      ...NOTES_OLD_REQUESTS,
+      ...SOME_REQUESTS_LATER,
+      ...CONFIRMS,
+    ],
+    'notes old requests, and never votes for n1': [
+      ...NOTES_OLD_REQUESTS,
+      'm.term === term && (vote',
+      "m.term === term && from !== 'n1' && (vote",
+    ],
+    'notes old requests, and waits for all replies before it leads': [
+      ...NOTES_OLD_REQUESTS,
+      'if (votes.size > size / 2) {',
+      "if (votes.size > size / 2) io.setTimer('won ' + term, 20); if (votes.size === size) {",
+      ...TAKES_OFFICE_LATER,
     ],
     'handles every message with a timer': postpones('true', 2),
     'handles heartbeats with a timer': postpones("m.type === 'Heartbeat'", 20),
@@ -95,8 +117,7 @@ export const UNUSUAL = variants({
     'takes office with a timer': [
       "role = 'leader' beat()",
       "io.setTimer('won ' + term, 1)",
-      ON_TIMER,
-      `${ON_TIMER} if (name.startsWith('won')) return name === 'won ' + term && role === 'candidate' && ((role = 'leader'), beat());`,
+      ...TAKES_OFFICE_LATER,
     ],
     'uses only the terms of its number, and asks for votes': [
       'term += 1',
