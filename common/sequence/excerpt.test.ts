@@ -56,6 +56,12 @@ test('a longer range only adds rows: no lane and no earlier row moves', () => {
   }
 })
 
+test('a range keeps the order of the whole SVG, where a later row has moved an earlier one', () => {
+  const steps = ['c y', 'b z', 'a x', 'a x', 'a y', 'b x'].map((step) => step.split(' '))
+  const whole = { ...WHOLE, rows: steps.map(([lane = '', text = '']) => note(lane, text)) }
+  for (const sequence of [whole, rows(1, 2, whole)]) assert.match(toSvg(sequence), />x<.*>z</s)
+})
+
 test('a restarted lane is dotted in a range above its start, and not in a range below', () => {
   const longer = { ...WHOLE, rows: [...WHOLE.rows, note('c', 'epsilon')] }
   const above = drawingOf(rows(1, 2, longer)).rows
