@@ -362,6 +362,7 @@ export class RecordLog implements AsyncDisposable {
   }
 
   async #drop(sequence: number, kept: number): Promise<void> {
+    if (this.#closing !== null) return // the segments are deleted after the next start
     this.#assertUsable()
     const successors = [...this.#sealed, this.#active].slice(1)
     const unneeded = successors.filter((next) => next.firstSequence <= sequence).length

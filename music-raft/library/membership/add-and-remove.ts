@@ -32,20 +32,25 @@ export async function addMember(
   id: number,
   address: string,
 ): Promise<void> {
-  if (conflictOf(node, id, address) !== null) {
-    await confirmConfiguration(node.member).catch((error: unknown) => {
-      throw failure(error)
-    })
-    const conflict = conflictOf(node, id, address)
-    if (conflict !== null) throw new RaftError('NO_EFFECT', conflict)
-  }
+  await refuseConflict(node, id, address)
   await change(node, clock, { kind: 'addLearner', member: { id, address } }, TIMEOUT_MS)
+  // Another call may have added this id meanwhile, with another address.
+  await refuseConflict(node, id, address)
   try {
     await change(node, clock, { kind: 'promote', id }, CATCH_UP_MS)
   } catch (cause) {
     const message = `Node ${id} is a member, but may have no vote yet. Add it again, or remove it. ${explain(cause)}`
     throw new RaftError('OUTCOME_UNKNOWN', message, { cause })
   }
+}
+
+async function refuseConflict(node: ReplicatedNode, id: number, address: string): Promise<void> {
+  if (conflictOf(node, id, address) === null) return
+  await confirmConfiguration(node.member).catch((error: unknown) => {
+    throw failure(error)
+  })
+  const conflict = conflictOf(node, id, address)
+  if (conflict !== null) throw new RaftError('NO_EFFECT', conflict)
 }
 
 /** Says which member has this id at another address, or this address with another id. null: none, as this node knows. */

@@ -64,6 +64,7 @@ export function contradicts(disk: StoppedDisk, log: RaftLog): boolean {
   const own = disk.log
   const firstShared = Math.max(own.firstIndex, log.firstIndex) - 1
   for (let index = firstShared; index <= own.lastIndex; index += 1) {
+    // Here the two logs part, or `log` has ended.
     if (own.term(index) !== log.term(index)) return index <= lastCommitted(disk)
     const [one, other] = [own.entry(index), log.entry(index)]
     if (one && other && Buffer.compare(one.data, other.data) !== 0) return true

@@ -18,7 +18,13 @@ interface Case {
 /** The lines of the refusal for the disks `a` and `b`, each with its replay. */
 function verdict({ disks = [], replays = [] }: Case, accept: boolean): string[] {
   const [a, b] = [diskOf('a', LOG, disks[0]), diskOf('b', LOG, disks[1])]
-  const sound = { droppedRows: 0, differing: [], rows: 1, digest: 1 }
+  const sound = {
+    droppedRows: 0,
+    differing: [],
+    results: { hash: 'a', sum: 1 },
+    rows: 1,
+    digest: 1,
+  }
   const both = [
     { ...sound, start: a, ...replays[0] },
     { ...sound, start: b, ...replays[1] },
@@ -57,7 +63,18 @@ for (const [what, given, problems, isLifted] of [
     [RESULTS],
     true,
   ],
-  ['other results from an older snapshot', { replays: [{}, { differing: [OTHER] }] }, [], true],
+  [
+    'other results before the newest snapshot',
+    { replays: [{}, { differing: [OTHER] }] },
+    [RESULTS],
+    true,
+  ],
+  [
+    'a replay from before a changed result',
+    { replays: [{}, { differing: [OTHER], results: { hash: 'b', sum: 2 } }] },
+    [],
+    true,
+  ],
   ['three failed checks', ALL_THREE, [LOST_END, DROPS, RESULTS], true],
 ] as const) {
   test(`recovery: the verdict on ${what}`, () => {

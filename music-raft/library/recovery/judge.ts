@@ -1,4 +1,5 @@
 import type { RaftLog } from '../../raft/log.ts'
+import { resultsDiffer } from '../checks/replay-check.ts'
 import type { OneOrMore } from './choose-log.ts'
 import { type Finding, NEXT, Refusal, refusal } from './refusal.ts'
 import type { Replay } from './replay.ts'
@@ -16,7 +17,7 @@ export function judge(
   if (disks.startFrom === null) checkOneState(replays)
   if (acceptNewResults) return
   // The option lifts all three checks. So the caller must see every check that fails.
-  const checks = [lostEnd(log, disks), droppedRows(replays), otherResults(replays[0], disks)]
+  const checks = [lostEnd(log, disks), droppedRows(replays), otherResults(replays, disks)]
   const findings = checks.filter((finding) => finding !== null)
   if (findings.length > 0) throw new Refusal(findings)
 }
@@ -38,7 +39,10 @@ function checkOneState(replays: OneOrMore<Replay>): void {
   }
 }
 
-/** Damage at the end of a log looks like a write that a crash has torn. Only the recorded results show that damage. */
+/**
+ * Damage at the end of a log looks like a write that a crash has torn. Only the results in the identity show that damage.
+ * The newer results in `check-results` prove nothing here: they can be of an entry that the node had not stored yet.
+ */
 function lostEnd(log: RaftLog, { present }: Disks): Finding | null {
   const disk = present.find(({ identity }) => (identity.results?.index ?? 0) > log.lastIndex)
   if (disk === undefined) return null
@@ -46,7 +50,7 @@ function lostEnd(log: RaftLog, { present }: Disks): Finding | null {
   return { path: disk.path, problem, nextStep: NEXT.lostEnd }
 }
 
-/** A snapshot that the wrong `load` has led to lacks the rows already. Only another snapshot then shows the loss. */
+/** If a node has run with the wrong `load`, its later snapshot has no rows left to drop. So every snapshot counts. */
 function droppedRows(replays: readonly Replay[]): Finding | null {
   const replay = replays.find((each) => each.droppedRows > 0)
   if (replay === undefined) return null
@@ -55,10 +59,13 @@ function droppedRows(replays: readonly Replay[]): Finding | null {
 }
 
 /**
- * Only the replay from the newest snapshot counts. An older snapshot can be from before a deploy that changed a result.
- * Its replay gives other results, and still the same state.
+ * An older snapshot can be from before a deploy that changed a result. Its replay then gives other results, and still the
+ * right state. So a replay counts here only if it ends with the same results as the first replay.
  */
-function otherResults({ differing }: Replay, { startFrom }: Disks): Finding | null {
+function otherResults(replays: OneOrMore<Replay>, { startFrom }: Disks): Finding | null {
+  const differing = replays
+    .filter(({ results }) => !resultsDiffer(results, replays[0].results))
+    .flatMap((replay) => replay.differing)
   const [disk] = differing
   if (disk === undefined) return null
   const problem = 'The replay gives other results than its last run.'

@@ -42,7 +42,7 @@ export async function recoverBackup<State, C extends Commands<State>, Row>(
   }
 }
 
-/** Each of the four steps throws a Refusal if the recovery could lose data without the caller knowing. */
+/** Each of the four steps throws a Refusal if it finds a sign that the backup would lose data. */
 async function recover(file: string, options: RecoverOptions<AnyMachine>): Promise<Recovered> {
   const { dataDirs, startFrom, machine, acceptNewResults } = options
   const disks = await readDisks(dataDirs, startFrom, machine)

@@ -16,7 +16,8 @@ const SEVERAL =
 /** The next step after each refusal of `recoverBackup`. */
 export const NEXT = {
   stop: 'Stop all nodes first.',
-  lost: 'Check the path. If the disk was lost or is damaged, leave this directory out. Writes that only this disk had are then gone.',
+  unusableDisk:
+    'Check the path. If the disk was lost or is damaged, leave this directory out. Writes that only this disk had are then gone.',
   otherStart: 'Check the path, or set startFrom to another directory.',
   oneCluster: `Give only directories of the cluster that ran last, with its present data in dataDirs.
 A restore begins a new cluster, and so does a start on copies of the directories. A copy from before that does not fit.`,

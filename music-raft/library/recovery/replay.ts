@@ -1,6 +1,6 @@
 import type { RaftLog } from '../../raft/log.ts'
 import type { LogIndex } from '../../raft/messages.ts'
-import { resultsDiffer } from '../checks/replay-check.ts'
+import { type Hashes, resultsDiffer } from '../checks/replay-check.ts'
 import type { AnyMachine } from '../machine/machine.ts'
 import { countRows, rowsOf } from '../machine/rows.ts'
 import { digestOf, mix } from '../replica/digest.ts'
@@ -20,6 +20,8 @@ export interface Replay {
   readonly droppedRows: number
   /** The disks whose last run had other results. Any of these nodes may have answered a caller. */
   readonly differing: readonly StoppedDisk[]
+  /** The hashes of all results up to the end of the log. */
+  readonly results: Hashes
   /** How many rows the state has at the end of the log. */
   readonly rows: number
   /** A hash of those rows. */
@@ -58,21 +60,24 @@ async function replay(
   disks: readonly StoppedDisk[],
 ): Promise<Replay> {
   const droppedRows = start.snapshotIndex === 0 ? 0 : await loadSnapshot(replica, start)
-  const differing: StoppedDisk[] = []
+  const differing = disks.filter((disk) => hadOtherResults(disk, start.snapshotIndex, replica))
   for (const entry of log.slice(start.snapshotIndex + 1, Infinity, Infinity)) {
+    // The other entries are Raft's own, such as a no-op or a change of the members.
     if (Object.hasOwn(replica.kinds, entry.command)) replica.apply(entry)
     differing.push(...disks.filter((disk) => hadOtherResults(disk, entry.index, replica)))
   }
-  return { start, droppedRows, differing, ...fingerprintOf(replica) }
+  return { start, droppedRows, differing, results: hashesOf(replica), ...fingerprintOf(replica) }
 }
 
-/** `replica` has just applied the entry at `index`. */
+/** `replica` has the state after the entry at `index`. */
 function hadOtherResults(disk: StoppedDisk, index: LogIndex, replica: Replica): boolean {
   return disk.lastResults.some(
-    (last) =>
-      last.index === index &&
-      resultsDiffer(last, { hash: replica.stateHash(), sum: replica.results.sum }),
+    (last) => last.index === index && resultsDiffer(last, hashesOf(replica)),
   )
+}
+
+function hashesOf(replica: Replica): Hashes {
+  return { hash: replica.stateHash(), sum: replica.results.sum }
 }
 
 /** Resolves with the number of rows that `load` has dropped. */

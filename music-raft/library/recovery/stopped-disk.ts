@@ -56,7 +56,7 @@ export async function readDisks(
   }
   const present: StoppedDisk[] = []
   // Later steps take the first of equal disks. The order of `dataDirs` must not decide that.
-  for (const path of dataDirs.toSorted()) present.push(await read(path, NEXT.lost))
+  for (const path of dataDirs.toSorted()) present.push(await read(path, NEXT.unusableDisk))
   if (startFrom === undefined) return { present, startFrom: null }
   return { present, startFrom: await read(startFrom, NEXT.otherStart) }
 }
@@ -64,6 +64,7 @@ export async function readDisks(
 async function readStopped(path: string, machine: AnyMachine): Promise<StoppedDisk> {
   const fileSystem = readOnlyFileSystem(nodeFileSystem)
   const directory = await dataFolder(path, fileSystem)
+  // An empty directory has no identity, and any id will do. It is refused below.
   const id = (await readIdentity(directory, fileSystem))?.nodeId ?? 1
   const { name, kinds } = new Replica(machine)
   const disk = await readDisk(id, { name, kinds, restore: readToEnd }, { directory })
@@ -91,7 +92,7 @@ function readToEnd(chunks: AsyncIterable<Uint8Array>): Promise<void> {
 
 /** After a kill, only `check-results` has the results of the last second. That file may have been deleted. */
 async function readLastResults(disk: Disk, fileSystem: FileSystem): Promise<LastResults[]> {
-  // If the file is missing, `open` takes the results out of the disk that it was given. So it gets a copy.
+  // Without the file, `open` deletes the results in `identity`. A recovery needs them, so `open` gets a copy.
   const file = new CheckFile({ ...disk }, fileSystem)
   await file.open().catch((error: Error) => {
     if (!isMissing(error.cause)) throw error

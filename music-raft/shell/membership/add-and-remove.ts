@@ -80,11 +80,13 @@ export class MemberChanges {
 
 /**
  * A deposed leader still believes in its old configuration. After a linearizable read (§6.4), a node has every committed
- * configuration, and knows whether it leads. Rejects with Refused.
+ * configuration, and knows whether it leads. Rejects with Refused or CodedError.
  */
 export async function confirmConfiguration(member: LocalMember): Promise<void> {
-  await member.read().catch(() => {
-    throw new Refused('notLeader', null)
+  await member.read().catch((error: unknown) => {
+    // A read that has timed out has changed nothing, so its outcome is not unknown.
+    const isOwnTrouble = error instanceof CodedError && error.code !== 'OUTCOME_UNKNOWN'
+    throw isOwnTrouble ? error : new Refused('notLeader', null)
   })
 }
 

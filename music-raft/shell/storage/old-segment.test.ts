@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { test } from 'node:test'
 import { DiskFull } from '../../../common/disk/storage-errors.ts'
-import { MemoryDisk } from '../../../common/record-log/test/memory-disk.ts'
+import { type Fault, MemoryDisk } from '../../../common/record-log/test/memory-disk.ts'
 import { eventually } from '../../../test/support/child.ts'
 import { RaftStorage } from './raft-storage.ts'
 import { metadata, run, save } from './test/build.ts'
@@ -106,4 +106,26 @@ test('RaftStorage: while the last spare becomes the active segment, its room sti
   for (let index = LAST + 1; segments(disk) === before; index += 1)
     await storage.save([save({ entries: run(index, index, 1) })])
   assert.deepEqual([...answers], [true])
+})
+
+test('RaftStorage gives up the old segment if only the fsync of a snapshot finds the disk full', async () => {
+  const { disk, storage } = await released(LAST)
+  const before = segments(disk)
+  const faults: Fault[] = ['ENOSPC']
+  disk.fault = ({ name }) => (name === 'sync' ? faults.shift() : undefined)
+  await assert.rejects(storage.takeSnapshot(metadata(LAST, Buffer.of()), []), DiskFull)
+  assert.equal(segments(disk), before - 1)
+})
+
+test('RaftStorage: a snapshot that finds the disk full after close() deletes nothing', async () => {
+  const { disk, storage } = await released(LAST)
+  await storage.close()
+  const before = segments(disk)
+  disk.limit = usedBytes(disk)
+  const bytes = Buffer.alloc(100)
+  await assert.rejects(
+    storage.snapshot.receive(metadata(LAST, bytes), Readable.from([bytes])),
+    DiskFull,
+  )
+  assert.equal(segments(disk), before)
 })

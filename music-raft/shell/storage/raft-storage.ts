@@ -205,8 +205,8 @@ export class RaftStorage {
   }
 
   /** Deletes the segment that `release` has kept, if it is still there. */
-  async #dropOldSegment(): Promise<void> {
-    if (!this.#closing) await this.#log.dropBefore(this.#image.firstNeeded)
+  #dropOldSegment(): Promise<void> {
+    return this.#log.dropBefore(this.#image.firstNeeded)
   }
 
   /** From now on this disk belongs to the cluster. That is on disk before anything that is saved later. */

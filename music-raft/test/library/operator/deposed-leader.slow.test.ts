@@ -54,3 +54,11 @@ test('library: a leader with a majority confirms a repeated change, and a leader
   await site.pass(100)
   await assert.rejects(site.call(add(leader.library)), { code: 'NO_EFFECT' })
 })
+
+test('library: of two calls that add one id with two addresses, only one resolves', async () => {
+  const site = await threeAndOne()
+  const { library } = site.leader
+  const [first, second] = await site.call(Promise.allSettled([add(library), addElsewhere(library)]))
+  assert.equal(first.status, 'fulfilled')
+  assert.match(`${second.status === 'rejected' && second.reason}`, /Node 4 is a member at/)
+})

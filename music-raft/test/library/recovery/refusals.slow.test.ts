@@ -213,6 +213,43 @@ describe('the refusals of recoverBackup', { concurrency }, () => {
       await shop.refuses(WRONG, { dataDirs }, shop.dir(2), /load drops 2 rows/)
   })
 
+  for (const when of ['at', 'before'] as const) {
+    test(`library: a leader had other results ${when} the end of the newest snapshot`, async (context) => {
+      const shop = await Shop.start(context, 3)
+      const { cluster } = shop
+      const { id } = (await cluster.leader()).status()
+      const [one = 0, other = 0] = cluster.ids.filter((each) => each !== id)
+      await shop.stop()
+      if (when === 'before')
+        await Promise.all([one, other].map(async (it) => (await cluster.open(it)).ready()))
+      await cluster.node(other).close()
+      await cluster.node(one).close()
+      await shop.takeSnapshots(OLD, [one])
+      const directory = await dataFolder(shop.dir(id))
+      const identity = (await readIdentity(directory)) ?? assert.fail()
+      const { term, index } = identity.results ?? assert.fail()
+      await writeIdentity(directory, {
+        ...identity,
+        results: { term, index, hash: 'other', sum: 1 },
+      })
+      const dataDirs = (when === 'at' ? [id, one] : cluster.ids).map((each) => shop.dir(each))
+      await shop.refuses(OLD, { dataDirs }, shop.dir(id), /other results than its last run/)
+    })
+  }
+
+  test('library: a node that has missed a deploy which changed only a result is no reason to refuse', async (context) => {
+    const shop = await Shop.start(context, 3)
+    await shop.stop()
+    await shop.takeSnapshots(OLD, [2, 3])
+    const old = ordersOf(OLD)
+    const pay: typeof old.commands.pay = (orders, id) => [old.commands.pay(orders, id)] as never
+    const machine = { ...old, commands: { ...old.commands, pay } }
+    await shop.refuses(OLD, { machine, dataDirs: [shop.dir(1)] }, shop.dir(1), /other results/)
+    await shop.recover(OLD, { machine })
+    await shop.restore(OLD)
+    await shop.check()
+  })
+
   test('library: whoever reverts the whole deploy is first told to give the deployed commands', async (context) => {
     const shop = await Shop.start(context, 1)
     const { deployed: startFrom } = await shop.deploy(OLD, WRONG)
