@@ -22,7 +22,7 @@ export const NEXT = {
   oneCluster: `Give only directories of the cluster that ran last, with its present data in dataDirs.
 A restore begins a new cluster, and so does a start on copies of the directories. A copy from before that does not fit.`,
   gap: `You can leave out startFrom. That loses the data that the wrong code has dropped.
-Or give only this copy in dataDirs. That loses all writes since the copy. Write both files, and compare them.`,
+Or give only this copy in dataDirs. That loses all writes since the copy. Write both files under two names, and compare them.`,
   choose: 'Set startFrom to a directory whose snapshot the right code took.',
   otherMachine:
     'Give a machine that can load these rows, and that has every command as it was deployed. Or set startFrom to another directory.',
