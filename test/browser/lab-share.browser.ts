@@ -34,6 +34,24 @@ test('lab: a shared link says that it is a replay and points at Play, until the 
   await tab.assertSound()
 })
 
+test('lab: on a phone, a replay without clicks to come says so, and leaves the caption in its place', async () => {
+  const link = await linkOf('split-vote', /^You broke it!/)
+  await using tab = await Tab.open(browser, link, { size: 'phone' })
+  const { page } = tab
+  const badge = page.locator(byId('replay-badge'))
+  await page.getByLabel('Time shown').press('Home')
+  await page.getByLabel('Time shown').press('PageUp')
+  await badge.waitFor()
+  assert.equal(await page.locator(byId('replay')).isVisible(), false)
+  const heights = await badge.evaluate((element) => {
+    const card = element.closest('section') ?? element
+    const withBadge = card.getBoundingClientRect().height
+    element.setAttribute('style', 'display: none')
+    return [withBadge, card.getBoundingClientRect().height]
+  })
+  assert.equal(heights[0], heights[1])
+})
+
 for (const [lesson, praise] of [
   ['elect', /^You did it!/],
   ['one-no', /^You broke it!/],
