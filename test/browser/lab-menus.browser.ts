@@ -30,7 +30,7 @@ async function openMenu(page: Page, hands: Hands = 'mouse'): Promise<void> {
 }
 
 /** Clicks a place of the thing that no menu covers, as a viewer does. */
-async function clickBesideMenu(page: Page, id: string): Promise<void> {
+async function clickBesideMenu(page: Page, id: string, clickCount = 1): Promise<void> {
   const point = await page.evaluate<[number, number] | undefined>(`(() => {
     const thing = document.querySelector('${byId(id)}')
     const { x, y, width, height } = thing.getBoundingClientRect()
@@ -38,7 +38,7 @@ async function clickBesideMenu(page: Page, id: string): Promise<void> {
     const points = parts.flatMap((a) => parts.map((b) => [x + a * width, y + b * height]))
     return points.find((point) => thing.contains(document.elementFromPoint(...point)))
   })()`)
-  await page.mouse.click(...(point ?? assert.fail(`${id} is covered`)))
+  await page.mouse.click(...(point ?? assert.fail(`${id} is covered`)), { clickCount })
 }
 
 test('lab: the click that closes a menu does not cut or mend a line, and does not wake a node', async () => {
@@ -66,22 +66,27 @@ test('lab: with an open menu, a click on the node that the card highlights wakes
   await deeds(page).waitFor()
 })
 
-test('lab: with an open menu, a click on the line that the card highlights cuts it at once', async () => {
-  await using tab = await openLab(browser)
-  const { page } = tab
-  await playToGoal(
-    page,
-    PLAYS.find(({ lesson }) => lesson === 'in-doubt') ?? assert.fail(),
-    'mouse',
-  )
-  for (const button of ['without', 'wish']) await does(page, { button }, 'mouse')
-  await page.locator(`${byId('line-c-n2')}.due`).waitFor()
-  await does(page, { node: 'n2' }, 'mouse')
-  await menu(page).waitFor()
-  await clickBesideMenu(page, 'line-c-n2')
-  await menu(page).waitFor({ state: 'detached' })
-  await page.locator(`${byId('line-c-n2')}.cut`).waitFor()
-})
+for (const [click, clickCount] of [
+  ['click', 1],
+  ['double click', 2],
+] as const) {
+  test(`lab: with an open menu, a ${click} on the line that the card highlights cuts it at once`, async () => {
+    await using tab = await openLab(browser)
+    const { page } = tab
+    await playToGoal(
+      page,
+      PLAYS.find(({ lesson }) => lesson === 'in-doubt') ?? assert.fail(),
+      'mouse',
+    )
+    for (const button of ['without', 'wish']) await does(page, { button }, 'mouse')
+    await page.locator(`${byId('line-c-n2')}.due`).waitFor()
+    await does(page, { node: 'n2' }, 'mouse')
+    await menu(page).waitFor()
+    await clickBesideMenu(page, 'line-c-n2', clickCount)
+    await menu(page).waitFor({ state: 'detached' })
+    await page.locator(`${byId('line-c-n2')}.cut`).waitFor()
+  })
+}
 
 test('lab: no frame undoes a choice that a list has not reported yet, as in Firefox', async () => {
   await using tab = await openLab(browser)

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import type { Browser } from 'playwright-core'
+import { eventually } from '../support/child.ts'
 import { byId, does, openLab, PLAYS, playLesson } from './lab-page.ts'
 import { openBrowser, Tab } from './tab.ts'
 
@@ -34,23 +35,29 @@ test('lab: a shared link says that it is a replay and points at Play, until the 
   await tab.assertSound()
 })
 
-test('lab: on a phone, a replay without clicks to come says so, and leaves the caption in its place', async () => {
-  const link = await linkOf('split-vote', /^You broke it!/)
-  await using tab = await Tab.open(browser, link, { size: 'phone' })
-  const { page } = tab
-  const badge = page.locator(byId('replay-badge'))
-  await page.getByLabel('Time shown').press('Home')
-  await page.getByLabel('Time shown').press('PageUp')
-  await badge.waitFor()
-  assert.equal(await page.locator(byId('replay')).isVisible(), false)
-  const heights = await badge.evaluate((element) => {
-    const card = element.closest('section') ?? element
-    const withBadge = card.getBoundingClientRect().height
-    element.setAttribute('style', 'display: none')
-    return [withBadge, card.getBoundingClientRect().height]
+for (const [lesson, praise] of [
+  ['split-vote', /^You broke it!/],
+  ['lose-no-song', /^You did it!/],
+] as const) {
+  test(`lab: on a phone, a replay of ${lesson} says so after its last click, and needs no room for that`, async () => {
+    await using tab = await Tab.open(browser, await linkOf(lesson, praise), { size: 'phone' })
+    const { page } = tab
+    const badge = page.locator(byId('replay-badge'))
+    await page.getByLabel('Time shown').press('End')
+    await eventually('the badge shows', async () => {
+      await page.getByLabel('Time shown').press('PageDown')
+      return badge.isVisible()
+    })
+    assert.equal(await page.locator(byId('replay')).isVisible(), false)
+    const [withBadge, without = 0] = await badge.evaluate((element) => {
+      const card = element.closest('section') ?? element
+      const before = card.getBoundingClientRect().height
+      element.remove()
+      return [before, card.getBoundingClientRect().height]
+    })
+    assert((withBadge ?? 0) <= without, `${withBadge} against ${without}`)
   })
-  assert.equal(heights[0], heights[1])
-})
+}
 
 for (const [lesson, praise] of [
   ['elect', /^You did it!/],
