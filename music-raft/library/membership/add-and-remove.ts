@@ -1,4 +1,5 @@
 import { type Clock, sleep } from '../../../common/clock.ts'
+import type { Member } from '../../raft/messages.ts'
 import type { MembershipChange } from '../../raft/ready.ts'
 import type { ReplicatedNode } from '../../shell/assembly.ts'
 import { confirmConfiguration } from '../../shell/membership/add-and-remove.ts'
@@ -32,10 +33,10 @@ export async function addMember(
   id: number,
   address: string,
 ): Promise<void> {
-  await refuseConflict(node, id, address)
+  await refuseConflict(node, () => conflictsOf(node, id, address))
   await change(node, clock, { kind: 'addLearner', member: { id, address } }, TIMEOUT_MS)
-  // Another call may have added this id meanwhile, with another address.
-  await refuseConflict(node, id, address)
+  // Another call may have added this id meanwhile, with another address. Only then has this call had no effect.
+  await refuseConflict(node, () => conflictsOf(node, id, address).filter((it) => it.id === id))
   try {
     await change(node, clock, { kind: 'promote', id }, CATCH_UP_MS)
   } catch (cause) {
@@ -44,25 +45,25 @@ export async function addMember(
   }
 }
 
-async function refuseConflict(node: ReplicatedNode, id: number, address: string): Promise<void> {
-  if (conflictOf(node, id, address) === null) return
+async function refuseConflict(node: ReplicatedNode, find: () => readonly Member[]): Promise<void> {
+  if (find().length === 0) return
   await confirmConfiguration(node.member).catch((error: unknown) => {
     throw failure(error)
   })
-  const conflict = conflictOf(node, id, address)
-  if (conflict !== null) throw new RaftError('NO_EFFECT', conflict)
+  const [other] = find()
+  if (other === undefined) return
+  const message = `Node ${other.id} is a member at ${node.member.membership.addressOf(other)} already.`
+  throw new RaftError('NO_EFFECT', message)
 }
 
-/** Says which member has this id at another address, or this address with another id. null: none, as this node knows. */
-function conflictOf(node: ReplicatedNode, id: number, address: string): string | null {
+/** The members that have this id at another address, or this address with another id, as this node knows them. */
+function conflictsOf(node: ReplicatedNode, id: number, address: string): readonly Member[] {
   // A member that has moved has one address in the log, and another in `peers`.
   const { membership } = node.member
-  const other = node.status().members.find((it) => {
+  return node.status().members.filter((it) => {
     const isThere = membership.addressOf(it) === address
     return it.id === id ? !isThere && it.address !== address : isThere
   })
-  if (other === undefined) return null
-  return `Node ${other.id} is a member at ${membership.addressOf(other)} already.`
 }
 
 export function removeMember(node: ReplicatedNode, clock: Clock, id: number): Promise<void> {

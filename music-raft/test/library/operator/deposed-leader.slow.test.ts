@@ -62,3 +62,14 @@ test('library: of two calls that add one id with two addresses, only one resolve
   assert.equal(first.status, 'fulfilled')
   assert.match(`${second.status === 'rejected' && second.reason}`, /Node 4 is a member at/)
 })
+
+test('library: of two calls that add two ids at one address, none that has added its node says NO_EFFECT', async () => {
+  const site = await threeAndOne()
+  const { library } = site.leader
+  const calls = [4, 5].map((id) => library.addMember(id, addressOf(4)))
+  const outcomes = await site.call(Promise.allSettled(calls))
+  const members = library.status().members.map(({ id }) => id)
+  assert.deepEqual(members, [1, 2, 3, 4, 5])
+  const codes = outcomes.map((it) => (it.status === 'rejected' ? it.reason.code : 'OK'))
+  assert.deepEqual(codes, ['OK', 'OUTCOME_UNKNOWN'])
+})
