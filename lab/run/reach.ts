@@ -12,6 +12,8 @@ const STEP_TIMEOUT_MS = 20_000
 export interface Detour<Request> {
   readonly actions: readonly Action<Request>[]
   readonly waitMs: number
+  /** These actions follow the wait. The card names them only when their time has come. */
+  readonly later?: readonly Action<Request>[]
 }
 
 /** How the viewer follows the card. */

@@ -64,7 +64,7 @@ test('if mending a line that the lesson has cut reaches the goal, the notice nam
   )
 })
 
-test('the advice is first to undo one’s own faults, then to wait, and last to mend a line of the lesson', () => {
+test('the advice is first to undo one’s own faults, then to wait, then to mend a line of the lesson, and last to undo one’s faults later', () => {
   const student = new Student(raft, throwAway, null)
   for (const click of ['n5 crash', 'n2-n4', 'n1-n2', 'n1-n3']) assert(student.click(click))
   const advice = detoursOf(student.player.run.value).map((each) => detourWords(each, raft.nameOf))
@@ -76,6 +76,7 @@ test('the advice is first to undo one’s own faults, then to wait, and last to 
     'First wake node 5, mend the line between node 2 and node 4, and let a few seconds pass.',
     'First mend the line between node 1 and node 4.',
     'First mend the line between node 1 and node 5.',
+    'First let a few seconds pass.',
   ])
 })
 
@@ -170,3 +171,23 @@ test('after a stray that came one step back, Back leads to the beginning of the 
   student.player.back()
   assert.deepEqual([student.at, student.player.card.done], [stop, 1])
 })
+
+for (const afterMs of [500, 3_750]) {
+  test(`a goal is not lost if a node must be woken only later (turned off after ${afterMs} ms)`, () => {
+    const bug = threeCoordinators.without?.bug ?? null
+    const student = new Student(replicated, threeCoordinators, bug)
+    student.watch(3_216)
+    student.follow(() => 0, 3)
+    student.watch(student.now + afterMs)
+    assert(student.click('c3 crash'))
+    const advice: string[] = []
+    while (student.follow(() => 300) !== 'done') {
+      assert.equal(student.notice(), 'a detour', advice.join(' '))
+      advice.push(adviceFor(student))
+      assert(advice.length < 10, advice.join(' '))
+      if (advice.at(-1)?.includes('wake coordinator 3')) assert(student.click('c3'))
+      else student.watch(student.now + 2_500)
+    }
+    assert.equal(advice[0], 'First let a few seconds pass.')
+  })
+}
