@@ -35,7 +35,7 @@ test('doctor says that backup will refuse copies with different bytes, and its a
     assert.equal(refused.code, 1)
     assert.match(
       refused.text,
-      /No backup was made.*"a\.png".*\n.*upload the right picture again.*\n.*--skip-damaged/,
+      /No backup was made.*"a\.png".*\n.*upload the right picture again.*If a participant is down, start it first.*\n.*--skip-damaged/,
     )
   }
 
