@@ -171,6 +171,7 @@ export const TRACE: readonly Paths<Trace>[] = [
 
 export const APPLIED_WRITE: readonly Paths<AppliedWrite>[] = [
   'command',
+  'fromSession',
   'index',
   'operation',
   'text',

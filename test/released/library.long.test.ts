@@ -9,7 +9,7 @@ import { temporaryFolder } from '../support/leftovers.ts'
 import { freePorts } from '../support/ports.ts'
 import { sampleOf } from '../support/thorough.ts'
 import { build, folderOf } from './builds.ts'
-import { NEWEST } from './releases.ts'
+import { NEWEST, PEER_RELEASES } from './releases.ts'
 
 /** Their disks and backups must open. */
 const EARLIER = [
@@ -29,7 +29,8 @@ const EARLIER = [
   'b2ec18bc',
 ]
 const SAMPLE = [...sampleOf(EARLIER, 5)]
-const skip = [...new Set([NEWEST, 'c5c72d9b', ...SAMPLE])].map(build).find(Boolean) ?? false
+const skip =
+  [...new Set([...PEER_RELEASES, 'c5c72d9b', ...SAMPLE])].map(build).find(Boolean) ?? false
 const IDS = [1, 2, 3]
 
 const machine = current.defineMachine({
@@ -114,51 +115,53 @@ test(`${NEWEST} opens and recovers a directory with the log file that this build
   await closeAll()
 })
 
-test(`votelab/raft is upgraded from ${NEWEST} and downgraded node by node, and each build reads the other’s data`, {
-  skip,
-}, async (context) => {
-  const { released, folder, peers, nodes, node, open, work, snapshots, closeAll } =
-    await mixedCluster(context, NEWEST)
-  await Promise.all(IDS.map((id) => open(id, released)))
-  await work()
-  await snapshots()
-  await open(1, current)
-  await work()
-  // The nodes compare their hashes every 1,024 entries.
-  while (node(1).status().appliedIndex < 1100) await node(2).write('repeat', 1)
-  await open(2, current, 'an empty disk')
-  await work()
-  await snapshots()
-  assert.deepEqual(
-    IDS.map((id) => node(id).status().diverged),
-    [false, false, false],
-  )
-  await node(3).backup(join(folder, 'released.gz'))
-  await open(3, current)
-  await node(3).backup(join(folder, 'current.gz'))
-  const backedUp = await node(3).read((items) => items.length)
-  await work()
-  await open(1, released)
-  await open(3, released, 'another empty disk')
-  await work()
-  await closeAll()
+for (const release of PEER_RELEASES) {
+  test(`votelab/raft is upgraded from ${release} and downgraded node by node, and each build reads the other’s data`, {
+    skip,
+  }, async (context) => {
+    const { released, folder, peers, nodes, node, open, work, snapshots, closeAll } =
+      await mixedCluster(context, release)
+    await Promise.all(IDS.map((id) => open(id, released)))
+    await work()
+    await snapshots()
+    await open(1, current)
+    await work()
+    // The nodes compare their hashes every 1,024 entries.
+    while (node(1).status().appliedIndex < 1100) await node(2).write('repeat', 1)
+    await open(2, current, 'an empty disk')
+    await work()
+    await snapshots()
+    assert.deepEqual(
+      IDS.map((id) => node(id).status().diverged),
+      [false, false, false],
+    )
+    await node(3).backup(join(folder, 'released.gz'))
+    await open(3, current)
+    await node(3).backup(join(folder, 'current.gz'))
+    const backedUp = await node(3).read((items) => items.length)
+    await work()
+    await open(1, released)
+    await open(3, released, 'another empty disk')
+    await work()
+    await closeAll()
 
-  for (const [library, file] of [
-    [current, 'released.gz'],
-    [released, 'current.gz'],
-  ] as const) {
-    const options = {
-      id: 1,
-      peers: { 1: peers[1] ?? '' },
-      dataDir: join(folder, `${file}.data`),
-      machine,
+    for (const [library, file] of [
+      [current, 'released.gz'],
+      [released, 'current.gz'],
+    ] as const) {
+      const options = {
+        id: 1,
+        peers: { 1: peers[1] ?? '' },
+        dataDir: join(folder, `${file}.data`),
+        machine,
+      }
+      await library.restoreBackup(join(folder, file), options)
+      nodes.set(1, await library.openRaft(options))
+      assert.equal(await node(1).read((items) => items.length), backedUp)
+      await node(1).close()
     }
-    await library.restoreBackup(join(folder, file), options)
-    nodes.set(1, await library.openRaft(options))
-    assert.equal(await node(1).read((items) => items.length), backedUp)
-    await node(1).close()
-  }
-})
+  })
+}
 
 test(`a node of ${NEWEST} takes the snapshot of a close, and after the upgrade the order of keys does not count`, {
   skip,

@@ -40,6 +40,7 @@ const RELEASED = [
   'ac85c376',
   '7b953681',
   '17bababd',
+  '4f2515ac',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
