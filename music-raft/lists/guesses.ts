@@ -69,12 +69,18 @@ export function guessedOptions(sample: Sample, found: Indexes): ListOptions[] {
   return (seemTurned ? [turned, plain] : [plain, turned]).map(optionsOf)
 }
 
-/** Warns of artists and durations that no column was found for, while columns are left. */
-export function missingColumns(sample: Sample, indexes: Indexes, options: ListOptions): Advice[] {
+/** Warns that the songs have no artists or no durations, while columns are left. An order can take the artists from the titles. */
+export function missingColumns(
+  sample: Sample,
+  indexes: Indexes,
+  options: ListOptions,
+  hasArtists: boolean,
+): Advice[] {
   const left = unused(sample, indexes)
   if (left.length === 0) return []
   return (['artist', 'duration'] as const)
     .filter((field) => indexes[field] === undefined && options[field] === undefined)
+    .filter((field) => field !== 'artist' || !hasArtists)
     .map((field) => ({
       reason: `no column was found for the ${field}, so the songs have none. Left out: ${columnsText(sample, left)}`,
       fixes: fixesFor(field, sample, indexes),

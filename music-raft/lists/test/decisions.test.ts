@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { test } from 'node:test'
-import { type Advice, adviceText, type ListOptions, ListRefused } from '../decision.ts'
+import { type Advice, adviceText, type ListOptions, ListRefused, ORDERS } from '../decision.ts'
 import { open, read, songs } from './read.ts'
 
 const BLUE = 'Blue / Me / 225'
@@ -294,6 +294,27 @@ test('playlist import: options that specify the columns or the artist/title orde
       open(list, { artist }),
       /has no column .* It has column 1 "id" \("7"\), column 2 /,
     )
+  }
+})
+
+test('playlist import: a warning says that the songs have no artist only if that is so', async () => {
+  for (const [first, second] of [
+    ['Me - Blue', 'You - Red'],
+    ['Me - Blue', 'Red'],
+    ['Blue', 'Red'],
+  ]) {
+    for (const heading of ['Artist - Title', 'Title']) {
+      const list = `${heading},Duration,Year\n${first},225,1999\n${second},183,2001`
+      for (const order of [undefined, ...ORDERS]) {
+        const options = { title: 1, ...(order && { order }) }
+        const { warnings } = (await open(list, options)).decision
+        assert.equal(
+          warnings.some(({ reason }) => reason.startsWith('no column was found for the artist')),
+          (await songs(list, options)).every((song) => song.includes(' /  / ')),
+          `${list} with ${order}`,
+        )
+      }
+    }
   }
 })
 
