@@ -46,3 +46,23 @@ for (const [what, result, recorded, differs] of [
     assert.deepEqual([replays[0].rows, replica.state], [1, [7]])
   })
 }
+
+for (const [what, result, differs] of [
+  ['the same result', { a: 1, b: 2 }, false],
+  ['another result', { a: 1, b: 3 }, true],
+] as const) {
+  test(`recovery: a snapshot with ${what} at its own index ${differs ? 'differs' : 'does not differ'}`, async () => {
+    const machine = machineWith(result)
+    const saved = new Replica(machine)
+    for (const entry of ENTRIES) saved.apply(entry)
+    const disk = diskOf('node', '2:1', {
+      lastResults: [lastRun()],
+      async *readSnapshot() {
+        yield* saved.snapshot()
+      },
+    })
+    const disks = { present: [disk], startFrom: null }
+    const { replays } = await replayAll([disk], disk.log, disks, machine)
+    assert.deepEqual(replays[0].differing, differs ? [disk] : [])
+  })
+}
