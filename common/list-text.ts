@@ -7,7 +7,7 @@ export function listText(names: readonly string[], last: Conjunction = 'and'): s
   return withSeparators(names, last).join('')
 }
 
-/** The same for items that are no text, such as links. */
+/** Like `listText`, for items that are no text, such as links. */
 export function withSeparators<Item>(
   items: readonly Item[],
   last: Conjunction = 'and',
@@ -15,4 +15,14 @@ export function withSeparators<Item>(
   return items.flatMap((item, at) =>
     at === 0 ? [item] : [at === items.length - 1 ? ` ${last} ` : ', ', item],
   )
+}
+
+/** A list of nodes, in the order of their names. So the text does not depend on which node has answered first. */
+export function nodeListText(names: readonly string[]): string {
+  return listText(sortedNames(names))
+}
+
+/** `node2` comes before `node10`. */
+export function sortedNames(names: readonly string[]): string[] {
+  return [...names].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
 }

@@ -87,6 +87,7 @@ test('lab: when a lesson’s goal can no longer be reached, the page says why an
   await does(tab.page, { node: 'n1', hand: 'timeout' }, 'mouse')
   await tab.page.locator(byId('play')).click()
   await tab.page.locator(byId('lost'), { hasText: 'A vote is split only if' }).waitFor()
+  assert.equal(await tab.page.locator('.pointed, .halo').count(), 0, 'no click is highlighted')
   await tab.page.getByRole('button', { name: 'Go back', exact: true }).click()
   await tab.page.locator(byId('lost')).waitFor({ state: 'detached' })
   for (const node of ['n1', 'n2']) {

@@ -58,6 +58,17 @@ for (const [name, hand, button] of [
   })
 }
 
+test('lab: the message about a bad file goes when a good recording opens', async () => {
+  await using tab = await openLab(browser)
+  const { page } = tab
+  const message = page.getByText('This file is no recording')
+  await give(page, gzipSync('{"any":"json"}'))
+  await message.waitFor()
+  await give(page, sample('in-doubt'))
+  await isOpen(page)
+  assert.equal(await message.count(), 0)
+})
+
 test('lab: an invalid or damaged recording file gets a clear error, and HTML inside a recording is shown as plain text', async () => {
   await using tab = await openLab(browser)
   const { page } = tab

@@ -4,6 +4,7 @@ import { after, before, test } from 'node:test'
 import type { Browser } from 'playwright-core'
 import { eventually } from '../support/child.ts'
 import { byId, does, openLab, PLAYS, playLesson } from './lab-page.ts'
+import { assertWhollyVisible } from './layout.ts'
 import { openBrowser, Tab } from './tab.ts'
 
 let browser: Browser
@@ -74,3 +75,18 @@ for (const [lesson, praise] of [
     assert.equal(await page.locator(byId('replay')).count(), 0)
   })
 }
+
+test('lab: in Lecture view at 1366 × 650, a replay of Figure 8 shows its whole last step', async () => {
+  await using tab = await Tab.open(browser, await linkOf('figure-8', /^You broke it!/))
+  const { page } = tab
+  await page.setViewportSize({ width: 1366, height: 650 })
+  await page.locator(byId('lecture')).click()
+  const step = page.locator(`${byId('lesson')} .step`)
+  await page.getByLabel('Time shown').press('End')
+  await eventually('the last step shows', async () => {
+    await page.getByLabel('Time shown').press('PageDown')
+    return step.isVisible()
+  })
+  await page.locator(`.after-last-click ${byId('replay')}`).waitFor()
+  await assertWhollyVisible(step)
+})

@@ -63,6 +63,20 @@ test('in a low window with an open legend, the box still holds the whole row of 
   assert.equal(await box.evaluate((each) => each.scrollHeight - each.clientHeight), 0)
 })
 
+test('in a low window with an open legend, the box does not hide the focus of the keyboard', async () => {
+  for (const name of ['p10.png', 'p11.png', 'p12.png', 'p13.png'])
+    await cluster.deleteEverywhere(name)
+  await using pictures = await open('protocol', 1366, 650)
+  const { page } = pictures
+  await page.getByRole('button', { name: 'Legend' }).click()
+  const details = await page.getByRole('button', { name: /^Details of/ }).all()
+  assert.ok(details.length >= 4)
+  for (const button of details) {
+    await button.focus()
+    await assertWhollyVisible(button)
+  }
+})
+
 test('at 683 × 650 in an outage, the row of a failed like is in the first screen', async () => {
   await using pictures = await open('protocol', 683, 650)
   const { page } = pictures

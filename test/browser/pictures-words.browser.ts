@@ -48,6 +48,7 @@ test('"Chosen nodes only" warns while all nodes have the latest upload, also if 
   await choose(page, 'everywhere.png')
   await warning.getByText('everywhere.png').waitFor()
   await page.getByText('If a node lacks the picture, that node votes no').waitFor()
+  assert.match(await warning.innerText(), /Store another picture on only some nodes\.$/)
 
   await choose(page, 'on one node.png')
   await request(page, 'done').getByText('on one node.png').waitFor()

@@ -1,4 +1,4 @@
-import { listText } from '../../../common/list-text.ts'
+import { nodeListText } from '../../../common/list-text.ts'
 import { ageText, clockText, countText } from '../../../common/web/model/time-format.ts'
 import { Icon, type IconName } from '../../../common/web/view/Icon.tsx'
 import { now } from '../../../common/web/view/use-now.ts'
@@ -58,7 +58,7 @@ function saying(leadership: Leadership, at: number): [IconName, string, string] 
     case 'unheard': {
       const { id, term, by } = leadership
       const whom =
-        by.length === 1 ? `node ${by[0]} follows` : `nodes ${listText(by.map(String))} follow`
+        by.length === 1 ? `node ${by[0]} follows` : `nodes ${nodeListText(by.map(String))} follow`
       const detail = `Term ${term}. This page does not hear node ${id}, but ${whom} it`
       return ['question', `Node ${id} may lead`, detail]
     }

@@ -1,4 +1,4 @@
-import { listText } from '../../../common/list-text.ts'
+import { nodeListText } from '../../../common/list-text.ts'
 import { Confirm } from '../../../common/web/view/Dialog.tsx'
 import { UserText } from '../../../common/web/view/parts.tsx'
 import { participantNames } from '../cluster.ts'
@@ -33,8 +33,8 @@ export function DeleteDialog({ picture, node, onClose }: Deletion & { onClose():
       {node === null ? (
         <p>
           {distinct(seen).length > 1 && 'The nodes have different pictures with this name. '}
-          Two-phase commit: the coordinator asks {listText(participantNames())} to vote. If all say
-          yes, the picture is deleted from all of them, otherwise from none.
+          Two-phase commit: the coordinator asks {nodeListText(participantNames())} to vote. If all
+          say yes, the picture is deleted from all of them, otherwise from none.
         </p>
       ) : (
         <p>

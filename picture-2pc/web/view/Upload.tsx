@@ -1,4 +1,4 @@
-import { listText } from '../../../common/list-text.ts'
+import { nodeListText } from '../../../common/list-text.ts'
 import { server } from '../../../common/web/server.ts'
 import { uuid } from '../../../common/web/uuid.ts'
 import { DropZone } from '../../../common/web/view/DropZone.tsx'
@@ -26,7 +26,7 @@ export function Upload({ nodes }: { readonly nodes: readonly string[] | null }) 
   const takeDropped = (dropped: DataTransfer) =>
     droppedFiles(dropped).then(take, ({ message }: Error) => refuse(message))
   const most = facts.value.maxPictureBytes
-  const where = nodes === null ? 'on all nodes or on none' : `on ${listText(nodes)} only`
+  const where = nodes === null ? 'on all nodes or on none' : `on ${nodeListText(nodes)} only`
   const terms = `Each file is stored ${where}.${most === null ? '' : ` The limit is ${bytesText(most)} a file.`}`
   return (
     <>
