@@ -1,11 +1,11 @@
 import { edit, killedBy, type Mutation } from './mutation.ts'
 
 const driver = 'picture-2pc/coordinator/driver.ts'
-const TABLE = 'test/half-failures/pictures.ci.test.ts'
+const TABLE = 'test/half-failures/pictures.slow.test.ts'
 
 function seenBySimulation(what: RegExp) {
   return killedBy(
-    'picture-2pc/test/simulation/half-failures.ci.test.ts',
+    'picture-2pc/test/simulation/half-failures.slow.test.ts',
     'with persistently slow or hung disks and faulty links',
     what,
   )
@@ -63,7 +63,7 @@ export const halfFailures2pc: readonly Mutation[] = [
       edit('common/http/server.ts', '? HEADERS_TIMEOUT_MS : KEEP_ALIVE_MS', '? 10_000 : 10_000'),
     ],
     killer: killedBy(
-      'common/http/idle-connections.ci.test.ts',
+      'common/http/idle-connections.slow.test.ts',
       'HTTP server: after a request, an idle connection stays open for longer than a proxy’s one-minute keep-alive',
       /closed/,
     ),

@@ -3,7 +3,7 @@ import { edit, killedBy, type Mutation } from './mutation.ts'
 const handOver = 'music-raft/shell/health/hand-over.ts'
 const replication = 'music-raft/raft/replication.ts'
 const overdue = 'music-raft/shell/health/overdue.ts'
-const TABLE = 'test/half-failures/music.ci.test.ts'
+const TABLE = 'test/half-failures/music.slow.test.ts'
 const POLICY = 'music-raft/shell/health/hand-over.test.ts'
 const NO_HARM = 'music-raft/test/simulation/no-harm.long.test.ts'
 

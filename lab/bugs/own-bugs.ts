@@ -1,7 +1,7 @@
 import { edit, killedBy, type Mutation, seenBy } from './mutation.ts'
 
 const tests = 'music-raft/raft/test'
-const oldDisks = 'music-raft/test/simulation/old-disks.ci.test.ts'
+const oldDisks = 'music-raft/test/simulation/old-disks.slow.test.ts'
 const coordinator = 'picture-2pc/protocol/coordinator.ts'
 const handshakeSafety = 'picture-2pc/protocol/handshake-safety.test.ts'
 

@@ -10,8 +10,7 @@ import { raftCourse } from '../../lab/raft/course.ts'
 import { readLink } from '../../lab/run/link.ts'
 import { Run } from '../../lab/run/run.ts'
 import { RaftNode } from '../../music-raft/raft/node.ts'
-import { SIDEWAYS } from './in-page.ts'
-import { byId, choose, does, LAB, openLab, openLesson, PLAYS, playLesson } from './lab-page.ts'
+import { byId, does, LAB, openLab, openLesson, PLAYS, playLesson } from './lab-page.ts'
 import { openBrowser, Tab, type TabOptions } from './tab.ts'
 
 let browser: Browser
@@ -32,20 +31,6 @@ test('lab: a lesson of each protocol can be played with the keyboard alone, in t
   }
   await tab.assertSound()
 })
-
-for (const size of ['desktop', 'phone'] as const) {
-  for (const colors of ['light', 'dark'] as const) {
-    test(`lab: lessons have no serious accessibility violation and no horizontal scrolling: ${colors}, ${size}`, async () => {
-      await using tab = await opened({ size, colors, reducedMotion: true })
-      for (const { lesson } of PLAYS) {
-        await choose(tab.page, lesson)
-        await tab.page.locator(byId('play')).click()
-        await tab.assertAccessible(`${lesson}, ${colors}, ${size}`)
-        assert.equal(await tab.page.evaluate(SIDEWAYS), 0, `${lesson} scrolls sideways`)
-      }
-    })
-  }
-}
 
 /** The playlists as the page shows them, with terms and songs, row by row. */
 function playlists(page: Page): Promise<string[]> {

@@ -9,7 +9,7 @@ const env = {
   ELECTION_TIMEOUT_MAX_MS: '3000',
 }
 
-// small.ci.test.ts plays the same day with less data.
+// small.slow.test.ts plays the same day with less data.
 test(
   'on healthy clusters, a long run of concurrent picture, song and backup traffic has no failed request and no lost write',
   { skip: needsThorough },

@@ -1,4 +1,4 @@
-// The test file of a user. installed-jest.ci.test.ts copies it into a project that has Jest and the package.
+// The test file of a user. installed-jest.slow.test.ts copies it into a project that has Jest and the package.
 import assert from 'node:assert/strict'
 import { promises as fs, mkdtempSync, readFileSync } from 'node:fs'
 import { checkMachine, defineMachine, openRaft } from 'votelab/raft'
