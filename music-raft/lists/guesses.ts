@@ -69,20 +69,24 @@ export function guessedOptions(sample: Sample, found: Indexes): ListOptions[] {
   return (seemTurned ? [turned, plain] : [plain, turned]).map(optionsOf)
 }
 
-/** Warns that the songs have no artists or no durations, while columns are left. An order can take the artists from the titles. */
+/**
+ * Warns of artists and durations that no column was found for, while columns are left. An order takes artists from the
+ * titles. `withArtist` is the share of the songs that have got one so, from 0 to 1.
+ */
 export function missingColumns(
   sample: Sample,
   indexes: Indexes,
   options: ListOptions,
-  hasArtists: boolean,
+  withArtist: number,
 ): Advice[] {
   const left = unused(sample, indexes)
   if (left.length === 0) return []
+  const shares = { artist: withArtist, duration: 0 }
   return (['artist', 'duration'] as const)
     .filter((field) => indexes[field] === undefined && options[field] === undefined)
-    .filter((field) => field !== 'artist' || !hasArtists)
+    .filter((field) => shares[field] < 0.5)
     .map((field) => ({
-      reason: `no column was found for the ${field}, so the songs have none. Left out: ${columnsText(sample, left)}`,
+      reason: `no column was found for the ${field}, so ${shares[field] === 0 ? 'the' : 'most'} songs have none. Left out: ${columnsText(sample, left)}`,
       fixes: fixesFor(field, sample, indexes),
     }))
 }

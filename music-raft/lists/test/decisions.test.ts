@@ -297,22 +297,20 @@ test('playlist import: options that specify the columns or the artist/title orde
   }
 })
 
-test('playlist import: a warning says that the songs have no artist only if that is so', async () => {
-  for (const [first, second] of [
-    ['Me - Blue', 'You - Red'],
-    ['Me - Blue', 'Red'],
-    ['Blue', 'Red'],
-  ]) {
+test('playlist import: the warning about missing artists agrees with the songs', async () => {
+  const titles = ['Blue', 'Red', 'Green', 'Pink']
+  const expected = ['the songs', 'most songs', undefined, undefined, undefined]
+  for (const dashes of expected.keys()) {
+    const rows = titles.map((title, at) => `${at < dashes ? 'Me - ' : ''}${title},225,1999`)
     for (const heading of ['Artist - Title', 'Title']) {
-      const list = `${heading},Duration,Year\n${first},225,1999\n${second},183,2001`
+      const list = [`${heading},Duration,Year`, ...rows].join('\n')
       for (const order of [undefined, ...ORDERS]) {
         const options = { title: 1, ...(order && { order }) }
-        const { warnings } = (await open(list, options)).decision
-        assert.equal(
-          warnings.some(({ reason }) => reason.startsWith('no column was found for the artist')),
-          (await songs(list, options)).every((song) => song.includes(' /  / ')),
-          `${list} with ${order}`,
-        )
+        const reasons = (await open(list, options)).decision.warnings.map(({ reason }) => reason)
+        const named = (await songs(list, options)).filter((song) => !song.includes(' /  / '))
+        assert.equal(named.length, order === undefined ? 0 : dashes)
+        const who = /for the artist, so (\w+ songs) have none/.exec(reasons.join())?.[1]
+        assert.equal(who, expected[named.length], `${list} with ${order}`)
       }
     }
   }
