@@ -3,11 +3,11 @@ import { test } from 'node:test'
 import { readReplayCode, writeReplayCode } from '../search/replay-code.ts'
 import { replay } from '../search/run.ts'
 import { diagramOf } from '../verdict/diagram.ts'
-import { FORGETS_ITS_ANSWER } from './asks-peers.ts'
+import { FORGOTTEN_ANSWERS } from './asks-peers.ts'
 import { verdictOf } from './samples.ts'
 import { HELD_REPLIES, TIMER_RESETS, WRONG } from './wrong.ts'
 
-for (const wrong of [...WRONG, ...HELD_REPLIES, FORGETS_ITS_ANSWER]) {
+for (const wrong of [...WRONG, ...HELD_REPLIES, ...FORGOTTEN_ANSWERS]) {
   test(`${wrong.name} gets a short counter-example, which its replay code repeats`, () => {
     const { run, failure } = verdictOf(wrong)
     assert(run !== null && failure !== null, 'it passes')
