@@ -9,7 +9,7 @@ import { missing, write } from '../drill/users.ts'
 import { Child, eventually } from '../support/child.ts'
 import { sampleOf } from '../support/thorough.ts'
 import { build, older } from './builds.ts'
-import { NEWEST } from './releases.ts'
+import { PEER_RELEASES } from './releases.ts'
 
 const HALVES = [
   ['2pc', 'http-node1'],
@@ -29,9 +29,13 @@ async function assertRefused(at: Installation): Promise<void> {
   }
 }
 
-for (const release of [NEWEST, 'b2ec18bc', ...sampleOf(['d9225b2', '83386c0', '970b523b'], 3)]) {
-  const verdict =
-    release === NEWEST ? 'flags an unfinished upgrade from' : 'and repair stop at nodes of'
+for (const release of [
+  ...PEER_RELEASES,
+  'b2ec18bc',
+  ...sampleOf(['d9225b2', '83386c0', '970b523b'], 3),
+]) {
+  const isPeer = PEER_RELEASES.includes(release)
+  const verdict = isPeer ? 'flags an unfinished upgrade from' : 'and repair stop at nodes of'
   test(`doctor ${verdict} ${release}, and backups made by that release can be restored`, {
     skip: build(release),
   }, async () => {
@@ -50,7 +54,7 @@ for (const release of [NEWEST, 'b2ec18bc', ...sampleOf(['d9225b2', '83386c0', '9
         assert.equal(response.status, 200)
         await writeFile(join(at.folder, cluster), Buffer.from(await response.arrayBuffer()))
       }
-      if (release !== NEWEST) await assertRefused(at)
+      if (!isPeer) await assertRefused(at)
       else {
         for (const { old, current } of nodes.filter(({ name }) => name.endsWith('node2'))) {
           await old.end()

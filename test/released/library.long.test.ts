@@ -9,7 +9,7 @@ import { temporaryFolder } from '../support/leftovers.ts'
 import { freePorts } from '../support/ports.ts'
 import { sampleOf } from '../support/thorough.ts'
 import { build, folderOf } from './builds.ts'
-import { NEWEST, PEER_RELEASES } from './releases.ts'
+import { PEER_RELEASES } from './releases.ts'
 
 /** Their disks and backups must open. */
 const EARLIER = [
@@ -97,23 +97,25 @@ async function mixedCluster(context: TestContext, release: string) {
   return { released, folder, peers, nodes, node, lines, start, open, work, snapshots, closeAll }
 }
 
-test(`${NEWEST} opens and recovers a directory with the log file that this build keeps`, {
-  skip,
-}, async (context) => {
-  const { released, folder, node, open, work, closeAll } = await mixedCluster(context, NEWEST)
-  await Promise.all(IDS.map((id) => open(id, current)))
-  for (let left = 20; left > 0; left -= 1) await node(1).write('fill', 'f'.repeat(900_000))
-  await work()
-  await Promise.all(IDS.map((id) => node(id).close({ snapshot: true })))
-  const files = readdirSync(join(folder, '1/data-1')).filter((name) => /^\d+\.log$/.test(name))
-  assert.deepEqual(files.map((name) => Number.parseInt(name, 10)).sort(), [2, 3])
-  const dataDirs = IDS.map((id) => join(folder, `${id}`))
-  const { rows } = await released.recoverBackup(join(folder, 'recovered'), { dataDirs, machine })
-  assert.equal(rows, IDS.length)
-  await Promise.all(IDS.map((id) => open(id, released)))
-  await work()
-  await closeAll()
-})
+for (const release of PEER_RELEASES) {
+  test(`${release} opens and recovers a directory with the log file that this build keeps`, {
+    skip,
+  }, async (context) => {
+    const { released, folder, node, open, work, closeAll } = await mixedCluster(context, release)
+    await Promise.all(IDS.map((id) => open(id, current)))
+    for (let left = 20; left > 0; left -= 1) await node(1).write('fill', 'f'.repeat(900_000))
+    await work()
+    await Promise.all(IDS.map((id) => node(id).close({ snapshot: true })))
+    const files = readdirSync(join(folder, '1/data-1')).filter((name) => /^\d+\.log$/.test(name))
+    assert.deepEqual(files.map((name) => Number.parseInt(name, 10)).sort(), [2, 3])
+    const dataDirs = IDS.map((id) => join(folder, `${id}`))
+    const { rows } = await released.recoverBackup(join(folder, 'recovered'), { dataDirs, machine })
+    assert.equal(rows, IDS.length)
+    await Promise.all(IDS.map((id) => open(id, released)))
+    await work()
+    await closeAll()
+  })
+}
 
 for (const release of PEER_RELEASES) {
   test(`votelab/raft is upgraded from ${release} and downgraded node by node, and each build reads the other’s data`, {
@@ -163,44 +165,48 @@ for (const release of PEER_RELEASES) {
   })
 }
 
-test(`a node of ${NEWEST} takes the snapshot of a close, and after the upgrade the order of keys does not count`, {
-  skip,
-}, async (context) => {
-  const { released, node, lines, start, open, work, snapshots } = await mixedCluster(
-    context,
-    NEWEST,
-  )
-  const compare = async (): Promise<void> => {
-    const end = node(1).status().appliedIndex + 1100
-    while (node(1).status().appliedIndex < end)
-      await Promise.all(IDS.map((id) => node(id).write('repeat', 1)))
-    for (const id of IDS) await node(id).ready()
-    assert.deepEqual(
-      lines.filter((line) => line.includes('DIVERGED')),
-      [],
+for (const release of PEER_RELEASES) {
+  test(`a node of ${release} takes the snapshot of a close, and after the upgrade the order of keys does not count`, {
+    skip,
+  }, async (context) => {
+    const { released, node, lines, start, open, work, snapshots } = await mixedCluster(
+      context,
+      release,
     )
-  }
-  await Promise.all(IDS.map((id) => open(id, released)))
-  await work()
-  await snapshots()
-  for (const id of [1, 2]) await open(id, current)
-  await node(1).write('draft')
-  for (const id of [1, 2]) {
-    await node(id).close({ snapshot: true })
-    await open(id, current)
-  }
-  await start(3, released, 'empty', true)
-  await node(3).ready()
-  assert.deepEqual(await node(3).read((items) => items.at(-1)), { seats: Number.POSITIVE_INFINITY })
-  await compare()
+    const compare = async (): Promise<void> => {
+      const end = node(1).status().appliedIndex + 1100
+      while (node(1).status().appliedIndex < end)
+        await Promise.all(IDS.map((id) => node(id).write('repeat', 1)))
+      for (const id of IDS) await node(id).ready()
+      assert.deepEqual(
+        lines.filter((line) => line.includes('DIVERGED')),
+        [],
+      )
+    }
+    await Promise.all(IDS.map((id) => open(id, released)))
+    await work()
+    await snapshots()
+    for (const id of [1, 2]) await open(id, current)
+    await node(1).write('draft')
+    for (const id of [1, 2]) {
+      await node(id).close({ snapshot: true })
+      await open(id, current)
+    }
+    await start(3, released, 'empty', true)
+    await node(3).ready()
+    assert.deepEqual(await node(3).read((items) => items.at(-1)), {
+      seats: Number.POSITIVE_INFINITY,
+    })
+    await compare()
 
-  await open(3, current, 'empty')
-  await node(1).write('draft')
-  await node(1).close({ snapshot: true })
-  await open(1, current)
-  await node(1).write('assign')
-  await compare()
-})
+    await open(3, current, 'empty')
+    await node(1).write('draft')
+    await node(1).close({ snapshot: true })
+    await open(1, current)
+    await node(1).write('assign')
+    await compare()
+  })
+}
 
 for (const release of SAMPLE) {
   test(`votelab/raft opens the disks and a backup of ${release}`, { skip }, async (context) => {
