@@ -211,6 +211,8 @@ test('recover.mjs restores only the state that was checked, also if an option is
   await cp(join(folder, 'data', '1'), join(folder, 'copy'), { recursive: true })
   await askAll('PUT', 'late', '2')
 
+  assert.match(await recover('--only', 'copy', '--file', 'other.backup'), /rows: 1,/)
+  assert.match(await recover('--restore'), /No node was restored: recovered.backup does not exist/)
   assert.match(await recover('--only', 'copy'), /rows: 1,/)
   const before = await checked()
   assert.match(await recover('--restore'), /No node was restored.*first run it without --restore/s)
@@ -248,9 +250,9 @@ test('recover.mjs leaves links and mount points in their places, and writes the 
   const backups = (await readdir(folder)).filter((name) => name.endsWith('.backup'))
   assert.deepEqual(backups, ['other.backup'])
 
-  const checkAndRestore = async () => {
-    assert.match(await recover(), /rows: 1,/)
-    return recover('--restore')
+  const checkAndRestore = async (...words: string[]) => {
+    assert.match(await recover(...words), /rows: 1,/)
+    return recover(...words, '--restore')
   }
   await whileMounted('data/2', async () => {
     assert.match(await checkAndRestore(), /No node was restored: EBUSY.*mount point/s)
@@ -269,7 +271,7 @@ test('recover.mjs leaves links and mount points in their places, and writes the 
   assert.deepEqual([await isLink('data'), await isLink('data/1')], [true, true])
 
   await rm(at('first'), { recursive: true })
-  const withoutFirst = () => recover('--leave-out', 'data/1', '--restore', '--file', 'last.backup')
+  const withoutFirst = () => checkAndRestore('--leave-out', 'data/1', '--file', 'last.backup')
   await count(2, [2, 3])
   assert.match(await withoutFirst(), /data.1 is a link to .*first, which is missing\. Create that/)
   await mkdir(at('first'))
