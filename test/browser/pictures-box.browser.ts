@@ -63,18 +63,32 @@ test('in a low window with an open legend, the box still holds the whole row of 
   assert.equal(await box.evaluate((each) => each.scrollHeight - each.clientHeight), 0)
 })
 
-test('in a low window with an open legend, the box does not hide the focus of the keyboard', async () => {
+test('in a low window with an open legend, the box hides no focus, and its own focus scrolls nothing', async () => {
   for (const name of ['p10.png', 'p11.png', 'p12.png', 'p13.png'])
     await cluster.deleteEverywhere(name)
-  await using pictures = await open('protocol', 1366, 650)
+  await using pictures = await open('protocol', 1280, 560)
   const { page } = pictures
+  const file = { name: `new ${LONG}`, mimeType: 'image/png', buffer: plain(1) }
+  await page.getByTestId('file-input').setInputFiles(file)
+  const box = page.getByRole('region', { name: 'Your changes' })
+  const cancel = box.getByRole('button', { name: 'Cancel' })
+  await cancel.waitFor()
   await page.getByRole('button', { name: 'Legend' }).click()
-  const details = await page.getByRole('button', { name: /^Details of/ }).all()
-  assert.ok(details.length >= 4)
-  for (const button of details) {
-    await button.focus()
-    await assertWhollyVisible(button)
+  const focused = page.locator('[aria-label^="Details of"]:focus')
+  for (let cards = 0, presses = 0; cards < 4; presses += 1) {
+    assert.ok(presses < 100, 'Tab does not reach four cards')
+    await page.keyboard.press('Tab')
+    if ((await focused.count()) === 0) continue
+    cards += 1
+    const [button, below] = [await focused.boundingBox(), await box.boundingBox()]
+    assert.ok(
+      button && below && button.y + button.height <= below.y + 1,
+      `card ${cards} is covered`,
+    )
   }
+  await page.evaluate('scrollTo(0, 0)')
+  await cancel.focus()
+  assert.equal(await page.evaluate('scrollY'), 0)
 })
 
 test('at 683 × 650 in an outage, the row of a failed like is in the first screen', async () => {
