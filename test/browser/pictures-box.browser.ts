@@ -64,8 +64,7 @@ test('in a low window with an open legend, the box still holds the whole row of 
 })
 
 test('in a low window with an open legend, the box hides no focus, and its own focus scrolls nothing', async () => {
-  for (const name of ['p10.png', 'p11.png', 'p12.png', 'p13.png'])
-    await cluster.deleteEverywhere(name)
+  await cluster.deleteEverywhere('p10.png')
   await using pictures = await open('protocol', 1280, 560)
   const { page } = pictures
   const file = { name: `new ${LONG}`, mimeType: 'image/png', buffer: plain(1) }
@@ -74,21 +73,17 @@ test('in a low window with an open legend, the box hides no focus, and its own f
   const cancel = box.getByRole('button', { name: 'Cancel' })
   await cancel.waitFor()
   await page.getByRole('button', { name: 'Legend' }).click()
-  const focused = page.locator('[aria-label^="Details of"]:focus')
-  for (let cards = 0, presses = 0; cards < 4; presses += 1) {
-    assert.ok(presses < 100, 'Tab does not reach four cards')
-    await page.keyboard.press('Tab')
-    if ((await focused.count()) === 0) continue
-    cards += 1
-    const [button, below] = [await focused.boundingBox(), await box.boundingBox()]
-    assert.ok(
-      button && below && button.y + button.height <= below.y + 1,
-      `card ${cards} is covered`,
-    )
+  const details = page.getByRole('button', { name: /^Details of/ }).first()
+  // At some of these heights, that button is in the window, but under the box.
+  for (let height = 560; height <= 860; height += 20) {
+    await page.setViewportSize({ width: 1280, height })
+    await page.evaluate('scrollTo(0, 0)')
+    await cancel.focus()
+    assert.equal(await page.evaluate('scrollY'), 0, `at ${height} px`)
+    await details.focus()
+    const [button, below] = [await details.boundingBox(), await box.boundingBox()]
+    assert.ok(button && below && button.y + button.height <= below.y + 1, `at ${height} px`)
   }
-  await page.evaluate('scrollTo(0, 0)')
-  await cancel.focus()
-  assert.equal(await page.evaluate('scrollY'), 0)
 })
 
 test('at 683 × 650 in an outage, the row of a failed like is in the first screen', async () => {
