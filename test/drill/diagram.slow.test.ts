@@ -153,7 +153,7 @@ test('while the coordinator is dead the participants show their doubt, and after
   await at.order('kill', ['http-node1', 'grpc-node3'])
   await liking
   const text = await drawn(/in doubt\n.*is killed.*DecisionRequest.*stays locked/s, 'transaction')
-  assert.match(text, /grpc-node3, http-node1 do not answer/)
+  assert.match(text, /grpc-node3 and http-node1 do not answer/)
   await at.order('start', ['http-node1', 'grpc-node3'])
   await drawn(/aborted\n.*starts.*DecisionReply · abort.*no longer in doubt/s, 'transaction')
 })

@@ -1,6 +1,6 @@
 // How far back the log of a node reaches, with the shipped size of its files.
 import assert from 'node:assert/strict'
-import { readdirSync } from 'node:fs'
+import { readdirSync, statfsSync } from 'node:fs'
 import { describe, type TestContext, test } from 'node:test'
 import { concurrency } from '../../../../test/runner/budget.ts'
 import { eventually } from '../../../../test/support/child.ts'
@@ -48,7 +48,11 @@ async function onSmallDisk(context: TestContext, megabytes: number) {
   }
   const logFiles = async () =>
     readdirSync(await dataFolder(disk.path)).filter((name) => /^\d+\.log$/.test(name))
-  return { open, logFiles }
+  const freeBytes = () => {
+    const { bavail, bsize } = statfsSync(disk.path)
+    return bavail * bsize
+  }
+  return { open, logFiles, freeBytes }
 }
 
 describe('the window of the log', { concurrency }, () => {
@@ -76,10 +80,10 @@ describe('the window of the log', { concurrency }, () => {
     }
   })
 
-  test('library: a node with 2 MB of state on a disk of 26 MiB gives up the kept file for a snapshot', {
+  test('library: a node with 2 MB of state on a disk of 26 MiB gives up the kept file for the second attempt of a snapshot', {
     skip,
   }, async (context) => {
-    const { open, logFiles } = await onSmallDisk(context, 26)
+    const { open, logFiles, freeBytes } = await onSmallDisk(context, 26)
     let node = await open()
     for (const _ of [1, 2]) await node.write('keep', MEGABYTE)
     for (let left = 7; left > 0; left -= 1) await node.write('fill', MEGABYTE)
@@ -88,9 +92,11 @@ describe('the window of the log', { concurrency }, () => {
     assert.equal((await logFiles()).length, 2)
 
     node = await open()
-    // These writes take so long that the next log file is prepared.
-    for (let left = 200; left > 0; left -= 1) await node.write('fill', '')
-    await node.close({ snapshot: true })
+    await node.write('fill', '')
+    await eventually('the next log file has taken the room', (see) => see(freeBytes()) < 1_000_000)
+    await assert.rejects(node.close({ snapshot: true }), /took no snapshot.*ENOSPC/)
+    assert.equal((await logFiles()).length, 1)
+    await (await open()).close({ snapshot: true })
     assert.equal(await (await open()).read((notes) => notes.length), 2)
   })
 })
