@@ -92,8 +92,10 @@ test('a vote that is in the log twice is listed once as applied, and once as a d
   await raft.show('Cluster')
   const entries = page.getByRole('button', { name: /VOTE “twice”/ })
   await entries.nth(1).waitFor()
-  assert.match(await entries.first().innerText(), /^Entry \d+ is a duplicate without effect: VOTE/)
-  assert.match(await entries.last().innerText(), /^Entry \d+ is applied: VOTE/)
+  // `innerText` is empty until the browser has first drawn a row of a long list (`content-visibility`).
+  const texts = await entries.allTextContents()
+  assert.match(texts[0] ?? '', /^Entry \d+ is a duplicate without effect: VOTE/)
+  assert.match(texts.at(-1) ?? '', /^Entry \d+ is applied: VOTE/)
   const { writes } = (await (await fetch(`${leader.url}/writes`)).json()) as {
     readonly writes: readonly { readonly fromSession?: string }[]
   }
