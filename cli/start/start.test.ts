@@ -10,7 +10,7 @@ import { pathToFileURL } from 'node:url'
 import { openDataDirectory } from '../../common/disk/data-directory.ts'
 import { NodeCommands } from '../../common/faults/node-commands.ts'
 import { createLogger } from '../../common/process/logger.ts'
-import { Child } from '../../test/support/child.ts'
+import { Child, eventually } from '../../test/support/child.ts'
 import { temporaryFolder } from '../../test/support/leftovers.ts'
 import { freePort } from '../../test/support/ports.ts'
 import { clusters, gatewayPort } from '../clusters/clusters.ts'
@@ -38,6 +38,11 @@ async function started(context: TestContext, second: Record<string, string> = {}
     await rm(dataFolder, { recursive: true })
   })
   await Promise.all(HELLO.map((line) => runner.line(line)))
+  // A node says hello before it reports that it serves.
+  await eventually('no node is still starting', async (see) => {
+    const nodes = see(await askControl(control, 'GET', '/nodes'))
+    return nodes?.every(({ state }) => state !== 'starting') ?? false
+  })
   const order = (command: string) => askControl(control, 'POST', `/nodes/second/${command}`)
   const state = (nodes: Awaited<ReturnType<typeof order>>) => nodes?.[1]?.state
   return { runner, control, order, state }
