@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { benchBuild } from './build.ts'
+import { benchChecker } from './checker.ts'
 import { benchIdle } from './idle.ts'
 import { benchLibrary } from './library.ts'
 import { machine } from './machine.ts'
@@ -61,6 +62,7 @@ npm run bench -- compile [--before DIR] [--runs N]
   measures the CPU time of npm run build, five times. Nothing else may run on the machine
 npm run bench -- builds --before DIR  is short for raft --only writes,reads --rounds 10 --before DIR
 npm run bench -- queue [--out FILE]   measures the CPU time of the music queue alone, from 1,000 to 100,000 tracks
+npm run bench -- checker              measures the CPU time of the checker of the exercises, for right and wrong solutions
 npm run bench -- idle                 starts both clusters with Docker, and measures what they need while nobody uses them
 npm run bench -- tricks               measures the nodes with and without each trick that tunes V8 or a library
 npm run bench -- timeline             measures where the time of one delete goes
@@ -80,6 +82,7 @@ else if (what === 'photos') await measure('photos', read(photosOptions), benchPh
 else if (what === 'start') await measure('start', read(startOptions), benchStart)
 else if (what === 'compile') await measure('compile', read(startOptions), benchBuild)
 else if (what === 'queue') benchQueue(read(queueOptions).out)
+else if (what === 'checker') benchChecker()
 else if (what === 'idle') await benchIdle(60)
 else if (what === 'timeline') {
   build()
