@@ -4,18 +4,9 @@ import { type TestContext, test } from 'node:test'
 import { nodeFileSystem } from '../../../common/disk/file-system.ts'
 import { systemError } from '../../../common/record-log/test/memory-disk.ts'
 import { eventually } from '../../../test/support/child.ts'
-import { defineMachine, type NodeOf } from '../../library/index.ts'
+import type { NodeOf } from '../../library/index.ts'
 import { Cluster } from './cluster.ts'
-
-const MEGABYTE = 'x'.repeat(990_000)
-
-const machine = defineMachine({
-  name: 'notes',
-  initial: (): string[] => [],
-  commands: { keep: (notes, text: string) => notes.push(text), fill: (_notes, _text: string) => 0 },
-  save: (notes) => notes,
-  load: (rows) => rows,
-})
+import { MEGABYTE, machine } from './notes.ts'
 
 /** After `arm`, the first write of the next snapshot is lost, and the second write fails. Call this before a node opens. */
 function mockNfs(context: TestContext) {

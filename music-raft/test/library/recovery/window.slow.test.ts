@@ -5,13 +5,12 @@ import { describe, type TestContext, test } from 'node:test'
 import { concurrency } from '../../../../test/runner/budget.ts'
 import { eventually } from '../../../../test/support/child.ts'
 import { mountDisk, whyNoDisks } from '../../../../test/support/disk-mount.ts'
-import { defineMachine } from '../../../library/index.ts'
 import { dataFolder } from '../../../shell/storage/data-folder.ts'
 import { Cluster } from '../cluster.ts'
+import { MEGABYTE, machine } from '../notes.ts'
 import { CORRECTED, OLD, Shop, WRONG } from './shop.ts'
 
 const skip = (await whyNoDisks()) ?? false
-const MEGABYTE = 'x'.repeat(990_000)
 
 /** The worst case: the deploy copy ends where a log file ends. The wrong code then writes, and takes a snapshot. */
 async function afterWrongDeploy(context: TestContext, bytes: number) {
@@ -25,14 +24,6 @@ async function afterWrongDeploy(context: TestContext, bytes: number) {
   await shop.cluster.node(1).close({ snapshot: true })
   return { shop, deployed }
 }
-
-const machine = defineMachine({
-  name: 'notes',
-  initial: (): string[] => [],
-  commands: { keep: (notes, text: string) => notes.push(text), fill: (_notes, _text: string) => 0 },
-  save: (notes) => notes,
-  load: (rows) => rows,
-})
 
 async function onSmallDisk(context: TestContext, megabytes: number) {
   const cluster = await Cluster.plan(context, machine, 1)
