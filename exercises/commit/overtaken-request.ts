@@ -1,4 +1,4 @@
-// A participant that tells a peer "abort" before its vote must vote no later, also after a crash.
+// A participant may tell a peer "abort" before it has voted. Then it must never vote yes, not even after a crash.
 // Random steps find a breach only once in thousands of runs.
 //
 // 1. The request for the vote of one participant is held back. The other participants vote.
