@@ -63,28 +63,43 @@ test('in a low window with an open legend, the box still holds the whole row of 
   assert.equal(await box.evaluate((each) => each.scrollHeight - each.clientHeight), 0)
 })
 
-test('in a low window with an open legend, the box hides no focus, and its own focus scrolls nothing', async () => {
-  await cluster.deleteEverywhere('p10.png')
-  await using pictures = await open('protocol', 1280, 560)
-  const { page } = pictures
-  const file = { name: `new ${LONG}`, mimeType: 'image/png', buffer: plain(1) }
-  await page.getByTestId('file-input').setInputFiles(file)
-  const box = page.getByRole('region', { name: 'Your changes' })
-  const cancel = box.getByRole('button', { name: 'Cancel' })
-  await cancel.waitFor()
-  await page.getByRole('button', { name: 'Legend' }).click()
-  const details = page.getByRole('button', { name: /^Details of/ }).first()
-  // At some of these heights, that button is in the window, but under the box.
-  for (let height = 560; height <= 860; height += 20) {
-    await page.setViewportSize({ width: 1280, height })
-    await page.evaluate('scrollTo(0, 0)')
-    await cancel.focus()
-    assert.equal(await page.evaluate('scrollY'), 0, `at ${height} px`)
-    await details.focus()
-    const [button, below] = [await details.boundingBox(), await box.boundingBox()]
-    assert.ok(button && below && button.y + button.height <= below.y + 1, `at ${height} px`)
-  }
-})
+for (const [what, uploads] of [
+  ['one waiting upload', 1],
+  ['the rows of several waiting uploads', 3],
+] as const) {
+  test(`with an open legend and ${what}, the box hides no focus, and its own focus scrolls nothing`, async () => {
+    await cluster.deleteEverywhere('p10.png')
+    await using pictures = await open('protocol', 1280, 560)
+    const { page } = pictures
+    const file = (at: number) => ({
+      name: `${at} ${LONG}`,
+      mimeType: 'image/png',
+      buffer: plain(1),
+    })
+    await page.getByTestId('file-input').setInputFiles([1, 2, 3].slice(0, uploads).map(file))
+    const box = page.getByRole('region', { name: 'Your changes' })
+    const cancel = box.getByRole('button', { name: 'Cancel', exact: true })
+    await cancel.waitFor()
+    await page.getByRole('button', { name: 'Legend' }).click()
+    const details = page.getByRole('button', { name: /^Details of/ }).first()
+    // At some of these heights, that button is in the window, but under the box. A narrower box has more rows.
+    for (const width of [1280, 1000]) {
+      for (let height = 560; height <= 860; height += 20) {
+        const where = `at ${width} × ${height}`
+        await page.setViewportSize({ width, height })
+        await page.evaluate(
+          'new Promise((drawn) => requestAnimationFrame(() => setTimeout(drawn)))',
+        )
+        await page.evaluate('scrollTo(0, 0)')
+        for (const inside of [box, cancel]) await inside.focus()
+        assert.equal(await page.evaluate('scrollY'), 0, where)
+        await details.focus()
+        const [button, below] = [await details.boundingBox(), await box.boundingBox()]
+        assert.ok(button && below && button.y + button.height <= below.y + 1, where)
+      }
+    }
+  })
+}
 
 test('at 683 × 650 in an outage, the row of a failed like is in the first screen', async () => {
   await using pictures = await open('protocol', 683, 650)
