@@ -41,6 +41,7 @@ const RELEASED = [
   '7b953681',
   '17bababd',
   '4f2515ac',
+  '3d8df1fd',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
