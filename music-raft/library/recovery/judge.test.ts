@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { RaftLog } from '../../raft/log.ts'
+import { BATCH, encodeRegistration, encodeWrites, RETRY } from '../replica/batch.ts'
 import { judge } from './judge.ts'
 import type { Replay } from './replay.ts'
 import type { StoppedDisk } from './stopped-disk.ts'
@@ -9,6 +11,7 @@ const LOG = '0:0 1 1'
 const applied = (index: number) => ({ identity: { results: { index, term: 1, hash: '' } } })
 const DIVERGED = { identity: { diverged: true } }
 const OTHER = diskOf('c', LOG)
+const SOUND = { droppedRows: 0, differing: [], results: { hash: 'a', sum: 1 }, rows: 1, digest: 1 }
 
 interface Case {
   readonly disks?: readonly Partial<StoppedDisk>[]
@@ -18,16 +21,9 @@ interface Case {
 /** The lines of the refusal for the disks `a` and `b`, each with its replay. */
 function verdict({ disks = [], replays = [] }: Case, accept: boolean): string[] {
   const [a, b] = [diskOf('a', LOG, disks[0]), diskOf('b', LOG, disks[1])]
-  const sound = {
-    droppedRows: 0,
-    differing: [],
-    results: { hash: 'a', sum: 1 },
-    rows: 1,
-    digest: 1,
-  }
   const both = [
-    { ...sound, start: a, ...replays[0] },
-    { ...sound, start: b, ...replays[1] },
+    { ...SOUND, start: a, ...replays[0] },
+    { ...SOUND, start: b, ...replays[1] },
   ] as const
   try {
     judge(both, logOf(LOG), { present: [a, b], startFrom: null }, accept)
@@ -87,4 +83,33 @@ test('recovery: only a refusal with several problems says that the option accept
   const warns = (given: Case) => /accepts all of these/.test(verdict(given, false).join())
   assert.equal(warns(ALL_THREE), true)
   assert.equal(warns({ disks: [applied(3)] }), false)
+})
+
+test('recovery: a replay is refused exactly if it has a write from before the last script of any node', () => {
+  const registration = encodeRegistration({ client: 'c', request: 1, node: 1, commands: [] })
+  const writes = encodeWrites('c', 2, ['["push",7]'])
+  const kinds = [
+    [BATCH, registration],
+    [BATCH, writes],
+    ['NOOP', new Uint8Array()],
+    [BATCH, registration],
+    [RETRY, writes],
+  ] as const
+  const indexesOfWrites = [2, 5]
+  const log = new RaftLog(
+    { index: 0, term: 0 },
+    kinds.map(([command, data], at) => ({ index: at + 1, term: 1, command, data, encoded: data })),
+  )
+  for (let snapshotIndex = 0; snapshotIndex <= log.lastIndex; snapshotIndex += 1) {
+    for (let closedAt = 0; closedAt <= log.lastIndex; closedAt += 1) {
+      const startFrom = diskOf('copy', LOG, { snapshotIndex })
+      const present = [diskOf('a', LOG), diskOf('b', LOG, { closedAt }), diskOf('c', LOG)]
+      const call = (accept: boolean) => () =>
+        judge([{ ...SOUND, start: startFrom }], log, { present, startFrom }, accept)
+      const isEarly = indexesOfWrites.some((index) => snapshotIndex < index && index <= closedAt)
+      if (isEarly) assert.throws(call(false), /copy: Its snapshot lacks writes from before/)
+      else assert.doesNotThrow(call(false))
+      assert.doesNotThrow(call(true))
+    }
+  }
 })

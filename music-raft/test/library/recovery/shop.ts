@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
+import { eventually } from '../../../../test/support/child.ts'
 import {
   defineMachine,
   type RaftError,
@@ -67,6 +68,9 @@ export function ordersOf({ isNew, drops }: Code) {
   })
 }
 
+/** A node takes a snapshot after this many log entries. */
+export const SNAPSHOT_ENTRIES = 10_000
+
 type OrdersMachine = ReturnType<typeof ordersOf>
 type Options = Partial<RecoverOptions<OrdersMachine>>
 
@@ -108,6 +112,17 @@ export class Shop {
   async fill(megabytes: number): Promise<void> {
     const node = await this.cluster.leader()
     for (let left = megabytes; left > 0; left -= 1) await node.write('fill', 'x'.repeat(990_000))
+  }
+
+  /** Makes empty writes until every running node has taken a snapshot by itself. */
+  async writeUntilSnapshots(): Promise<void> {
+    const leader = await this.cluster.leader()
+    const { lastIndex } = leader.status()
+    for (let left = SNAPSHOT_ENTRIES; left > 0; left -= 1) await leader.write('fill', '')
+    for (const node of this.cluster.nodes) {
+      const hasSnapshot = () => node.status().snapshotIndex > lastIndex
+      await eventually('the node has taken a snapshot', hasSnapshot)
+    }
   }
 
   /** Closes all nodes when each has the whole log. */

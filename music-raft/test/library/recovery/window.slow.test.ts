@@ -8,11 +8,11 @@ import { mountDisk, whyNoDisks } from '../../../../test/support/disk-mount.ts'
 import { dataFolder } from '../../../shell/storage/data-folder.ts'
 import { Cluster } from '../cluster.ts'
 import { MEGABYTE, machine } from '../notes.ts'
-import { CORRECTED, OLD, Shop, WRONG } from './shop.ts'
+import { CORRECTED, OLD, Shop, SNAPSHOT_ENTRIES, WRONG } from './shop.ts'
 
 const skip = (await whyNoDisks()) ?? false
 
-/** The worst case: the deploy copy ends where a log file ends. The wrong code then writes, and takes a snapshot. */
+/** The worst case: the deploy copy ends where a log file ends. The wrong code then writes. */
 async function afterWrongDeploy(context: TestContext, bytes: number) {
   const shop = await Shop.start(context, 1)
   await shop.fill(8)
@@ -21,7 +21,6 @@ async function afterWrongDeploy(context: TestContext, bytes: number) {
   await shop.sell()
   for (let left = bytes; left > 0; left -= 100_000)
     await shop.cluster.node(1).write('fill', 'x'.repeat(100_000))
-  await shop.cluster.node(1).close({ snapshot: true })
   return { shop, deployed }
 }
 
@@ -48,14 +47,27 @@ async function onSmallDisk(context: TestContext, megabytes: number) {
 
 describe('the window of the log', { concurrency }, () => {
   test('library: after 8 MB of writes and a snapshot, the log still reaches the deploy copy', async (context) => {
-    const { shop, deployed } = await afterWrongDeploy(context, 8_000_000)
+    // The manual counts 200 bytes for each batch.
+    const { shop, deployed } = await afterWrongDeploy(context, 8_000_000 - SNAPSHOT_ENTRIES * 200)
+    await shop.writeUntilSnapshots()
+    await shop.stop()
     await shop.recover(CORRECTED, { startFrom: deployed })
+    await shop.restore(CORRECTED)
+    await shop.check()
+  })
+
+  test('library: after 8 MB of writes and a further script, the deploy copy serves with the option', async (context) => {
+    const { shop, deployed } = await afterWrongDeploy(context, 8_000_000)
+    await shop.cluster.node(1).close({ snapshot: true })
+    await shop.refuses(CORRECTED, { startFrom: deployed }, deployed, /keep this startFrom/)
+    await shop.recover(CORRECTED, { startFrom: deployed, acceptNewResults: true })
     await shop.restore(CORRECTED)
     await shop.check()
   })
 
   test('library: after 8.5 MB of writes and a snapshot, the log can have a gap', async (context) => {
     const { shop, deployed } = await afterWrongDeploy(context, 8_500_000)
+    await shop.cluster.node(1).close({ snapshot: true })
     await shop.refuses(CORRECTED, { startFrom: deployed }, deployed, /a gap/)
   })
 
