@@ -11,7 +11,7 @@ export interface QueueReader {
 export class QueuedSongs {
   readonly #reader: QueueReader
   #byId: Map<string, NewTrack> | null = null
-  #idsBySong: Map<string, string> | null = null
+  #bySong: Map<string, NewTrack[]> | null = null
 
   constructor(reader: QueueReader) {
     this.#reader = reader
@@ -35,16 +35,28 @@ export class QueuedSongs {
 
   /** Gives each song that is in the queue the id that it has there, so that it is not added again. */
   async underQueuedIds(tracks: readonly NewTrack[]): Promise<NewTrack[]> {
-    const queue = (await this.#read()).values()
-    this.#idsBySong ??= new Map(Array.from(queue, (track) => [songKey(track), track.id]))
-    return tracks.map((track) => ({
-      ...track,
-      id: this.#idsBySong?.get(songKey(track)) ?? track.id,
-    }))
+    this.#bySong ??= bySongKey((await this.#read()).values())
+    return tracks.map((track) => {
+      const namesakes = this.#bySong?.get(songKey(track))
+      const same = namesakes?.findLast((queued) => isSameSong(queued, track))
+      return { ...track, id: same?.id ?? track.id }
+    })
   }
 
   async #read(): Promise<Map<string, NewTrack>> {
     this.#byId ??= new Map((await this.#reader.all()).map((track) => [track.id, track]))
     return this.#byId
   }
+}
+
+/** Different songs without an artist can have one key. */
+function bySongKey(tracks: Iterable<NewTrack>): Map<string, NewTrack[]> {
+  const groups = new Map<string, NewTrack[]>()
+  for (const track of tracks) {
+    const key = songKey(track)
+    const group = groups.get(key) ?? []
+    group.push(track)
+    groups.set(key, group)
+  }
+  return groups
 }

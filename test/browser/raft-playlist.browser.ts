@@ -170,6 +170,19 @@ test('playlist import: a CSV row whose id clashes with another queued song is sk
   await raft.tab.assertSound()
 })
 
+test('playlist import: a song without an artist is named if a song of another length has its title', async () => {
+  await using raft = await RaftPage.open(browser, leader)
+  const { page } = raft
+  await raft.drop('intros.csv', 'id,title,duration\n1,Intro,1:01\n2,Intro,3:20\n3,Outro,2:00\n')
+  await page.getByLabel('Id column').selectOption({ label: 'None' })
+  await page.getByRole('button', { name: 'Add 3 songs' }).click()
+  const result = page.getByTestId('load')
+  // The page must not advise the choice that the user has already made.
+  await result.getByText(/^2 added\. 1 left out, because .* has the same id\.$/).waitFor()
+  assert.deepEqual(await result.getByText('Left out:').allInnerTexts(), ['Left out: Intro'])
+  await raft.tab.assertSound()
+})
+
 test('importing a long playlist shows progress, can be stopped and resumed, and adds each song once even if a response is lost', async () => {
   await using raft = await RaftPage.open(browser, leader, { size: 'small' })
   const { page } = raft
