@@ -13,7 +13,6 @@ export async function replaceDecisionLog(
 ): Promise<string | null> {
   const core = {
     lineage: { log: '', position: 0, incarnations: [] },
-    hasCommitted: false,
     lastCommits: [],
     unfinished: [],
   }

@@ -63,8 +63,6 @@ export type CommitRecord = Extract<CoordinatorRecord, { type: 'commit' }>
 /** Everything that a coordinator must know after a restart. This is what a checkpoint holds. */
 export interface CoordinatorState {
   readonly lineage: LineageSnapshot
-  /** Whether this log has ever held a commit. Only commit d9225b2 reads this. */
-  readonly hasCommitted: boolean
   /** The log position of each participant at its last commit. */
   readonly lastCommits: readonly (readonly [NodeName, LogPosition])[]
   /** Commits that some participant has not acknowledged yet. */

@@ -83,11 +83,11 @@ export class Fencing {
   }
 
   /** What a checkpoint has to hold. */
-  snapshot(): Pick<CoordinatorState, 'lineage' | 'hasCommitted' | 'lastCommits'> {
+  snapshot(): Pick<CoordinatorState, 'lineage' | 'lastCommits'> {
     const lastCommits = [...this.#participants].flatMap(([name, { committed }]) =>
       committed === null ? [] : [[name, committed] as const],
     )
-    return { lineage: this.lineage.snapshot(), hasCommitted: !this.#isNew, lastCommits }
+    return { lineage: this.lineage.snapshot(), lastCommits }
   }
 
   /** The durable position of the decision log. */

@@ -183,6 +183,8 @@ test('Hello and its reply round-trip through the wire format', () => {
         assert.ok(answer?.welcome)
         assert.deepEqual(decodeHelloReply(answer.welcome), reply)
         assert.equal(answer.welcome.version, PROTOCOL_VERSION)
+        const lacking = { ...answer.welcome, committed: null }
+        assert.throws(() => decodeHelloReply(lacking), /committed is missing/)
       },
     ),
   )

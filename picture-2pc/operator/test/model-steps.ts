@@ -51,7 +51,7 @@ export function carryOut(world: World, place: Place, name: string, work: Work): 
       assert(node.isSaved, 'there is no saved state')
       return written({}, NEW_LOG_BYTES)
     case 'new-log': {
-      const core = { lineage: NEW_LOG, hasCommitted: false, lastCommits: [], unfinished: [] }
+      const core = { lineage: NEW_LOG, lastCommits: [], unfinished: [] }
       return written({ state: intern({ core, requests: [] }) }, NEW_LOG_BYTES)
     }
     default:

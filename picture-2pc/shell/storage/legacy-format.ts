@@ -94,6 +94,6 @@ export function migrateDecisionLog<W extends WalContent<CoordinatorRecord, Decis
   const { unfinished, requests } = snapshot as unknown as Decisions & CoordinatorState
   const lineage = { log: disk, position: 0, incarnations: [[disk, 0] as const] }
   const commits = unfinished.map(migrate) as CommitRecord[]
-  const core = { lineage, hasCommitted: true, lastCommits: [], unfinished: commits }
+  const core = { lineage, lastCommits: [], unfinished: commits }
   return { ...opened, records, snapshot: { core, requests: requests.map(migrate) } }
 }

@@ -36,7 +36,7 @@ export const LIMITS: Readonly<Record<string, (complaint: Complaint) => boolean>>
     kind === 'an empty disk raises an alarm' &&
     slot === MAIN &&
     cluster.participants.some((each) => diskOf(cluster, each) === 'stale') &&
-    !cluster.coordinator(MAIN).core.snapshot().hasCommitted,
+    cluster.coordinator(MAIN).core.snapshot().lastCommits.length === 0,
 }
 
 function diskOf(cluster: Cluster, slot: number): 'stale' | 'empty' | undefined {

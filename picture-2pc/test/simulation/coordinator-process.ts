@@ -137,10 +137,10 @@ export class CoordinatorProcess extends Process {
       this.world.trace(`${this.name} is fenced: ${output.from} has accepted another`)
       history.count('fenced')
       const wentBack = this.world.process(output.from).restoredAt >= this.#startedAt
-      const { hasCommitted, lineage } = core.snapshot()
+      const { lastCommits, lineage } = core.snapshot()
       const isC5 =
         input.kind === 'helloReply' &&
-        !hasCommitted &&
+        lastCommits.length === 0 &&
         input.helloReply.accepted?.log !== lineage.log
       if (wentBack && isC5) this.#restartAsAdvised()
     }
