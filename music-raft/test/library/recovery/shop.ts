@@ -13,6 +13,7 @@ import {
   restoreBackup,
 } from '../../../library/index.ts'
 import { Cluster } from '../cluster.ts'
+import { SNAPSHOT_DUE } from './snapshot-due.ts'
 
 interface Order {
   readonly id: number
@@ -68,8 +69,8 @@ export function ordersOf({ isNew, drops }: Code) {
   })
 }
 
-/** A node takes a snapshot after this many log entries. */
-export const SNAPSHOT_ENTRIES = 10_000
+/** After its own snapshot, a node keeps this many of its last log entries. */
+export const TRAILING_ENTRIES = 1000
 
 type OrdersMachine = ReturnType<typeof ordersOf>
 type Options = Partial<RecoverOptions<OrdersMachine>>
@@ -114,11 +115,17 @@ export class Shop {
     for (let left = megabytes; left > 0; left -= 1) await node.write('fill', 'x'.repeat(990_000))
   }
 
-  /** Makes empty writes until every running node has taken a snapshot by itself. */
-  async writeUntilSnapshots(): Promise<void> {
+  /** Makes so many empty writes that the next snapshot keeps none of the earlier entries. */
+  async fillTrailingEntries(): Promise<void> {
+    const node = await this.cluster.leader()
+    for (let left = TRAILING_ENTRIES; left > 0; left -= 1) await node.write('fill', '')
+  }
+
+  /** Lets every running node take a snapshot by itself, without a script. */
+  async ownSnapshots(): Promise<void> {
     const leader = await this.cluster.leader()
     const { lastIndex } = leader.status()
-    for (let left = SNAPSHOT_ENTRIES; left > 0; left -= 1) await leader.write('fill', '')
+    await leader.write('fill', SNAPSHOT_DUE)
     for (const node of this.cluster.nodes) {
       const hasSnapshot = () => node.status().snapshotIndex > lastIndex
       await eventually('the node has taken a snapshot', hasSnapshot)

@@ -8,7 +8,7 @@ import { mountDisk, whyNoDisks } from '../../../../test/support/disk-mount.ts'
 import { dataFolder } from '../../../shell/storage/data-folder.ts'
 import { Cluster } from '../cluster.ts'
 import { MEGABYTE, machine } from '../notes.ts'
-import { CORRECTED, OLD, Shop, SNAPSHOT_ENTRIES, WRONG } from './shop.ts'
+import { CORRECTED, OLD, Shop, TRAILING_ENTRIES, WRONG } from './shop.ts'
 
 const skip = (await whyNoDisks()) ?? false
 
@@ -48,8 +48,9 @@ async function onSmallDisk(context: TestContext, megabytes: number) {
 describe('the window of the log', { concurrency }, () => {
   test('library: after 8 MB of writes and a snapshot, the log still reaches the deploy copy', async (context) => {
     // The manual counts 200 bytes for each batch.
-    const { shop, deployed } = await afterWrongDeploy(context, 8_000_000 - SNAPSHOT_ENTRIES * 200)
-    await shop.writeUntilSnapshots()
+    const { shop, deployed } = await afterWrongDeploy(context, 8_000_000 - TRAILING_ENTRIES * 200)
+    await shop.fillTrailingEntries()
+    await shop.ownSnapshots()
     await shop.stop()
     await shop.recover(CORRECTED, { startFrom: deployed })
     await shop.restore(CORRECTED)
