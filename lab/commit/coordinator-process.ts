@@ -47,7 +47,7 @@ export class CoordinatorProcess implements Process<CommitTypes> {
 
   constructor(setup: CoordinatorSetup) {
     this.#setup = setup
-    this.#log = new DiskLog<CoordinatorRecord>([], (record) => {
+    this.#log = new DiskLog<CoordinatorRecord>((record) => {
       if (record.type !== 'commit') return
       setup.observer.decided(record.transactionId, COORDINATOR, 'commit')
     })

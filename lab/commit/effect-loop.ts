@@ -17,15 +17,13 @@ const WRITE_MS = 1_000
 
 /** A log on the disk of one node. */
 export class DiskLog<Record> implements EffectLog<Record> {
-  records: readonly Record[]
-  #durable: number
+  records: readonly Record[] = []
+  #durable = 0
   /** Null while the process is not running. */
   #after: ((delay: number, run: () => void) => void) | null = null
   readonly #onDurable: (record: Record) => void
 
-  constructor(records: readonly Record[], onDurable: (record: Record) => void) {
-    this.records = records
-    this.#durable = records.length
+  constructor(onDurable: (record: Record) => void) {
     this.#onDurable = onDurable
   }
 
@@ -57,7 +55,7 @@ export class DiskLog<Record> implements EffectLog<Record> {
     })
   }
 
-  /** Loads the records that a recorded process had on its disk at its start. */
+  /** Loads the records that are on the disk before the process starts. */
   hold(records: readonly Record[]): void {
     this.records = records
     this.#durable = records.length

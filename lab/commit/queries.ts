@@ -95,7 +95,7 @@ export function deletesOf(seen: Seen<Watched>, picture: string): readonly string
   )
 }
 
-/** The participants that have this picture now. */
+/** The participants that have this picture on their disks now. */
 export function holdersOf({ recording, now }: Seen<Watched>, picture: string): readonly Name[] {
   return participants(recording, now).flatMap(({ name, view }) =>
     view.pictures.includes(picture) ? name : [],
