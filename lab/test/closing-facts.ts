@@ -238,10 +238,13 @@ export function messages<Kind extends CommitMessage['kind']>(run: CommitRun, kin
   })
 }
 
-/** When the node first had this record. */
+/** When this record was first on the node's disk. An abort counts at once, because no node waits for that record. */
 export function wrote(run: CommitRun, node: string, id: string, type: string): number | undefined {
   return history(wide(run), node).find(({ view }) =>
-    view.records.some((each) => each.transactionId === id && each.type === type),
+    view.records.some(
+      (each) =>
+        each.transactionId === id && each.type === type && (each.isDurable || type === 'abort'),
+    ),
   )?.at
 }
 
