@@ -1,6 +1,7 @@
 // A crash at every moment of every lesson, of free play, and of recordings.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { Turn } from '../../common/recording/format.ts'
 import { commitLessons, freePlay, raftLessons, replicatedLessons } from '../lessons/all.ts'
 import type { Course } from '../run/course.ts'
 import type { Lesson } from '../run/lesson.ts'
@@ -88,7 +89,9 @@ test(`a recording of a participant that died while it forced a commit: ${RULE}`,
   const first = recording.parts.find((part) => part.node === node) ?? assert.fail()
   const last = first.turns.findIndex(([, , , outputs]) => outputs.includes('force commit'))
   assert.notEqual(last, -1)
-  const dead = { ...first, turns: first.turns.slice(0, last + 1), isDead: true }
+  // The process lives 4 ms longer. In that time, only its memory has the commit.
+  const idle: Turn = [(first.turns[last]?.[0] ?? 0) + 4, [], [], []]
+  const dead = { ...first, turns: [...first.turns.slice(0, last + 1), idle], isDead: true }
   const others = recording.parts.filter((part) => part.node !== node)
   const run = openCommit({ ...recording, parts: [dead, ...others] })
   run.replayAll()
