@@ -60,7 +60,12 @@ describe('the window of the log', { concurrency }, () => {
   test('library: after 8 MB of writes and a further script, the deploy copy serves with the option', async (context) => {
     const { shop, deployed } = await afterWrongDeploy(context, 8_000_000)
     await shop.cluster.node(1).close({ snapshot: true })
-    await shop.refuses(CORRECTED, { startFrom: deployed }, deployed, /keep this startFrom/)
+    await shop.refuses(
+      CORRECTED,
+      { startFrom: deployed },
+      deployed,
+      /the first time, keep this startFrom/,
+    )
     await shop.recover(CORRECTED, { startFrom: deployed, acceptNewResults: true })
     await shop.restore(CORRECTED)
     await shop.check()
