@@ -53,7 +53,12 @@ export function disksDiffer(seen: Seen<Watched>): boolean {
     if (event.decision !== 'commit' || !('by' in event)) return false
     const holders = holdersOf(seen, event.filename)
     const isKept = all.some(({ name, view }) => holders.includes(name) && view.locks.length === 0)
-    return isKept && !holders.includes(node)
+    // An empty disk lacks the picture too, but shows no delete.
+    const records = all.find(({ name }) => name === node)?.view.records ?? []
+    const hasDeleted = records.some(
+      ({ type, transactionId }) => type === 'commit' && transactionId === event.transactionId,
+    )
+    return isKept && hasDeleted && !holders.includes(node)
   })
 }
 

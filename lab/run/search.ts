@@ -52,6 +52,8 @@ export function* search<T extends Types, L extends Lesson<T>>(
       return violatedAt !== null
     }
     let found: readonly TimedAction<T['request']>[] = run.actions.filter((each) => each.at <= end)
+    // An empty disk can hide the harm. A crash silences the node too, and keeps its disk.
+    if (!isEnough(found)) found = found.map(crashForWipe)
     if (!isEnough(found)) continue
     yield { tries, found, at }
     for (let length = Number.POSITIVE_INFINITY; found.length < length; ) {
@@ -64,6 +66,10 @@ export function* search<T extends Types, L extends Lesson<T>>(
     }
     return
   }
+}
+
+function crashForWipe<Request>(action: TimedAction<Request>): TimedAction<Request> {
+  return action.kind === 'wipe' ? { ...action, kind: 'crash' } : action
 }
 
 /**
