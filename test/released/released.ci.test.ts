@@ -42,6 +42,7 @@ const RELEASED = [
   '17bababd',
   '4f2515ac',
   '3d8df1fd',
+  '07139cc8',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
