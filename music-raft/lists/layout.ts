@@ -12,8 +12,8 @@ export interface Layout {
   readonly records: (chunks: Chunks) => AsyncIterable<CsvRecord>
   /** The line above the songs, with an empty name for each column if there is none. */
   readonly headings: readonly string[]
-  /** How many records stand above the songs. */
-  readonly skipped: number
+  /** The records that stand above the songs, with the heading. */
+  readonly above: readonly CsvRecord[]
   /** The records of the sample below them. */
   readonly rows: readonly CsvRecord[]
   /** `known`: its names show that it is the heading. `likely`: it has words above numbers. `unsure`: it may be a song. */
@@ -54,7 +54,7 @@ export async function layoutOf(text: ListText, options: ListOptions): Promise<La
   const byShape = withoutKnownHeading(even, options)
   // One word alone is the title of the list if a wider table follows.
   const isTitle = best !== null && best.score === 1 && usualWidth(best.division.rows) > 1
-  if (best === null || (isTitle && byShape.skipped > best.at + 1)) return byShape
+  if (best === null || (isTitle && byShape.above.length > best.at + 1)) return byShape
   return below(best.division, best.at, 'known')
 }
 
@@ -128,13 +128,14 @@ function withoutKnownHeading(division: Division, options: ListOptions): Layout {
   // Without a heading, every line counts. One that is no song is named.
   const skipped = at > 0 && /^sep=/i.test(division.rows[0]?.fields[0] ?? '') ? 1 : 0
   const headings = Array.from({ length: Math.min(width, MAX_COLUMNS) }, () => '')
-  return { ...division, headings, skipped, rows: division.rows.slice(skipped), heading: 'none' }
+  const [above, rows] = [division.rows.slice(0, skipped), division.rows.slice(skipped)]
+  return { ...division, headings, above, rows, heading: 'none' }
 }
 
 function below(division: Division, at: number, heading: Layout['heading']): Layout {
   const { rows } = division
   const headings = rows[at]?.fields ?? []
-  return { ...division, headings, skipped: at + 1, rows: rows.slice(at + 1), heading }
+  return { ...division, headings, above: rows.slice(0, at + 1), rows: rows.slice(at + 1), heading }
 }
 
 export function filled(rows: readonly CsvRecord[]): CsvRecord[] {

@@ -77,8 +77,8 @@ function hasNameLines(text: ListText, layout: Layout, { order }: ListOptions): b
   if (layout.heading !== 'known') return areNameLines(lines)
   // Under the one heading `title`, a dash may be a part of the title.
   if (layout.headings.length === 1)
-    return order !== undefined && areNameLines(lines.slice(layout.skipped))
+    return order !== undefined && areNameLines(lines.slice(layout.above.length))
   const rows = filled(layout.rows)
   const areUndivided = rows.filter(({ fields }) => fields.length === 1).length * 2 > rows.length
-  return areUndivided && areNameLines(lines.slice(layout.skipped))
+  return areUndivided && areNameLines(lines.slice(layout.above.length))
 }
