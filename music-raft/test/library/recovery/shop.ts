@@ -31,6 +31,8 @@ export interface Code {
   readonly isNew?: boolean
   /** `load` drops the orders with an odd id. */
   readonly drops?: boolean
+  /** `load` keeps every order, but takes it for unpaid. */
+  readonly forgetsPayments?: boolean
 }
 
 export const [OLD, WRONG, CORRECTED]: [Code, Code, Code] = [
@@ -39,7 +41,7 @@ export const [OLD, WRONG, CORRECTED]: [Code, Code, Code] = [
   { isNew: true },
 ]
 
-export function ordersOf({ isNew, drops }: Code) {
+export function ordersOf({ isNew, drops, forgetsPayments }: Code) {
   return defineMachine({
     name: 'orders',
     initial: (): Orders => ({ nextId: 1, byId: new Map() }),
@@ -62,6 +64,7 @@ export function ordersOf({ isNew, drops }: Code) {
       const orders: Orders = { nextId: 1, byId: new Map() }
       for (const row of rows) {
         if ('nextId' in row) orders.nextId = row.nextId
+        else if (forgetsPayments) orders.byId.set(row.id, { ...row, isPaid: false })
         else if (!drops || row.id % 2 === 0) orders.byId.set(row.id, row)
       }
       return orders
