@@ -1,22 +1,23 @@
 // The snapshots lead to different states, and the wrong code took them all. Each test follows the advice to its end.
 import assert from 'node:assert/strict'
+import { rmSync } from 'node:fs'
 import { describe, test } from 'node:test'
 import { concurrency } from '../../../../test/runner/budget.ts'
 import { CORRECTED, OLD, ordersOf, Shop, WRONG } from './shop.ts'
 
 const ADVICE =
-  /if it was refused, take the directory with the lowest entry.*\n.*dropped rows, choose only among .* the most rows\.\nLeave a directory out .* sent you back/
+  /if it was refused, take the directory with the lowest entry.*\nSkip a directory .* sent you back.*\n.*more rows .* from that directory too/
 const CHOICE = /^ {2}(.+) gives (\d+) rows, by a replay from entry (\d+)\.$/gm
 
-/** Calls without `startFrom`, and picks a directory from the list in the refusal, as the advice says. */
-async function advised(shop: Shop, ...refused: string[]): Promise<string> {
+/** Calls without `startFrom`, and reads the list in the refusal as the advice says. */
+async function advised(shop: Shop, skipped?: string) {
   const message = String(await shop.recover(CORRECTED).catch(String))
   assert.match(message, ADVICE)
-  const [best] = [...message.matchAll(CHOICE)]
+  const listed = [...message.matchAll(CHOICE)]
     .map(([, path = '', rows, entry]) => ({ path, rows: Number(rows), entry: Number(entry) }))
-    .filter(({ path }) => !refused.includes(path))
-    .sort((one, other) => other.rows - one.rows || one.entry - other.entry)
-  return (best ?? assert.fail(message)).path
+    .sort((one, other) => one.entry - other.entry)
+  const choice = listed.find(({ path }) => path !== skipped) ?? assert.fail(message)
+  return { choice: choice.path, fuller: listed.find(({ rows }) => rows > choice.rows)?.path }
 }
 
 /** The acknowledged orders, without those that a wrong `load` drops from a snapshot of the first `count` orders. */
@@ -42,13 +43,14 @@ describe('the choice between snapshots', { concurrency }, () => {
     await shop.stop()
 
     await shop.refuses(CORRECTED, { startFrom: deployed }, deployed, /a gap.*Leave out startFrom/s)
-    await shop.recover(CORRECTED, { startFrom: await advised(shop) })
+    const { choice } = await advised(shop)
+    await shop.recover(CORRECTED, { startFrom: choice })
     await shop.restore(CORRECTED)
     const orders = [...shop.acknowledged.values()]
     await shop.check(orders.map((it) => ({ ...it, isPaid: it.isPaid && it.id > atDeploy })))
   })
 
-  test('library: the directory with the lowest entry has dropped the most rows', async (context) => {
+  test('library: the lowest entry has dropped the most rows, and the second file has them', async (context) => {
     const shop = await Shop.start(context, 3)
     const atDeploy = shop.acknowledged.size
     await shop.deploy(OLD, WRONG)
@@ -63,7 +65,11 @@ describe('the choice between snapshots', { concurrency }, () => {
     await shop.ownSnapshots()
     await shop.stop()
 
-    await shop.recover(CORRECTED, { startFrom: await advised(shop) })
+    const { choice, fuller } = await advised(shop)
+    const first = await shop.recover(CORRECTED, { startFrom: choice })
+    rmSync(shop.file)
+    const second = await shop.recover(CORRECTED, { startFrom: fuller })
+    assert(second.rows > first.rows)
     await shop.restore(CORRECTED)
     await shop.check(afterDrop(shop, atDeploy))
   })
@@ -78,10 +84,11 @@ describe('the choice between snapshots', { concurrency }, () => {
     await shop.stop()
     await shop.takeSnapshots({ drops: true }, [1, 3])
 
-    const first = await advised(shop)
+    const { choice: first } = await advised(shop)
     const sendsBack = /before the last script.*Leave out startFrom/s
     await shop.refuses(CORRECTED, { startFrom: first }, first, sendsBack)
-    await shop.recover(CORRECTED, { startFrom: await advised(shop, first) })
+    const { choice: next } = await advised(shop, first)
+    await shop.recover(CORRECTED, { startFrom: next })
     await shop.restore(CORRECTED)
     await shop.check(afterDrop(shop, atSnapshot))
   })
