@@ -6,7 +6,7 @@ import { concurrency } from '../../../../test/runner/budget.ts'
 import { CORRECTED, OLD, ordersOf, Shop, WRONG } from './shop.ts'
 
 const ADVICE =
-  /if it was refused, take the directory with the lowest entry.*\nSkip a directory .* sent you back.*\n.*more rows .* from that directory too/
+  /if it was refused, take the directory with the lowest entry.*\n.*come back to this list, skip that directory.*\n.*more rows .* from that directory too/
 const CHOICE = /^ {2}(.+) gives (\d+) rows, by a replay from entry (\d+)\.$/gm
 
 /** Calls without `startFrom`, and reads the list in the refusal as the advice says. */
