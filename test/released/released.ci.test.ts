@@ -43,6 +43,7 @@ const RELEASED = [
   '4f2515ac',
   '3d8df1fd',
   '07139cc8',
+  'f1255772',
 ]
 /** Of this commit, the music needs a command that moves it. */
 const MUSIC = RELEASED.filter((commit) => commit !== '520a455')
