@@ -68,7 +68,7 @@ export interface Decision {
 export interface Row {
   /** The number of the row, from 1, without the heading and empty rows. */
   readonly number: number
-  /** The line of the file on which the row ends. */
+  /** The line of the file on which the row begins. */
   readonly line: number
   /** Bytes of the file that were read. */
   readonly bytes: number

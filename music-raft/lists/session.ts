@@ -2,6 +2,7 @@
 import { clockSeconds } from './content.ts'
 import { plainName } from './headings.ts'
 import type { CsvRecord } from './records.ts'
+import { LINE_END } from './text.ts'
 
 const DATE = /\d{1,4}([./-]) ?\d\d?\1 ?\d{2,4}/
 const TIME = /^\d\d?[:.]\d\d[:.]\d\d\b/
@@ -19,15 +20,19 @@ export function sessionIn(
   const isRuled = (line: number) => /^-{3,}$/.test(lines[line - 1] ?? '')
   // As text, it stands between two ruled lines. Other tables have such a line below every row.
   const isSetOff =
-    isRuled(first.line - 1) &&
-    isRuled(first.line + 1) &&
-    (third === undefined || !isRuled(second.line + 1))
+    isRuled(lastLineOf(first) - 1) &&
+    isRuled(lastLineOf(first) + 1) &&
+    (third === undefined || !isRuled(lastLineOf(second) + 1))
   const isHistory =
     names.includes('name') &&
     (names.some((name) => /^(?:start time|playtime|deck)$/.test(name)) ||
       first.fields[names.indexOf('artist')] === '')
   const fields = rows.map((row) => row.fields)
   return (isSetOff && isHistory) || hasValuesOfSession(names, fields) ? first : undefined
+}
+
+function lastLineOf({ line, fields }: CsvRecord): number {
+  return line + fields.join(' ').split(LINE_END).length - 1
 }
 
 function hasValuesOfSession(
