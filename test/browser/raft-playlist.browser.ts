@@ -54,6 +54,19 @@ for (const screen of SCREENS) {
     await raft.assertLooksRight('the result')
   })
 
+  test(`${size}: a long list of rows that are left out does not push the options out of sight`, async () => {
+    await using raft = await RaftPage.open(browser, leader, screen)
+    const dialog = raft.page.getByRole('dialog', { name: 'Load a playlist' })
+    const rows = 'Blue,Me,3:45\n'.repeat(200) + 'Red,You,soon\n'.repeat(30)
+    await raft.drop('party.csv', `Title,Artist,Length\n${rows}`)
+    await dialog.getByText('30 rows are left out').press('Enter')
+    const option = await dialog.getByLabel('Length column').boundingBox()
+    const button = await dialog.getByRole('button', { name: 'Cancel' }).boundingBox()
+    assert(option !== null && button !== null)
+    assert(option.y + option.height < button.y, `the option is at ${option.y}`)
+    await raft.assertLooksRight('the rows that are left out')
+  })
+
   test(`${size}: playlist import asks for the unit of ambiguous song lengths and for an encoding, and rejects a binary file`, async () => {
     await using raft = await RaftPage.open(browser, leader, screen)
     const { page } = raft
